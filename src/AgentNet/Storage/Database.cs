@@ -39,7 +39,8 @@ public sealed class Database
     // By default the provider sleeps for 150 ms whenever another connection is writing.
     internal const string WaitForLock = "PRAGMA busy_timeout = 30000";
 
-    private readonly SqliteWriter? _sqlite;
+    private readonly SqliteWriteQueue? _sqlite;
+    private readonly PostgresWriter? _postgres;
     private readonly ILogger _log;
     private readonly bool _isReplicated;
 
@@ -56,11 +57,13 @@ public sealed class Database
         ConnectionString = IsPostgres
             ? ReadPostgres(options.Database!)
             : new SqliteConnectionStringBuilder { DataSource = Path, DefaultTimeout = 30 }.ConnectionString;
+        var retry = new ConnectionRetry(log);
         Options = IsPostgres
-            ? new DataOptions().UseConnectionString(ProviderName.PostgreSQL15, ConnectionString).UseInterceptor(new TableLock()).UseRetryPolicy(new ConnectionRetry(log))
+            ? new DataOptions().UseConnectionString(ProviderName.PostgreSQL15, ConnectionString).UseInterceptor(new TableLock()).UseRetryPolicy(retry)
             : new DataOptions().UseConnectionString(ProviderName.SQLiteMS, ConnectionString).UseBeforeConnectionOpened(_ => { }, YieldAsync)
                 .UseAfterConnectionOpened(connection => Execute(connection, WaitForLock));
-        _sqlite = IsPostgres ? null : new SqliteWriter(ConnectionString);
+        if (IsPostgres) _postgres = new PostgresWriter(ConnectionString, retry);
+        else _sqlite = new SqliteWriteQueue(new SqliteWriter(ConnectionString));
     }
 
     public bool IsPostgres { get; }
@@ -118,7 +121,7 @@ public sealed class Database
     internal Task<int> WriteAsync(IReadOnlyList<Statement> statements, CancellationToken cancellationToken = default)
     {
         if (Replicas is not null) return Replicas.WriteAsync(statements, cancellationToken);
-        return _sqlite is null ? WriteToPostgresAsync(statements, cancellationToken) : Task.Run(() => _sqlite.WriteAsync(statements, cancellationToken), cancellationToken);
+        return _postgres?.WriteAsync(statements, cancellationToken) ?? Task.Run(() => _sqlite!.WriteAsync(statements, cancellationToken), cancellationToken);
     }
 
     /// <summary>Does the same as <see cref="WriteAsync"/>, but SQLite may block the caller. For small writes, a change of threads takes as long as the write.</summary>
@@ -127,23 +130,6 @@ public sealed class Database
 
     /// <summary>Does the same as <see cref="WriteAsync"/>, for methods that are not asynchronous.</summary>
     internal int Write(IReadOnlyList<Statement> statements) => Task.Run(() => WriteAsync(statements)).GetAwaiter().GetResult();
-
-    private async Task<int> WriteToPostgresAsync(IReadOnlyList<Statement> statements, CancellationToken cancellationToken)
-    {
-        await using var db = Open();
-        await using var transaction = statements.Count > 1 ? await db.BeginTransactionAsync(cancellationToken) : null;
-        var changed = 0;
-        foreach (var statement in statements.Select(statement => statement.WithRows()))
-        {
-            // Statements that lock or configure something return -1.
-            var rows = Math.Max(0, await db.ExecuteAsync(statement.Sql, cancellationToken, [.. statement.Parameters.Select(parameter => new DataParameter(parameter.Name, parameter.Value))]));
-            if (rows == 0 && statement.IsCondition) return 0;
-            changed += rows;
-        }
-
-        if (transaction is not null) await transaction.CommitAsync(cancellationToken);
-        return changed;
-    }
 
     /// <summary>Waits up to a minute for a database server that does not answer, since it may be starting too.</summary>
     public void WaitUntilAvailable(CancellationToken cancellationToken)

@@ -30,6 +30,18 @@ internal sealed class SqliteWriter(string connectionString, string prepare = Dat
         },
         cancellationToken);
 
+    /// <summary>Does the same as <see cref="TransactAsync"/>, but rolls back if the method returns false.</summary>
+    public Task<bool> TryCommitAsync(Func<SqliteTransaction, bool> write) => UseAsync(
+        connection =>
+        {
+            using var transaction = connection.BeginTransaction();
+            if (!write(transaction)) return false;
+
+            transaction.Commit();
+            return true;
+        },
+        CancellationToken.None);
+
     /// <summary>Runs statements in their order.</summary>
     /// <returns>The number of changed rows, or null if a condition was not met. Then the caller must roll back.</returns>
     public int? Run(SqliteConnection connection, SqliteTransaction? transaction, IReadOnlyList<Statement> statements)
@@ -96,9 +108,13 @@ internal sealed class SqliteWriter(string connectionString, string prepare = Dat
             _inserts.Add(statement.SqlOfRow, insert);
         }
 
+        object[]? last = null;
         foreach (var row in statement.Rows)
         {
-            for (var index = 0; index < row.Length; index++) Bind(insert, index + 1, row[index]);
+            // Parameters keep their values, and most columns are equal in all rows.
+            for (var index = 0; index < row.Length; index++)
+                if (!row[index].Equals(last?[index])) Bind(insert, index + 1, row[index]);
+            last = row;
             var result = raw.sqlite3_step(insert);
             raw.sqlite3_reset(insert);
             if (result != raw.SQLITE_DONE) SqliteException.ThrowExceptionForRC(result, connection);

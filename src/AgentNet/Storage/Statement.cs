@@ -21,7 +21,7 @@ internal sealed class Statement(int literalLength, int valueCount)
 
     public IReadOnlyList<(string Name, object Value)> Parameters => _parameters;
 
-    /// <summary>The rows that this statement inserts. <see cref="Sql"/> lacks them, see <see cref="WithRows"/> and <see cref="SqlOfRow"/>.</summary>
+    /// <summary>The rows that this statement inserts. <see cref="Sql"/> lacks them, see <see cref="SqlOfRow"/>.</summary>
     public IReadOnlyList<object[]> Rows { get; private set; } = [];
 
     /// <summary>Inserts one row, whose values are its parameters.</summary>
@@ -62,22 +62,6 @@ internal sealed class Statement(int literalLength, int valueCount)
 
     /// <summary>Adds rows: <c>INSERT INTO state(id, content) VALUES {rows}</c>. Nothing can follow them.</summary>
     public void AppendFormatted(IEnumerable<object[]> rows) => Rows = [.. rows];
-
-    /// <summary>Returns a statement that inserts all rows at once.</summary>
-    public Statement WithRows()
-    {
-        if (Rows.Count == 0) return this;
-
-        var statement = new Statement(0, 0) { IsCondition = IsCondition };
-        statement.AppendLiteral(Sql);
-        statement.AddAll(Rows, row =>
-        {
-            statement._sql.Append('(');
-            statement.AddAll(row, statement.Add);
-            statement._sql.Append(')');
-        });
-        return statement;
-    }
 
     private static string NameOf(int parameter) => $"p{parameter}";
 
