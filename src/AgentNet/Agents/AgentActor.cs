@@ -62,11 +62,8 @@ public sealed class AgentActor : ReceivePersistentActor
             if (_monitor is null) Sender.Tell(new AgentHealth());
             else _monitor.Forward(query);
         });
-        Command<RunAttempt>(Run);
-        Command<RunAttempts>(several =>
-        {
-            foreach (var run in several.Attempts) Run(run);
-        });
+        Command<RunAttempt>(run => Run([run]));
+        Command<RunAttempts>(several => Run(several.Attempts));
         Command<AgentMessage>(message =>
         {
             _isForgotten = false;
@@ -121,7 +118,14 @@ public sealed class AgentActor : ReceivePersistentActor
         _registry.Publish(_id, _agent, status, poolSize, _state.Status.Place);
     }
 
-    private void Run(RunAttempt run)
+    private void Run(IEnumerable<RunAttempt> runs)
+    {
+        ConversationTurn[] history = [.. _state.History];
+        var starts = runs.Where(Accept).Select(run => new Attempts.Start(run, history)).ToList();
+        if (starts.Count > 0) _attempts.Forward(starts);
+    }
+
+    private bool Accept(RunAttempt run)
     {
         if (_agent is null)
         {
@@ -140,8 +144,10 @@ public sealed class AgentActor : ReceivePersistentActor
         else if (_newest is null || !AgentId.IsConversation(_id) || !_newest.Token.IsNewerThan(run.Attempt.Token))
         {
             (_newest, _isForgotten) = (run.Attempt, false);
-            _attempts.Forward(new Attempts.Start(run, History: [.. _state.History]));
+            return true;
         }
+
+        return false;
     }
 
     private void Reject(RunAttempt run, string code, string message) =>

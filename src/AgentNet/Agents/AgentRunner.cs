@@ -37,7 +37,8 @@ public sealed class AgentRunner(
         try
         {
             // An agent that ignores the token goes on, but its attempt ends in time.
-            result.Output = await InvokeAsync(run, history, attempts, sleep, time.End).WaitAsync(time.End);
+            var output = InvokeAsync(run, history, attempts, sleep, time.End);
+            result.Output = output.IsCompleted ? await output : await output.AsTask().WaitAsync(time.End);
             result.Outcome = TaskState.Completed;
         }
         catch (Exception) when (sleep.Until is { } until)
@@ -71,7 +72,7 @@ public sealed class AgentRunner(
         return result;
     }
 
-    private async Task<Payload> InvokeAsync(
+    private async ValueTask<Payload> InvokeAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, TaskSleep sleep, CancellationToken cancellationToken)
     {
         var capability = catalog.Find(run.AgentId)?.Find(run.Task.Capability)

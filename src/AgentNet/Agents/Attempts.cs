@@ -16,14 +16,18 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     private readonly AgentRunner _runner;
     private readonly IActorRef _coordinator;
     private readonly StoreFormat _format;
+    private readonly Gatherer<Ended> _ended;
     private readonly List<AttemptResult> _results = [];
     private readonly List<IActorRef> _waitingForEnd = [];
 
     public Attempts(AgentRunner runner, PayloadStore payloads, IRequiredActor<Coordinator> coordinator, StoreFormat format)
     {
         (_runner, _coordinator, _format) = (runner, coordinator.ActorRef, format);
+        var self = Self;
+        _ended = new(ended => self.Tell(ended));
 
-        Receive<Start>(StartAttempt);
+        Receive<Start>(start => StartAll([start]));
+        Receive<List<Start>>(StartAll);
         Receive<Progressed>(progressed =>
         {
             progressed.Progress.Details = payloads.Seal(progressed.TaskId, progressed.Progress.Details);
@@ -35,8 +39,11 @@ public sealed class Attempts : ReceiveActor, IWithTimers
             foreach (var attempt in _attempts.Values) ReportProgress(attempt);
         });
         Receive<ProgressRecorded>(ForgetParts);
-        Receive<Ended>(ended => Report(ended.Attempt, ended.Result));
-        Receive<SendResults>(_ => SendAll());
+        Receive<List<Ended>>(all =>
+        {
+            foreach (var (attempt, result) in all) Report(attempt, result);
+            SendResults();
+        });
         Receive<ResultRecorded>(recorded => Forget(recorded.Attempt));
         Receive<ResultsRecorded>(several =>
         {
@@ -73,6 +80,12 @@ public sealed class Attempts : ReceiveActor, IWithTimers
             });
     }
 
+    private void StartAll(List<Start> starts)
+    {
+        foreach (var start in starts) StartAttempt(start);
+        SendResults();
+    }
+
     private void StartAttempt(Start start)
     {
         var id = start.Run.Attempt;
@@ -94,8 +107,8 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     private async Task RunAsync(Start start, Attempt attempt, IActorRef self)
     {
         // Not on this actor's thread: an agent may compute for minutes, and this actor has to renew leases.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        self.Tell(new Ended(attempt, await _runner.RunAsync(start.Run, start.History, self, attempt.Cancellation.Token)));
+        await Task.Yield();
+        _ended.Add(new Ended(attempt, await _runner.RunAsync(start.Run, start.History, self, attempt.Cancellation.Token)));
     }
 
     /// <summary>Whether an attempt follows a result of which this node does not know yet that it is stored: the last agent has declined or postponed the task.</summary>
@@ -143,18 +156,10 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         result.Attempt = attempt.Id;
         result.Node = _node;
         attempt.Result = result;
-        Send(result);
-    }
-
-    /// <summary>Sends a result together with those that end at the same moment.</summary>
-    private void Send(AttemptResult result)
-    {
-        // Comes after all messages that this actor has already, which may add more results.
-        if (_results.Count == 0) Self.Tell(new SendResults());
         _results.Add(result);
     }
 
-    private void SendAll()
+    private void SendResults()
     {
         if (_results.Count > 1 && _format.TryUse(Feature.ManyAttempts))
             foreach (var part in Frame.Divide(_results)) _coordinator.Tell(new AttemptResults { Results = { part } });
@@ -170,7 +175,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         {
             if (attempt.Result is not null)
             {
-                Send(attempt.Result);
+                _results.Add(attempt.Result);
                 continue;
             }
 
@@ -178,6 +183,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
             if (attempt.Parts.Count > 0) ReportProgress(attempt);
         }
 
+        SendResults();
         if (renewal.Attempts.Count > 0 || renewal.Leaving) _coordinator.Tell(renewal);
     }
 
@@ -220,8 +226,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     public sealed record PartMade(string TaskId, Payload Part);
     private sealed record ReportAll;
     private sealed record Renew;
-    private sealed record SendResults;
-    private sealed record Ended(Attempt Attempt, AttemptResult Result);
+    private readonly record struct Ended(Attempt Attempt, AttemptResult Result);
 
     private sealed class Attempt(AttemptId id, string agentId)
     {
