@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Registry;
@@ -26,7 +27,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
 
     private static readonly AgentPerformance Unknown = new();
 
-    private readonly Dictionary<(string Capability, string AgentId), AgentPerformance> _performances = [];
+    private readonly Dictionary<string, Dictionary<string, AgentPerformance>> _performances = [];   // by capability and agent
     private readonly Dictionary<string, double> _turns = [];   // by capability
     private readonly Dictionary<string, int> _attemptsByAgent = [];
     private readonly Dictionary<string, int> _attemptsByNode = [];
@@ -50,8 +51,12 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         foreach (var (agentId, end) in _silentUntil)
             if (end < now || end > now + SilenceTime) _silentUntil.Remove(agentId);
 
-        foreach (var (key, performance) in _performances)
-            if (performance.IsForgotten(now)) _performances.Remove(key);
+        foreach (var (capability, byAgent) in _performances)
+        {
+            foreach (var (agentId, performance) in byAgent)
+                if (performance.IsForgotten(now)) byAgent.Remove(agentId);
+            if (byAgent.Count == 0) _performances.Remove(capability);
+        }
     }
 
     public void NodeIsLeaving(string node) => _leavingNodes.Add(node);
@@ -123,6 +128,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         var last = task.Info.Attempts.Count > 0 ? task.Info.Attempts[^1].AgentId : "";
         var strategy = strategies.For(request);
         var declined = task.Info.DeclinedBy.Count == 0 ? null : task.Info.DeclinedBy.ToHashSet();
+        var performances = _performances.GetValueOrDefault(request.Capability);
         AgentLoad best = default;
         var (highest, equals, rivals, able, compared) = ((Rank: int.MinValue, Score: double.NaN), 0, 0, 0, 0);
         foreach (var agent in FindCandidates(request, freed))
@@ -130,10 +136,11 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
             if (able > 0 && compared >= AgentsToCompare) break;
 
             compared++;
-            if (!HasRoom(agent) || !Fits(agent, task) || taken?.Contains(agent.Node) == true || declined?.Contains(agent.Id) == true) continue;
+            var running = AttemptsOf(agent.Id);
+            if (!HasRoom(agent, running) || !Fits(agent, task) || taken?.Contains(agent.Node) == true || declined?.Contains(agent.Id) == true) continue;
             if (task.Needs.Count > 0 && !Resources.HasRoom(task, agent.ResourceNode)) continue;
 
-            var load = _performances.GetValueOrDefault((request.Capability, agent.Id), Unknown).ToLoad(agent, AttemptsOf(agent.Id), _now);
+            var load = (performances?.GetValueOrDefault(agent.Id) ?? Unknown).ToLoad(agent, running, _now);
             var value = (Rank: agent.Id == last ? FailedLast : IsInTrouble(load) ? InTrouble : Fine, Score: strategy.Score(load));
             able++;
             if (value.Rank > highest.Rank) rivals = 0;
@@ -162,8 +169,11 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         if (request.Agent != "" && agents().Find(request.Agent) is { } named) return [named];
 
         var all = agents().Offering(request.Capability);
-        if (all is not IList<RegisteredAgent> { Count: > AgentsToCompare } many) return all;
+        return all is IList<RegisteredAgent> { Count: > AgentsToCompare } many ? Rotate(many, freed) : all;
+    }
 
+    private IEnumerable<RegisteredAgent> Rotate(IList<RegisteredAgent> many, RegisteredAgent? freed)
+    {
         var start = random.Next(many.Count);
         var others = Enumerable.Range(0, many.Count).Select(index => many[(start + index) % many.Count]);
         return freed is null ? others : others.Where(agent => agent.Id != freed.Id).Prepend(freed);
@@ -198,8 +208,8 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
 
     private AgentPerformance PerformanceOf(OpenTask task)
     {
-        var key = (task.Request.Capability, task.Attempt!.AgentId);
-        return _performances.TryGetValue(key, out var known) ? known : _performances[key] = new AgentPerformance();
+        var byAgent = CollectionsMarshal.GetValueRefOrAddDefault(_performances, task.Request.Capability, out _) ??= [];
+        return CollectionsMarshal.GetValueRefOrAddDefault(byAgent, task.Attempt!.AgentId, out _) ??= new AgentPerformance();
     }
 
     /// <summary>Whether the agent is nearly full or fails often. An agent that fails more often gets fewer tasks.</summary>
@@ -211,9 +221,9 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         && !_silentUntil.ContainsKey(conversation)
         && agents().FindPool(AgentId.PoolOf(conversation)) is { IsWorker: false };
 
-    private bool HasRoom(RegisteredAgent agent) =>
+    private bool HasRoom(RegisteredAgent agent, int running) =>
         agent.Status == AgentStatus.Active
-        && AttemptsOf(agent.Id) < agent.MaxConcurrency
+        && running < agent.MaxConcurrency
         && !_silentUntil.ContainsKey(agent.Id)
         && (agent.IsWorker || HasRoom(agent.Node));
 
@@ -225,8 +235,6 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
 
     private static void Add(Dictionary<string, int> counts, string name, int change)
     {
-        var count = counts.GetValueOrDefault(name) + change;
-        if (count == 0) counts.Remove(name);
-        else counts[name] = count;
+        if ((CollectionsMarshal.GetValueRefOrAddDefault(counts, name, out _) += change) == 0) counts.Remove(name);
     }
 }

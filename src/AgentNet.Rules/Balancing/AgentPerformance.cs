@@ -42,7 +42,7 @@ internal sealed class AgentPerformance
     /// <summary>Old results count half as much after each minute, so an agent that failed gets another chance.</summary>
     public AgentLoad ToLoad(RegisteredAgent agent, int running, long now)
     {
-        var memory = Math.Pow(2, Math.Min(0, _changedAt - now) / HalfLife);
+        var memory = _changedAt >= now ? 1 : Math.Pow(2, (_changedAt - now) / HalfLife);
         return new AgentLoad(
             agent,
             running,

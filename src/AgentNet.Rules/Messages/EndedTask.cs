@@ -6,11 +6,13 @@ namespace AgentNet.Messages;
 
 public sealed partial class EndedTask
 {
+    private const int MaxBytesOnStack = 1024;
+
     public static EndedTask Of(TaskInfo task)
     {
         var ended = new EndedTask { Id = task.Request.Id, State = task.State, Fingerprint = FingerprintOf(task.Request) };
-        foreach (var attempt in task.Attempts)
-            if (attempt is { Outcome: TaskState.Pending, Late: false, HasPaused: false }) (ended.LostAttempts ??= new LostAttempts()).Tokens.Add(attempt.Token);
+        for (var index = 0; index < task.Attempts.Count; index++)
+            if (task.Attempts[index] is { Outcome: TaskState.Pending, Late: false, HasPaused: false } attempt) (ended.LostAttempts ??= new LostAttempts()).Tokens.Add(attempt.Token);
         return ended;
     }
 
@@ -26,6 +28,11 @@ public sealed partial class EndedTask
             if (isSealed && request.Input.TryRead(out var content)) request.Input = Payload.OfBytes(content, request.Input.ContentType);
         }
 
-        return BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(request.ToByteArray()));
+        var size = request.CalculateSize();
+        var bytes = size <= MaxBytesOnStack ? stackalloc byte[size] : new byte[size];
+        request.WriteTo(bytes);
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        Sha256.Hash(bytes, hash);
+        return BinaryPrimitives.ReadUInt64LittleEndian(hash);
     }
 }

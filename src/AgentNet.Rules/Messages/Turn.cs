@@ -5,6 +5,7 @@ namespace AgentNet.Messages;
 public sealed partial class Turn
 {
     private byte[]? _bytes;
+    private int _eventBytes;
 
     /// <summary>Reads a turn that may keep these bytes.</summary>
     public static Turn Read(byte[] bytes)
@@ -15,7 +16,21 @@ public sealed partial class Turn
     }
 
     /// <summary>Returns the turn as bytes, for the journal and for other nodes. Do not change it afterwards.</summary>
-    public byte[] Write() => _bytes ??= this.ToByteArray();
+    public byte[] Write()
+    {
+        if (_bytes is not null) return _bytes;
+
+        var bytes = GC.AllocateUninitializedArray<byte>(_eventBytes == 0 ? CalculateSize() : 1 + CodedOutputStream.ComputeInt64Size(Sequence) + _eventBytes);
+        this.WriteTo(bytes);
+        return _bytes = bytes;
+    }
+
+    /// <summary>Adds an event whose size is known, so that it need not be computed again. Use it for all events of the turn, or for none.</summary>
+    internal void Add(TaskEvent happened, int size)
+    {
+        Events.Add(happened);
+        _eventBytes += 1 + CodedOutputStream.ComputeLengthSize(size) + size;
+    }
 
     public bool Mentions(HashSet<string> taskIds) => Events.Any(happened => taskIds.Contains(happened.TaskId));
 

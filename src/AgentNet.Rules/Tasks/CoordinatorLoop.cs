@@ -95,8 +95,9 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     public void Finish(JournalWrite write)
     {
         (IsWriting, _writtenTurn) = (false, write.Turns[^1].Sequence);
-        foreach (var assigned in write.Turns.SelectMany(turn => turn.Events).Where(happened => happened.Assigned is not null))
-            Send(new AttemptId { TaskId = assigned.TaskId, Token = assigned.Token });
+        foreach (var turn in write.Turns)
+            foreach (var happened in turn.Events)
+                if (happened.Assigned is not null) Send(new AttemptId { TaskId = happened.TaskId, Token = happened.Token });
         foreach (var send in write.Answers) send();
         write.Snapshot?.UnstoredTasks.Add(unstored.ToSnapshot());
     }
@@ -176,7 +177,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         foreach (var task in submission.Tasks)
         {
             AddEnded(task.Id);
-            foreach (var dependency in task.Dependencies) AddEnded(dependency);
+            for (var index = 0; index < task.Dependencies.Count; index++) AddEnded(task.Dependencies[index]);
         }
 
         return tasks.Submit(submission, out var submitted) is { } refusal ? refusal : submitted;
@@ -216,7 +217,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
                 bytes = size;
             }
 
-            turns[^1].Events.Add(decision);
+            turns[^1].Add(decision, size);
         }
 
         return turns;

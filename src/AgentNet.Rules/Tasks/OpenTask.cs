@@ -16,6 +16,10 @@ public sealed class OpenTask(TaskInfo info)
     private int _openQuestions;
     private int _pauses;
 
+    // Most tasks have neither.
+    private List<OpenTask>? _dependants;
+    private HashSet<OpenTask>? _subTasks;
+
     public TaskInfo Info { get; } = info;
 
     public TaskRequest Request => Info.Request;
@@ -54,10 +58,10 @@ public sealed class OpenTask(TaskInfo info)
     public int Priority { get; set; }
 
     /// <summary>Whether the task counts towards its agent's concurrency. It does not while it waits for sub-tasks, unless it is a turn of a conversation.</summary>
-    public bool TakesPlace => Attempt is not null && (SubTasks.Count == 0 || IsConversation);
+    public bool TakesPlace => Attempt is not null && (!HasSubTasks || IsConversation);
 
     /// <summary>Whether the task counts towards the limits of its capability and tenant. While it waits for sub-tasks it does not, or they could not run.</summary>
-    public bool IsWorking => Attempt is not null && SubTasks.Count == 0;
+    public bool IsWorking => Attempt is not null && !HasSubTasks;
 
     /// <summary>The time of submission, minus an amount that depends on the priority. The task with the smallest rank has waited longest.</summary>
     public long Rank { get; set; }
@@ -65,7 +69,9 @@ public sealed class OpenTask(TaskInfo info)
     /// <summary>The number of dependencies that have not ended.</summary>
     public int OpenDependencies { get; set; }
 
-    public List<OpenTask> Dependants { get; } = [];
+    public List<OpenTask> Dependants => _dependants ??= [];
+
+    internal bool HasDependants => _dependants is { Count: > 0 };
 
     public OpenTask? Parent { get; set; }
 
@@ -82,7 +88,9 @@ public sealed class OpenTask(TaskInfo info)
     }
 
     /// <summary>The open sub-tasks.</summary>
-    public HashSet<OpenTask> SubTasks { get; } = [];
+    public HashSet<OpenTask> SubTasks => _subTasks ??= [];
+
+    internal bool HasSubTasks => _subTasks is { Count: > 0 };
 
     /// <summary>All open sub-tasks at any depth, each after its parent.</summary>
     public IEnumerable<OpenTask> Descendants => SubTasks.SelectMany(subTask => subTask.Descendants.Prepend(subTask));

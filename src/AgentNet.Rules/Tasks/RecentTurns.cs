@@ -29,6 +29,13 @@ public sealed class RecentTurns
 
     public IEnumerable<Turn> After(long sequence) => Read(_turns.SkipWhile(entry => entry.Sequence <= sequence));
 
+    /// <summary>Returns as many of the last turns as it takes to fill these bytes.</summary>
+    internal IEnumerable<Turn> Newest(int bytes)
+    {
+        var left = _bytes;
+        return Read([.. _turns.SkipWhile(entry => (left -= entry.Bytes.Length) >= bytes)]);
+    }
+
     /// <summary>Removes the texts of these tasks.</summary>
     public void Erase(EraseTasks erase)
     {

@@ -292,11 +292,13 @@ public sealed partial class TaskQueue
         if (Waiting.Count == 0) return;
 
         if (AgentId.IsConversation(agentId)) Waiting.ServeConversation(agentId, TryAssign);
-        else if (agents().Find(agentId) is { } agent) Waiting.ServePool(agent.Name, task => AgentBalancer.Fits(agent, task), task => TryAssign(task, agent));
+        else if (agents().Find(agentId) is { } agent) ServePool(agent);
 
         // Other agents than this one may do what waits for a limit.
         Waiting.ServeFreed(TryAssign);
     }
+
+    private void ServePool(RegisteredAgent agent) => Waiting.ServePool(agent.Name, task => AgentBalancer.Fits(agent, task), task => TryAssign(task, agent));
 
     private bool TryAssign(OpenTask task) => TryAssign(task, freed: null);
 

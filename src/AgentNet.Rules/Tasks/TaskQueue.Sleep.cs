@@ -24,7 +24,7 @@ public sealed partial class TaskQueue
     public List<TaskInfo> TakeSlept() => Take(ref _justSlept);
 
     /// <summary>Whether a task can be asleep without being in memory.</summary>
-    public bool IsElsewhere(string taskId) => !_open.ContainsKey(taskId) && _ended.GetValueOrDefault(taskId).Task is not { State: >= TaskState.Completed };
+    public bool IsElsewhere(string taskId) => !_open.ContainsKey(taskId) && _ended.Find(taskId) is not { State: >= TaskState.Completed };
 
     /// <summary>Continues with a sleeping task.</summary>
     /// <param name="stored">The task, if only the store has it.</param>

@@ -46,7 +46,7 @@ public sealed partial class TaskQueue
         Epoch = _epoch,
         LastNumber = _lastNumber,
         OpenTasks = { _open.Values.OrderBy(task => task.Info.Number).Select(task => task.Info.Clone()) },
-        EndedTasks = { _endedInOrder.Where(entry => _ended.GetValueOrDefault(entry.Id).Place == entry.Place).Select(entry => _ended[entry.Id].Task) },
+        EndedTasks = { _ended.Newest },
         StoredSleepers = { _limits.StoredSleepers },
         Totals = _statistics.Totals.Clone(),
         LastEventAt = _lastEventAt,
@@ -86,7 +86,7 @@ public sealed partial class TaskQueue
         _open.Add(task.Id, task);
         _limits.CountOpen(task, 1);
 
-        var parent = task.Parent = _open.GetValueOrDefault(request.ParentId);
+        var parent = task.Parent = request.ParentId == "" ? null : _open.GetValueOrDefault(request.ParentId);
         SetPriority(task);
         task.Budget = request.Budget ?? (parent is null ? options.Budget?.ToMessage() : null);
         if (parent is not null)
@@ -153,6 +153,9 @@ public sealed partial class TaskQueue
             WaitedBefore = info.WaitedForPersonUntil(happened.At), Host = assigned.Host,
         };
         if (info.Attempts.Count == AttemptsToRemember) info.Attempts.RemoveAt(1);
+
+        // Most tasks have one attempt, and the list would begin with room for eight.
+        if (info.Attempts.Count == 0) info.Attempts.Capacity = 1;
         info.Attempts.Add(attempt);
         info.AttemptCount++;
         (info.State, info.RetryAt, info.Progress) = (TaskState.Assigned, 0, null);
@@ -198,8 +201,9 @@ public sealed partial class TaskQueue
 
         if (task.IsQuestion)
             foreach (var asking in task.Ancestors) asking.EndQuestion(happened.At);
-        foreach (var dependant in task.Dependants)
-            if (IsOpen(dependant) && --dependant.OpenDependencies == 0) dependant.Info.State = TaskState.Pending;
+        if (task.HasDependants)
+            foreach (var dependant in task.Dependants)
+                if (IsOpen(dependant) && --dependant.OpenDependencies == 0) dependant.Info.State = TaskState.Pending;
 
         _statistics.CountEnded(info, attempt);
         _justEnded.Add(info);
@@ -227,8 +231,11 @@ public sealed partial class TaskQueue
 
     private void SetPlace(OpenTask task, string node, long startedAt)
     {
+        task.Attempt!.StartedAt = startedAt;
+        if (task.Attempt.Node == node) return;
+
         LeavePlace(task);
-        (task.Attempt!.Node, task.Attempt.StartedAt) = (node, startedAt);
+        task.Attempt.Node = node;
         TakePlace(task);
     }
 
@@ -267,20 +274,12 @@ public sealed partial class TaskQueue
             if (task.Info.Attempts.FirstOrDefault(attempt => attempt.Token.Equals(token)) is { } attempt)
                 (attempt.Late, attempt.Outcome) = (true, happened.LateResult.Outcome);
         }
-        else if (_ended.TryGetValue(id, out var ended))
+        else if (_ended.Find(id) is { } ended)
         {
-            // A snapshot that is being written may contain this object, so it is copied and not changed.
-            ended.Task = ended.Task.Clone();
-            ended.Task.LostAttempts?.Tokens.Remove(token);
-            _ended[id] = ended;
+            ended.LostAttempts?.Tokens.Remove(token);
+            RememberEnded(ended);
         }
     }
 
-    private void RememberEnded(EndedTask ended)
-    {
-        // A task that has slept may be there already. Only its last place counts.
-        _ended[ended.Id] = (ended, ++_lastPlace);
-        _endedInOrder.Enqueue((ended.Id, _lastPlace));
-        if (_endedInOrder.Count > EndedTasksToRemember && _endedInOrder.Dequeue() is var oldest && _ended[oldest.Id].Place == oldest.Place) _ended.Remove(oldest.Id);
-    }
+    private void RememberEnded(EndedTask ended) => _ended.Add(ended.Id, ended);
 }

@@ -9,7 +9,7 @@ public sealed partial class TaskQueue
     public Problem? Submit(SubmitTasks submission, out TasksSubmitted answer)
     {
         answer = new TasksSubmitted();
-        var added = new Dictionary<string, TaskRequest>();
+        var added = new Dictionary<string, TaskRequest>(submission.Tasks.Count);
         var ended = new Dictionary<string, EndedTask>();
         foreach (var task in submission.EndedTasks) ended[task.Id] = task;
         foreach (var request in submission.Tasks)
@@ -72,7 +72,7 @@ public sealed partial class TaskQueue
         // Sub-tasks have a higher limit: if they were refused, their parents could not finish, and the queue would stay full.
         if (added.Count == 0) return null;
 
-        var later = added.Values.Count(request => request.StartAt > Now);
+        var later = added.Values.Count(request => request.StartAt > 0 && request.StartAt > Now);
         if (later > 0 && _limits.StoredSleeperCount + later > options.MaxSleeping)
             return new Problem("too-many-sleeping", $"{_limits.StoredSleeperCount} tasks sleep, and the limit is {options.MaxSleeping}. No task was accepted. Submit tasks that start soon, or raise AgentNet:Tasks:MaxSleeping.");
 
@@ -90,7 +90,7 @@ public sealed partial class TaskQueue
         sorted.Clear();
         foreach (var id in added.Values.SelectMany(request => request.Dependencies).Where(id => !added.ContainsKey(id) && !_open.ContainsKey(id)))
         {
-            if (_ended.TryGetValue(id, out var known)) ended[id] = known.Task;
+            if (_ended.Find(id) is { } known) ended[id] = known;
             else if (!ended.ContainsKey(id)) return new Problem("dependency-unknown", $"There is no task '{id}'. Submit it first, or in the same batch.");
         }
 
@@ -121,8 +121,9 @@ public sealed partial class TaskQueue
     /// <summary>Starts a new task, or ends it if one of its dependencies has already failed.</summary>
     private void StartNew(OpenTask task, Dictionary<string, EndedTask> ended)
     {
-        foreach (var id in task.Request.Dependencies)
+        for (var index = 0; index < task.Request.Dependencies.Count; index++)
         {
+            var id = task.Request.Dependencies[index];
             if (!ended.TryGetValue(id, out var dependency) || dependency.State < TaskState.Completed || ConsequenceOf(id, dependency.State, task) is not var (state, problem)) continue;
 
             End(task, state, problem);
@@ -135,7 +136,7 @@ public sealed partial class TaskQueue
 
     private void StartOrWait(OpenTask task)
     {
-        if (task.Request.StartAt > Now) Sleep(task, new TaskSlept { WakeAt = task.Request.StartAt });
+        if (task.Request.StartAt > 0 && task.Request.StartAt > Now) Sleep(task, new TaskSlept { WakeAt = task.Request.StartAt });
         else StartNow(task);
     }
 

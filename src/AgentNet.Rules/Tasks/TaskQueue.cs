@@ -25,15 +25,13 @@ public sealed partial class TaskQueue(
     private readonly SortedSet<OpenTask> _alarms = new(ByAlarm);
     private readonly AgentBalancer _agents = new(agents, options, strategies, random);
     private readonly TaskStatistics _statistics = new();
-    private readonly Dictionary<string, (EndedTask Task, long Place)> _ended = [];
-    private readonly Queue<(string Id, long Place)> _endedInOrder = [];
+    private readonly RecentMessages<EndedTask> _ended = new(EndedTask.Parser, EndedTasksToRemember);
     private List<TaskEvent> _decisions = [];
     private List<TaskInfo> _justEnded = [];
     private List<TaskInfo> _justSlept = [];
     private long _epoch;
     private long _lastAttempt;
     private long _lastNumber;
-    private long _lastPlace;
     private string _node = "";
     private long _awakeAt;
     private long _bootTime;
@@ -134,10 +132,7 @@ public sealed partial class TaskQueue(
     public OpenTask? FindOpen(string taskId) => _open.GetValueOrDefault(taskId);
 
     /// <summary>Returns a task that is open, or has ended or fallen asleep recently.</summary>
-    public EndedTask? Find(string taskId) =>
-        _open.TryGetValue(taskId, out var task)
-            ? EndedTask.Of(task.Info)
-            : _ended.GetValueOrDefault(taskId).Task;
+    public EndedTask? Find(string taskId) => _open.TryGetValue(taskId, out var task) ? EndedTask.Of(task.Info) : _ended.Find(taskId);
 
     public Statistics GetStatistics()
     {
@@ -161,7 +156,7 @@ public sealed partial class TaskQueue(
         // An empty result must not be the list that keeps growing.
         if (list.Count == 0) return [];
         var taken = list;
-        list = [];
+        list = new(taken.Count);
         return taken;
     }
 
@@ -180,7 +175,7 @@ public sealed partial class TaskQueue(
     private void End(OpenTask task, TaskState state, Problem? problem, Payload? result = null)
     {
         EndAlone(task, state, problem, result);
-        if (task.SubTasks.Count == 0 && task.Dependants.Count == 0) return;
+        if (!task.HasSubTasks && !task.HasDependants) return;
 
         var endings = new Queue<OpenTask>([task]);
         while (endings.TryDequeue(out var ended))

@@ -9,8 +9,8 @@ public sealed class RegistryView : IKnownAgents
         new([.. Enumerable.Repeat(AgentBucket.Empty, BucketKey<AgentBucket>.All.Length)]);
 
     private readonly ImmutableArray<AgentBucket> _buckets;
-    private readonly Lazy<ILookup<string, RegisteredAgent>> _byCapability;
-    private readonly Lazy<ILookup<string, RegisteredAgent>> _versionsByCapability;
+    private readonly Lazy<Dictionary<string, RegisteredAgent[]>> _byCapability;
+    private readonly Lazy<Dictionary<string, RegisteredAgent[]>> _versionsByCapability;
     private readonly Lazy<ILookup<string, RegisteredAgent>> _byPool;
     private readonly Lazy<IReadOnlyList<RegisteredAgent>> _placed;
 
@@ -21,10 +21,9 @@ public sealed class RegistryView : IKnownAgents
         _placed = new(() => [.. Agents.Where(agent => agent.Place != "")]);
         _byCapability = new(() => Agents
             .SelectMany(agent => agent.Capabilities, (agent, capability) => (agent, capability))
-            .ToLookup(offer => offer.capability, offer => offer.agent));
-        _versionsByCapability = new(() => _byCapability.Value
-            .SelectMany(offers => offers.DistinctBy(agent => agent.DescriptorHash), (offers, agent) => (offers.Key, agent))
-            .ToLookup(offer => offer.Key, offer => offer.agent));
+            .GroupBy(offer => offer.capability, offer => offer.agent)
+            .ToDictionary(offers => offers.Key, offers => offers.ToArray()));
+        _versionsByCapability = new(() => _byCapability.Value.ToDictionary(offers => offers.Key, offers => offers.Value.DistinctBy(agent => agent.DescriptorHash).ToArray()));
     }
 
     /// <summary>Whether a capability is only for the network itself. Its name begins with a dot, and it is in no list.</summary>
@@ -48,12 +47,12 @@ public sealed class RegistryView : IKnownAgents
     public bool IsSurplus(string id) =>
         SizeOf(AgentId.PoolOf(id)) is > 0 and var size && int.TryParse(id[(id.LastIndexOf('-') + 1)..], out var number) && number > size;
 
-    public IReadOnlyCollection<string> Capabilities => [.. _byCapability.Value.Select(offers => offers.Key).Where(name => !IsInternal(name))];
+    public IReadOnlyCollection<string> Capabilities => [.. _byCapability.Value.Keys.Where(name => !IsInternal(name))];
 
-    public IEnumerable<RegisteredAgent> Offering(string capability) => _byCapability.Value[capability];
+    public IEnumerable<RegisteredAgent> Offering(string capability) => _byCapability.Value.GetValueOrDefault(capability, []);
 
     /// <summary>Returns one agent for each different description of the agents that offer a capability.</summary>
-    internal IEnumerable<RegisteredAgent> VersionsOffering(string capability) => _versionsByCapability.Value[capability];
+    internal RegisteredAgent[] VersionsOffering(string capability) => _versionsByCapability.Value.GetValueOrDefault(capability, []);
 
     /// <summary>The agents that operators have put on a node, which may be gone by now.</summary>
     internal IReadOnlyList<RegisteredAgent> Placed => _placed.Value;

@@ -5,7 +5,7 @@ public sealed class TaskNeeds(DeclaredResources declared, DescriptorStore descri
 {
     /// <summary>Adds the needs of the capability to those of the task. If both name a resource, the larger amount counts.</summary>
     /// <param name="agents">One agent of each version that offers the capability.</param>
-    internal async ValueTask CompleteAsync(TaskRequest task, IEnumerable<RegisteredAgent> agents, CancellationToken cancellationToken)
+    internal async ValueTask CompleteAsync(TaskRequest task, RegisteredAgent[] agents, CancellationToken cancellationToken)
     {
         if (task.Needs.Count > 0) format.Require(Feature.Resources);
 

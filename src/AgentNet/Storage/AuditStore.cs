@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using LinqToDB;
@@ -48,9 +49,12 @@ public sealed class AuditStore
     }
 
     /// <summary>Returns the statements that add rows at the end of the chain. The whole transaction has no effect if another node was faster.</summary>
-    internal async Task<IEnumerable<Statement>> InsertAsync(IReadOnlyCollection<AuditRow> rows, CancellationToken cancellationToken = default)
+    internal async Task<IEnumerable<Statement>> InsertAsync(IReadOnlyCollection<AuditRow> rows, CancellationToken cancellationToken = default) =>
+        InsertAfter(await ReadAsync(db => db.GetTable<AuditRow>().OrderByDescending(row => row.Number).FirstOrDefaultAsync(cancellationToken)), rows);
+
+    /// <summary>Does the same as <see cref="InsertAsync"/>, for a caller that knows a row which exists and is probably the last one.</summary>
+    internal static IEnumerable<Statement> InsertAfter(AuditRow? last, IReadOnlyCollection<AuditRow> rows)
     {
-        var last = await ReadAsync(db => db.GetTable<AuditRow>().OrderByDescending(row => row.Number).FirstOrDefaultAsync(cancellationToken));
         foreach (var row in rows)
         {
             row.Follow(last);
@@ -160,9 +164,11 @@ public sealed class AuditStore
             var task = tasks[index];
             content.ResetWrittenCount();
             content.Write(task.Info);
-            Encoding.UTF8.GetBytes(
-                $"\n{task.Number}\n{task.Id}\n{task.State}\n{task.Capability}\n{task.Agent}\n{task.BatchId}\n{task.ParentId}\n{task.SubmittedAt}\n{task.EndedAt}\n{task.Tenant}\n{task.Labels}", content);
-            SHA256.HashData(content.WrittenSpan, hashes.AsSpan(index * SHA256.HashSizeInBytes));
+            DefaultInterpolatedStringHandler columns =
+                $"\n{task.Number}\n{task.Id}\n{task.State}\n{task.Capability}\n{task.Agent}\n{task.BatchId}\n{task.ParentId}\n{task.SubmittedAt}\n{task.EndedAt}\n{task.Tenant}\n{task.Labels}";
+            Encoding.UTF8.GetBytes(columns.Text, content);
+            columns.Clear();
+            Sha256.Hash(content.WrittenSpan, hashes.AsSpan(index * SHA256.HashSizeInBytes));
         }
 
         return hashes;

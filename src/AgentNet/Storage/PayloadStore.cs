@@ -10,7 +10,7 @@ namespace AgentNet.Storage;
 /// <summary>Puts content into payloads: small payloads contain it, larger ones refer to a row in the store.</summary>
 public sealed class PayloadStore(Database database, PayloadSeal? seal)
 {
-    private const int MaxInlineSize = 16 << 10;
+    internal const int MaxInlineSize = 16 << 10;
     internal const int MaxSize = 64 << 20;
 
     public PayloadStore(Database database)

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using System.Linq.Expressions;
 using LinqToDB;
 using LinqToDB.Async;
@@ -19,8 +20,12 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     private const string ExpiryTime = "expiry-time";
     private const int FastestExpiry = 10;
 
+    // Much shorter than rows of the audit log are kept.
+    private static readonly TimeSpan TimeToKnowAudit = TimeSpan.FromSeconds(1);
+
     private readonly AuditStore _audit = new(database);
     private readonly SignalTables _signals = new(database);
+    private LastWrite? _lastWrite;
 
     public TaskStore(Database database)
         : this(database, logger: null)
@@ -41,7 +46,9 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     public async Task<long> SaveAsync(IReadOnlyList<TaskInfo> tasks, long afterTurn, long turn)
     {
         (tasks, var before, var after) = ReplaceSleepers(tasks);
-        var rows = tasks.Select(ToRow).ToList();
+
+        // Rows in the order of their keys are added at the end of the table.
+        var rows = tasks.Select(ToRow).OrderBy(row => row.Number).ToList();
         var parts = rows.Chunk(RowsAtOnce).ToList();
         try
         {
@@ -61,9 +68,17 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     {
         var ended = rows.Any(row => row.WakeAt != 0) ? [.. rows.Where(row => row.WakeAt == 0)] : rows;
         AuditRow[] audited = ended.Count == 0 ? [] : [AuditStore.Describe(ended)];
-        while (true)
+
+        // Under load, reading the end of the audit log takes as long as storing 50 tasks. The last write is still in the store if its turn is.
+        var known = _lastWrite is { } last && last.Turn == afterTurn && Stopwatch.GetElapsedTime(last.At) < TimeToKnowAudit ? last.Audited : null;
+        for (; ; known = null)
         {
-            if (await database.WriteAsync([.. ChangeTurn(afterTurn, turn), .. await _audit.InsertAsync(audited), .. statements]) > 0) return turn;
+            var audit = known is null ? await _audit.InsertAsync(audited) : AuditStore.InsertAfter(known, audited);
+            if (await database.WriteAsync([.. ChangeTurn(afterTurn, turn), .. audit, .. statements]) > 0)
+            {
+                if (turn > afterTurn && audited is [var row]) _lastWrite = new LastWrite(turn, row, Stopwatch.GetTimestamp());
+                return turn;
+            }
 
             // If the turn is the same, another node was faster to add a row to the audit log.
             if (GetStoredTurn() is var stored && stored != afterTurn) return stored;
@@ -274,6 +289,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         Tenant = TenantId.TenantOf(task.Request.Id),
         WakeAt = task.AsleepSince > 0 ? task.RetryAt : 0,
     };
+
+    private sealed record LastWrite(long Turn, AuditRow Audited, long At);
 
     private sealed class TreeRow
     {

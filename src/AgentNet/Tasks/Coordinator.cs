@@ -14,6 +14,9 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
     private const string StoreLater = "store later";
     private const string StoreAgain = "store again";
 
+    // The next coordinator sends these turns to nodes that have missed them. A node that is further behind reads the store.
+    private const int TurnBytesInSnapshot = 256 << 10;
+
     // Ended tasks are stored together, since each transaction waits for the disk and delays the journal.
     private static readonly TimeSpan StoreDelay = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan StoreRetryDelay = TimeSpan.FromSeconds(1);
@@ -288,7 +291,7 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
     private void Save(CoordinatorSnapshot snapshot)
     {
         snapshot.EpochStarts.Add(_epochStarts);
-        snapshot.RecentTurns.Add(_recentTurns.All);
+        snapshot.RecentTurns.Add(_recentTurns.Newest(TurnBytesInSnapshot));
         SaveSnapshot(snapshot);
     }
 

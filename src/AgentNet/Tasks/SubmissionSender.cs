@@ -1,37 +1,30 @@
-using System.Collections.Concurrent;
-
 namespace AgentNet.Tasks;
 
-/// <summary>
-/// Sends submissions to the coordinator. Those of the same moment share one message: under load, messages cost both sides more than what they contain.
-/// </summary>
-internal sealed class SubmissionSender(IRequiredActor<Coordinator> coordinator, StoreFormat format) : IThreadPoolWorkItem
+/// <summary>Sends submissions to the coordinator. Those of the same moment share one message.</summary>
+internal sealed class SubmissionSender
 {
-    private readonly ConcurrentQueue<Submission> _waiting = [];
-    private bool _isScheduled;
+    private readonly IRequiredActor<Coordinator> _coordinator;
+    private readonly StoreFormat _format;
+    private readonly Gatherer<Submission> _waiting;
+
+    public SubmissionSender(IRequiredActor<Coordinator> coordinator, StoreFormat format) => (_coordinator, _format, _waiting) = (coordinator, format, new(SendAll));
 
     /// <returns>The answer, which can be a <see cref="Problem"/>.</returns>
     public Task<object> SendAsync(SubmitTasks tasks, int size)
     {
         var submission = new Submission(tasks, size);
-        _waiting.Enqueue(submission);
-
-        // Runs after all that the thread pool has to do already, which may add more submissions.
-        if (!Interlocked.Exchange(ref _isScheduled, true)) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        _waiting.Add(submission);
         return submission.Task;
     }
 
-    void IThreadPoolWorkItem.Execute()
+    private void SendAll(List<Submission> together)
     {
-        Interlocked.Exchange(ref _isScheduled, false);
-        var together = new List<Submission>();
-        while (_waiting.TryDequeue(out var next)) together.Add(next);
         foreach (var part in Frame.Divide(together, submission => submission.Size)) _ = SendAsync(part);
     }
 
     private async Task SendAsync(List<Submission> together)
     {
-        if (together.Count > 1 && !format.TryUse(Feature.ManySubmissions))
+        if (together.Count > 1 && !_format.TryUse(Feature.ManySubmissions))
         {
             foreach (var submission in together) _ = SendAsync([submission]);
             return;
@@ -40,8 +33,9 @@ internal sealed class SubmissionSender(IRequiredActor<Coordinator> coordinator, 
         try
         {
             var answer = await TaskClient.AskAsync(
-                coordinator.ActorRef,
+                _coordinator.ActorRef,
                 together is [var single] ? single.Tasks : new SubmitMany { Submissions = { together.Select(submission => submission.Tasks) } },
+                together.Sum(submission => submission.Size),
                 CancellationToken.None);
             for (var index = 0; index < together.Count; index++)
                 together[index].SetResult(answer is ManySubmitted { Answers: var answers } ? answers[index].Accepted ?? (object)answers[index].Refusal : answer);

@@ -26,19 +26,8 @@ public sealed class TaskAdmission(
             return;
         }
 
-        await WaitForOwnAgentAsync(task.Capability, cancellationToken);
-        if (!registry.View.Offering(task.Capability).Any()) await registry.RefreshAsync(cancellationToken);
         var agents = registry.View.VersionsOffering(task.Capability);
-        if (!agents.Any())
-        {
-            if (catalog.Unavailable.TryGetValue(task.Capability, out var lacks)) throw new AgentNetException("unknown-capability", $"No agent offers '{task.Capability}'. {lacks}");
-
-            var known = registry.View.Capabilities;
-            throw new AgentNetException("unknown-capability", known.Count == 0
-                ? $"No agent is registered yet, so '{task.Capability}' is not available. Start an agent, or try again in a moment."
-                : $"No agent offers '{task.Capability}'{NearestName.Suggest(task.Capability, known)}");
-        }
-
+        if (agents.Length == 0) agents = await WaitForAgentsAsync(task.Capability, cancellationToken);
         if (AgentId.IsConversation(task.Agent) && registry.View.FindPool(AgentId.PoolOf(task.Agent)) is { IsWorker: true } worker)
             throw new AgentNetException("invalid-request", $"{worker.Name} is a worker, and workers have no conversations. Leave out '@' and the name after it.");
 
@@ -58,11 +47,19 @@ public sealed class TaskAdmission(
         throw new AgentNetException("schema-violation", $"The input of '{task.Capability}' does not fit its schema: {violation}");
     }
 
-    /// <summary>A program may submit tasks right after its start, before its own agents are registered.</summary>
-    private async ValueTask WaitForOwnAgentAsync(string capability, CancellationToken cancellationToken)
+    /// <summary>Finds agents that this node does not know yet. A program may submit tasks right after its start, before its own agents are registered.</summary>
+    private async Task<RegisteredAgent[]> WaitForAgentsAsync(string capability, CancellationToken cancellationToken)
     {
-        if (!registry.View.Offering(capability).Any() && catalog.Agents.Any(agent => agent.Descriptor.Capabilities.Any(offered => offered.Name == capability)))
+        if (catalog.Agents.Any(agent => agent.Descriptor.Capabilities.Any(offered => offered.Name == capability)))
             await registry.WaitUntilAsync(() => registry.View.Offering(capability).Any(), TimeToStart, cancellationToken);
+        if (!registry.View.Offering(capability).Any()) await registry.RefreshAsync(cancellationToken);
+        if (registry.View.VersionsOffering(capability) is { Length: > 0 } agents) return agents;
+        if (catalog.Unavailable.TryGetValue(capability, out var lacks)) throw new AgentNetException("unknown-capability", $"No agent offers '{capability}'. {lacks}");
+
+        var known = registry.View.Capabilities;
+        throw new AgentNetException("unknown-capability", known.Count == 0
+            ? $"No agent is registered yet, so '{capability}' is not available. Start an agent, or try again in a moment."
+            : $"No agent offers '{capability}'{NearestName.Suggest(capability, known)}");
     }
 
     /// <summary>Makes a task depend on the tasks whose results its input refers to. The inputs of sub-tasks are taken as they are, since agents may pass on text from anyone.</summary>

@@ -57,8 +57,10 @@ public sealed partial class TaskClient(
             var named = new List<string>();
             foreach (var task in tasks)
                 if (task.Id != "") named.Add(tenant.Enter(task.Id));
-            foreach (var task in requests) named.AddRange(task.Dependencies);
+            foreach (var task in requests)
+                if (task.Dependencies.Count > 0) named.AddRange(task.Dependencies);
             if (named.Count > 0) submission.EndedTasks.Add(await _ended.FindAsync(named, cancellationToken));
+            if (submission.EndedTasks.Count > 0) size = submission.CalculateSize();
             var accepted = Open<TasksSubmitted>(await _submissions.SendAsync(submission, size).WaitAsync(cancellationToken)).Tasks;
             return tenant.Name == "" ? accepted : [.. accepted.Select(tenant.Leave)];
         }
@@ -246,8 +248,10 @@ public sealed partial class TaskClient(
 
     private static TaskRequest Identify(TaskRequest task)
     {
-        var request = task.Clone();
-        if (request.Id == "") request.Id = Guid.CreateVersion7().ToString("n");
+        // Clone would create each list twice.
+        var request = new TaskRequest();
+        request.MergeFrom(task);
+        if (request.Id == "") request.Id = NewTaskId.Create();
         request.TraceParent = Activity.Current?.Id ?? request.TraceParent;
         Tenant.Current.Enter(request);
         return request;
@@ -266,7 +270,9 @@ public sealed partial class TaskClient(
     /// <summary>Stores a large input with its own task. A payload of another task, such as its result, would be deleted with that one.</summary>
     private async ValueTask StoreInputAsync(TaskRequest task, CancellationToken cancellationToken)
     {
-        if (task.Input is { BodyCase: Payload.BodyOneofCase.Inline } || (task.Input?.Stored is { } stored && stored.Owner != task.Id))
+        if (task.Input is { SealedFor: "", BodyCase: Payload.BodyOneofCase.Inline, Inline.Length: <= PayloadStore.MaxInlineSize })
+            task.Input = payloads.Seal(task.Id, task.Input);
+        else if (task.Input is { BodyCase: Payload.BodyOneofCase.Inline } || (task.Input?.Stored is { } stored && stored.Owner != task.Id))
             task.Input = await payloads.SaveAsync(task.Id, await payloads.ReadAsync(task.Input, cancellationToken), task.Input.ContentType, cancellationToken);
     }
 
@@ -276,9 +282,13 @@ public sealed partial class TaskClient(
         Open<T>(await AskAsync(singleton, command, cancellationToken));
 
     /// <summary>Sends a command to a cluster singleton, and repeats it while the singleton moves. The answer can be a <see cref="Problem"/>.</summary>
-    internal static async Task<object> AskAsync(IActorRef singleton, object command, CancellationToken cancellationToken)
+    internal static Task<object> AskAsync(IActorRef singleton, object command, CancellationToken cancellationToken) =>
+        AskAsync(singleton, command, ((IMessage)command).CalculateSize(), cancellationToken);
+
+    /// <param name="size">The size of the command in bytes.</param>
+    internal static async Task<object> AskAsync(IActorRef singleton, object command, int size, CancellationToken cancellationToken)
     {
-        if (((IMessage)command).CalculateSize() is > MaxMessageBytes and var size)
+        if (size > MaxMessageBytes)
             throw new AgentNetException("payload-too-large", $"The request has {size} bytes, and the limit for a message between nodes is {MaxMessageBytes}. Shorten its texts.");
 
         // A node that was removed from the cluster must stop waiting here, since it gets no answer any more and can only end when its requests have ended.

@@ -3,20 +3,16 @@ namespace AgentNet.Tasks;
 /// <summary>The newest results of tasks, on every node, and the requests that wait for others. The <see cref="TaskFeed"/> adds the results.</summary>
 public sealed class TaskResults(TimeProvider clock)
 {
-    private const int ResultsToKeep = 50_000;
-    private const int ResultBytesToKeep = 32 << 20;
+    private const int ResultsToKeep = 25_000;
+    private const int ResultBytesToKeep = 16 << 20;
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
-
-    // Kept as bytes, which need a third of the memory. Few of them are ever read.
-    private readonly Dictionary<string, byte[]> _results = [];
-    private readonly Queue<string> _inOrder = [];
+    private readonly RecentMessages<TaskEnded> _results = new(TaskEnded.Parser, ResultsToKeep, ResultBytesToKeep);
     private readonly Dictionary<string, List<Waiter>> _waiting = [];
     private ITimer? _timer;
     private long _nextEnd = long.MaxValue;
-    private int _bytes;
 
     private long Now => (long)clock.GetElapsedTime(0).TotalMilliseconds;
 
@@ -25,7 +21,7 @@ public sealed class TaskResults(TimeProvider clock)
     {
         lock (_lock)
         {
-            if (_results.TryGetValue(taskId, out var result)) return Task.FromResult<TaskEnded?>(TaskEnded.Parser.ParseFrom(result));
+            if (_results.Find(taskId) is { } result) return Task.FromResult<TaskEnded?>(result);
 
             var waiter = new Waiter(Now + (long)atMost.TotalMilliseconds);
             if (_waiting.TryGetValue(taskId, out var others)) others.Add(waiter);
@@ -40,17 +36,15 @@ public sealed class TaskResults(TimeProvider clock)
 
     internal void Add(string taskId, TaskEnded result)
     {
-        var bytes = result.ToByteArray();
+        List<Waiter>? waiters;
         lock (_lock)
         {
-            Forget(taskId);
-            _results.Add(taskId, bytes);
-            _inOrder.Enqueue(taskId);
-            _bytes += bytes.Length;
-            while (_inOrder.Count > ResultsToKeep || _bytes > ResultBytesToKeep) Forget(_inOrder.Dequeue());
-            if (!_waiting.Remove(taskId, out var waiters)) return;
-            foreach (var waiter in waiters) waiter.SetResult(result);
+            _results.Add(taskId, result);
+            if (!_waiting.Remove(taskId, out waiters)) return;
         }
+
+        // Not in the lock, for which each of these requests may ask next.
+        foreach (var waiter in waiters) waiter.SetResult(result);
     }
 
     /// <summary>Removes the content of results, and keeps how the tasks ended.</summary>
@@ -58,22 +52,13 @@ public sealed class TaskResults(TimeProvider clock)
     {
         lock (_lock)
         {
-            foreach (var id in taskIds.Distinct())
-            {
-                if (!_results.TryGetValue(id, out var result)) continue;
-                _results[id] = new TaskEnded(TaskEnded.Parser.ParseFrom(result)) { Result = null, Problem = null }.ToByteArray();
-                _bytes += _results[id].Length - result.Length;
-            }
+            foreach (var id in taskIds)
+                if (_results.Find(id) is { } result) _results.Add(id, new TaskEnded(result) { Result = null, Problem = null });
         }
     }
 
     /// <summary>Ends all waits, because this node has missed results.</summary>
     internal void Miss() => EndUntil(long.MaxValue);
-
-    private void Forget(string taskId)
-    {
-        if (_results.Remove(taskId, out var forgotten)) _bytes -= forgotten.Length;
-    }
 
     private void EndLate()
     {

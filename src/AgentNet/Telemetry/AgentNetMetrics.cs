@@ -78,8 +78,8 @@ public sealed class AgentNetMetrics
             if (task.Attempts.Count > 0 && task.Request.Dependencies.Count == 0)
                 _queueDuration.Record((task.Attempts[0].AssignedAt - task.SubmittedAt) / 1000.0, capability);
             if (task.Request.ParentId == "" && task.Usage is { Cost: > 0 } usage) _cost.Add(usage.Cost, capability);
-            foreach (var attempt in task.Attempts)
-                if (attempt.IsLost) _lostAttempts.Add(1, Reason(attempt.Problem?.Code));
+            for (var index = 0; index < task.Attempts.Count; index++)
+                if (task.Attempts[index] is { IsLost: true } attempt) _lostAttempts.Add(1, Reason(attempt.Problem?.Code));
         }
     }
 

@@ -82,6 +82,16 @@ public sealed class AuditedTasksTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Rows_that_other_nodes_add_between_ended_tasks_stay_in_the_chain()
+    {
+        await _audit.AppendAsync([AuditRow.Of(new AuditEntry("agents.pause", "greeter"), Now)]);
+        (await _tasks.SaveAsync([Ended(50)], 20, 21)).ShouldBe(21);
+
+        var report = await AuditVerifier.VerifyAsync(_audit);
+        (report.Rows, report.Tasks, report.Problems.Count).ShouldBe((22, 41, 0));
+    }
+
+    [Fact]
     public async Task The_last_end_of_a_task_counts()
     {
         var again = Ended(4);

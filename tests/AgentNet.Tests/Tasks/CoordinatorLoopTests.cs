@@ -2,6 +2,7 @@ using AgentNet.Balancing;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
+using Google.Protobuf;
 
 namespace AgentNet.Tests.Tasks;
 
@@ -57,6 +58,19 @@ public sealed class CoordinatorLoopTests
         loop.Finish(loop.NextWrite()!);
         loop.FinishStoring(loop.BeginStoring()!.Value.Turn);
         loop.BeginLooking().ShouldNotBeNull();
+    }
+
+    [Fact]
+    public void Turns_of_any_size_are_written_as_Protobuf_does_it()
+    {
+        var loop = CreateLoop(new TaskOptions());
+        for (var length = 1; length < 2_000_000; length *= 10)
+            loop.Receive(new SubmitTasks { Tasks = { new TaskRequest { Id = $"{length}", Capability = "echo", Name = new string('ä', length) } } }, _ => { });
+
+        var turns = loop.NextWrite()!.Turns;
+
+        turns.Count.ShouldBe(2);
+        foreach (var turn in turns) turn.Write().SequenceEqual(turn.ToByteArray()).ShouldBeTrue();
     }
 
     private static CoordinatorLoop CreateLoop(TaskOptions options, RegistryView? agents = null, Action<RunAttempt>? sendToAgent = null)
