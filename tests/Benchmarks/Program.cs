@@ -75,9 +75,9 @@ static async Task MeasureTasksAsync(TaskClient tasks)
     Print("one at a time, idle node", $"{median:0.0} ms median, {p99:0.0} ms p99");
     Print("one by one, 50 in flight", $"{await Measure.RateAsync(50, () => tasks.RunAsync(NewTask("echo"))):0} tasks/s");
     Print("one by one, 200 in flight", $"{await Measure.RateAsync(200, () => tasks.RunAsync(NewTask("echo"))):0} tasks/s");
-    Print("the same with ids in order", $"{await Measure.RateAsync(200, () => tasks.RunAsync(NewTask("echo", $"{Guid.CreateVersion7()}"))):0} tasks/s");
-    Print("the same with random ids", $"{await Measure.RateAsync(200, () => tasks.RunAsync(NewTask("echo", $"{Guid.NewGuid()}"))):0} tasks/s");
     Print("in batches of 100", $"{100 * await Measure.RateAsync(8, () => RunBatchAsync(tasks, 100)):0} tasks/s");
+    Print("200 in flight, own ids in order", $"{await Measure.RateAsync(200, () => tasks.RunAsync(NewTask("echo", $"{Guid.CreateVersion7()}"))):0} tasks/s");
+    Print("200 in flight, own random ids", $"{await Measure.RateAsync(200, () => tasks.RunAsync(NewTask("echo", $"{Guid.NewGuid()}"))):0} tasks/s");
 }
 
 static async Task<int> GrowAsync(Func<string, int, Task> measure, string count)
