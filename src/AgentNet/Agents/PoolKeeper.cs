@@ -8,6 +8,7 @@ public sealed class PoolKeeper : ReceiveActor, IWithTimers
     private static readonly TimeSpan BetweenPortions = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(2);
 
+    private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly AgentCatalog _catalog;
     private readonly AgentRegistry _registry;
     private readonly AgentNetOptions _options;
@@ -18,7 +19,7 @@ public sealed class PoolKeeper : ReceiveActor, IWithTimers
         Receive<Look>(_ =>
         {
             var missing = FindMissing();
-            foreach (var id in missing.Shuffle().Take(Portion).Concat(FindKnown().Select(agent => agent.Id).Shuffle().Take(Portion)).Distinct())
+            foreach (var id in missing.Shuffle().Take(Portion).Concat(FindOwn().Shuffle().Take(Portion)).Distinct())
                 regions.RegionOf(id).Tell(new WakeAgent { AgentId = id });
             Timers.StartSingleTimer("look", new Look(), missing.Count > 0 ? BetweenPortions : BetweenLooks);
         });
@@ -32,7 +33,7 @@ public sealed class PoolKeeper : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Self.Tell(new Look());
-        Cluster.Get(Context.System).Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberRemoved));
+        _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberRemoved));
     }
 
     /// <summary>Finds agents that have never started, and those whose node is gone. The size of a pool is known once its first agent has started.</summary>
@@ -42,7 +43,18 @@ public sealed class PoolKeeper : ReceiveActor, IWithTimers
         .. FindKnown().Where(agent => _registry.NodeNameOf(agent) is null).Select(agent => agent.Id),
     ];
 
-    /// <summary>Agents that run get the message too: they correct their entry in the registry, or stop when their pool has become smaller.</summary>
+    /// <summary>
+    /// Finds the agents that the registry lists on this node, or on one that is leaving or cannot be reached. Those that sharding has moved then start on
+    /// their new node. The others correct their entry in the registry, or stop when their pool has become smaller.
+    /// </summary>
+    private IEnumerable<string> FindOwn()
+    {
+        var state = _cluster.State;
+        var others = state.Members.Except(state.Unreachable).Where(member => member.Status == MemberStatus.Up && member.UniqueAddress != _cluster.SelfUniqueAddress)
+            .Select(member => NodeId.Of(member.UniqueAddress)).ToHashSet();
+        return FindKnown().Where(agent => !others.Contains(agent.Node)).Select(agent => agent.Id);
+    }
+
     private IEnumerable<RegisteredAgent> FindKnown() => _registry.View.Agents.Where(agent => agent.Service == _options.Service);
 
     private sealed record Look;

@@ -45,7 +45,7 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
         // Members with another status are leaving the cluster already.
         var state = _cluster.State;
         var members = state.Members.Where(member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting)).ToList();
-        var ids = _unreachable.FindLost([.. members.Order(OldestFirst).Select(member => See(member, state))], _clock.Elapsed);
+        var ids = _unreachable.FindLost(state.Unreachable.IsEmpty ? [] : [.. members.Order(OldestFirst).Select(member => See(member, state))], _clock.Elapsed);
         var lost = members.FindAll(member => ids.Contains(IdOf(member)));
         if (_settings.DownAllWhenUnstable > TimeSpan.Zero && _unreachable.UnstableFor > _settings.DowningStableAfter + _settings.DownAllWhenUnstable)
         {

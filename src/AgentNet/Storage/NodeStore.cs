@@ -1,5 +1,6 @@
 using LinqToDB;
 using LinqToDB.Async;
+using LinqToDB.Data;
 
 namespace AgentNet.Storage;
 
@@ -30,8 +31,10 @@ internal sealed class NodeStore(Database database)
     }
 
     /// <summary>Whether a node that was added still belongs to the network.</summary>
-    public Task<bool> IsMemberAsync(string node, CancellationToken cancellationToken = default) =>
-        database.ReadAsync(db => db.GetTable<NodeRow>().AnyAsync(row => row.Id == node && row.IsRemoved == 0, cancellationToken));
+    public Task<bool> IsMemberAsync(string node, CancellationToken cancellationToken = default) => database.ReadAsync(async db =>
+
+        // Each node asks this every second. As an expression, the query would take several times as long.
+        await db.ExecuteAsync<long>("SELECT COUNT(*) FROM nodes WHERE id = @node AND is_removed = 0", cancellationToken, new DataParameter("node", node)) > 0);
 
     /// <summary>Returns the last known addresses of the nodes, as HOST:PORT.</summary>
     public async Task<IReadOnlyList<string>> FindAddressesAsync(CancellationToken cancellationToken = default)
