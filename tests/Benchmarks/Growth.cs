@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Benchmarks;
 
-/// <summary>Measures the memory and speed of a node with more and more agents, conversations, tasks or nodes.</summary>
+/// <summary>Measures the memory and speed of a node with more and more agents, conversations or tasks.</summary>
 internal static class Growth
 {
     private const int BatchSize = 1000;
@@ -48,16 +48,6 @@ internal static class Growth
         await app.StopAsync();
     }
 
-    /// <summary>Runs all nodes in this process, so each takes less memory than it would alone.</summary>
-    public static async Task MeasureNodesAsync(string folder, int count)
-    {
-        // So many nodes on one machine miss heartbeats, and would otherwise remove each other.
-        var patience = ("akka:cluster:failure-detector:acceptable-heartbeat-pause", "30s");
-        var clock = Stopwatch.StartNew();
-        var nodes = await BenchmarkNode.StartNetworkAsync(folder, postgres: null, count, patience);
-        await PrintAsync(nodes[^1], folder, $"{count:n0} nodes", $"one network after {clock.Elapsed.TotalSeconds:0} s", () => new TaskRequest { Capability = "echo" });
-    }
-
     /// <summary>Runs tasks, and returns how many ended per second.</summary>
     private static async Task<double> RunAsync(WebApplication app, int count, Func<int, TaskRequest> create)
     {
@@ -70,19 +60,21 @@ internal static class Growth
         return count / clock.Elapsed.TotalSeconds;
     }
 
-    public static async Task PrintAsync(WebApplication app, string folder, string what, string how, Func<TaskRequest> create)
+    /// <param name="others">Other processes whose processor time and memory count too.</param>
+    public static async Task PrintAsync(WebApplication app, string folder, string what, string how, Func<TaskRequest> create, params IEnumerable<Process> others)
     {
         // Idle conversations are unloaded after a minute.
         await Task.Delay(TimeSpan.FromSeconds(70));
         GC.Collect();
         using var process = Process.GetCurrentProcess();
-        var before = process.TotalProcessorTime;
+        List<Process> all = [process, .. others];
+        var before = all.Sum(one => one.TotalProcessorTime.TotalSeconds);
         await Task.Delay(Quiet);
-        process.Refresh();
-        var processor = (process.TotalProcessorTime - before) / Quiet;
+        all.ForEach(one => one.Refresh());
+        var processor = (all.Sum(one => one.TotalProcessorTime.TotalSeconds) - before) / Quiet.TotalSeconds;
         var disk = new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length) >> 20;
         var (median, p99) = await Measure.LatencyAsync(() => app.Services.GetRequiredService<TaskClient>().RunAsync(WithInput(create())));
-        Console.WriteLine($"{what}: {how}, {processor:0.0%} of a core when idle, {process.WorkingSet64 >> 20} MB of memory, {disk} MB of disk, a task takes {median:0.0} ms ({p99:0.0} ms p99)");
+        Console.WriteLine($"{what}: {how}, {processor:0.0%} of a core when idle, {all.Sum(one => one.WorkingSet64) >> 20} MB of memory, {disk} MB of disk, a task takes {median:0.0} ms ({p99:0.0} ms p99)");
     }
 
     public static TaskRequest WithInput(TaskRequest task)

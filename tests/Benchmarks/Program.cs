@@ -13,17 +13,18 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks -- cost
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
 //   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants NUMBER
-// The program also starts itself again, as an HTTP client and as a node whose restart is measured.
+// The program also starts itself again, as an HTTP client, as a node whose restart is measured, and for more nodes than fit into a process.
 return args switch
 {
     ["client", var url] => await PostAsync(url),
     ["restart", var folder, ..] => await RestartAsync(folder, args.ElementAtOrDefault(2)),
+    ["join", var folder, var seed, var running, var count] => await ManyNodes.JoinAsync(folder, seed, int.Parse(running, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture)),
     ["agents", var count] => await GrowAsync(Growth.MeasureAgentsAsync, count),
     ["conversations", var count] => await GrowAsync(Growth.MeasureConversationsAsync, count),
     ["tasks", var count] => await GrowAsync(Growth.MeasureTasksAsync, count),
     ["sleepers", var count] => await GrowAsync(SleepingTasks.MeasureAsync, count),
     ["sleepers", var count, "--signals"] => await GrowAsync(SleepingTasks.MeasureSignalsAsync, count),
-    ["nodes", var count] => await GrowAsync(Growth.MeasureNodesAsync, count),
+    ["nodes", var count] => await GrowAsync(ManyNodes.MeasureAsync, count),
     ["tenants", var count] => CompareTenants(count),
     ["cost"] => await MeasureCostAsync(),
     ["network", var connection] => await GrowAsync((folder, _) => MeasureNetworkAsync(folder, connection), "3"),
