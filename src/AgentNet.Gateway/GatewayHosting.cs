@@ -72,11 +72,11 @@ public static class GatewayHosting
     public static WebApplication MapAgentNet(this WebApplication app)
     {
         app.CheckExposure();
-        app.UseRateLimiter();
+        var limit = app.UseRequestLimits();
         app.UseWebSockets();
         var all = app.MapGroup("").CheckPermissions();
-        var limited = all.MapGroup("").RequireRateLimiting(RequestLimit.Policy).WithDecodedPathValues().WithTenant();
-        var api = limited.MapGroup("/v1").AddEndpointFilter<ProblemFilter>();
+        var limited = all.MapGroup("").WithMetadata(limit).WithDecodedPathValues().WithTenant();
+        var api = new ApiRoutes(limited).MapGroup("/v1").AddEndpointFilter<ProblemFilter>();
         api.RequireAccess();
         About("tasks", Permission.Use).ForTenants().MapTasks();
         About("batches", Permission.Use).ForTenants().MapBatches();

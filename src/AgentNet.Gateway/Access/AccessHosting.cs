@@ -3,6 +3,8 @@ using AgentNet.Security;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.Extensions.Options;
 
 namespace AgentNet.Gateway.Access;
 
@@ -39,7 +41,7 @@ internal static class AccessHosting
             });
         }
 
-        builder.Services.AddAuthorization().AddRateLimiter(limits => limits.AddPolicy<string, RequestLimit>(RequestLimit.Policy));
+        builder.Services.AddAuthorization().AddRateLimiter().AddSingleton<RequestLimit>();
 
         // The node's own certificate serves HTTPS too, unless the configuration names another.
         var kestrel = builder.Configuration.GetSection("Kestrel").AsEnumerable().ToList();
@@ -58,6 +60,16 @@ internal static class AccessHosting
                     (tls.ServerCertificateSelectionCallback, tls.ServerCertificateContext) = (null, server.ApplicationServices.GetRequiredService<NodeCertificate>().Shown);
             }
         }));
+    }
+
+    /// <summary>Applies the limits that the application has for its own endpoints, and returns the one for ours.</summary>
+    public static RequestLimit UseRequestLimits(this WebApplication app)
+    {
+        if (app.Services.GetServices<IConfigureOptions<RateLimiterOptions>>().Any()) app.UseRateLimiter();
+
+        var limit = app.Services.GetRequiredService<RequestLimit>();
+        app.Use(limit.InvokeAsync);
+        return limit;
     }
 
     /// <summary>Lets only clients in that have the permission which the endpoint requires.</summary>

@@ -1,32 +1,46 @@
 using System.Security.Claims;
-using System.Threading.RateLimiting;
 using AgentNet.Gateway.A2A;
 using AgentNet.Gateway.Mcp;
-using Microsoft.AspNetCore.RateLimiting;
 
 namespace AgentNet.Gateway.Access;
 
-/// <summary>Limits each client to <see cref="GatewayOptions.RequestsPerSecond"/>, so that no client can block the others.</summary>
-internal sealed class RequestLimit(GatewayOptions options) : IRateLimiterPolicy<string>
+/// <summary>
+/// Limits each client to <see cref="GatewayOptions.RequestsPerSecond"/>, so that no client can block the others. It applies to the endpoints that have
+/// it as metadata. The rate limiter of ASP.NET Core would wake an idle node ten times a second.
+/// </summary>
+internal sealed class RequestLimit(GatewayOptions options, TimeProvider clock)
 {
-    public const string Policy = "AgentNet";
-
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    public Func<OnRejectedContext, CancellationToken, ValueTask> OnRejected => async (rejected, _) =>
+    private readonly Dictionary<string, long> _requests = [];
+    private long _countedSince;
+
+    public Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
-        var http = rejected.HttpContext;
+        // A node without keys has no limit: it serves only programs on its own machine, which could also stop it.
+        if (!options.HasSignIn || http.GetEndpoint()?.Metadata.GetMetadata<RequestLimit>() is null || TryCount(ClientOf(http))) return next(http);
+
         http.RequestServices.GetRequiredService<ClientRefusals>().Count(http.User);
         http.Response.Headers.RetryAfter = $"{Second.TotalSeconds}";
         var problem = new Problem(
             "too-many-requests", $"You have made more than {options.RequestsPerSecond} requests in a second. Wait for a second, and submit many tasks as a batch.");
-        await Answer(http.Request.Path, problem).ExecuteAsync(http);
-    };
+        return Answer(http.Request.Path, problem).ExecuteAsync(http);
+    }
 
-    /// <summary>Returns the limit of a client. A node without keys has none: it serves only programs on its own machine, which could also stop it.</summary>
-    public RateLimitPartition<string> GetPartition(HttpContext http) => options.HasSignIn
-        ? RateLimitPartition.GetFixedWindowLimiter(ClientOf(http), _ => new FixedWindowRateLimiterOptions { PermitLimit = options.RequestsPerSecond, Window = Second })
-        : RateLimitPartition.GetNoLimiter("");
+    /// <summary>Counts a request, and returns whether the client is within its limit.</summary>
+    internal bool TryCount(string client)
+    {
+        lock (_requests)
+        {
+            if (clock.GetElapsedTime(_countedSince) >= Second)
+            {
+                _requests.Clear();
+                _countedSince = clock.GetTimestamp();
+            }
+
+            return (_requests[client] = _requests.GetValueOrDefault(client) + 1) <= options.RequestsPerSecond;
+        }
+    }
 
     /// <summary>Identifies a client by the subject of its token, since people may have the same name, or else by its key, or by its address if it has not signed in.</summary>
     private static string ClientOf(HttpContext http) => http.User.Identity is { IsAuthenticated: true } client

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Threading.Channels;
 
 namespace AgentNet.Audit;
 
@@ -15,6 +16,7 @@ public sealed class AuditLog(AuditStore store, Database database, TimeProvider c
     private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly SemaphoreSlim _writing = new(1);
+    private readonly Channel<bool> _hasRows = Channel.CreateBounded<bool>(1);
     private readonly Lock _lock = new();
     private OrderedDictionary<AuditEntry, AuditRow> _waiting = [];
     private bool _hasFailed;
@@ -30,6 +32,8 @@ public sealed class AuditLog(AuditStore store, Database database, TimeProvider c
             if (_waiting.TryGetValue(entry, out var row)) row.Count++;
             else _waiting.Add(entry, AuditRow.Of(entry, clock.GetUtcNow()));
         }
+
+        _hasRows.Writer.TryWrite(true);
     }
 
     /// <summary>Finds rows, the newest first, including what this node has recorded until now.</summary>
@@ -54,8 +58,11 @@ public sealed class AuditLog(AuditStore store, Database database, TimeProvider c
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(WriteInterval, clock);
-        while (await timer.WaitForNextTickAsync(stoppingToken)) await TryWriteAsync(stoppingToken);
+        while (_hasFailed || await _hasRows.Reader.ReadAsync(stoppingToken))
+        {
+            await Task.Delay(WriteInterval, clock, stoppingToken);
+            await TryWriteAsync(stoppingToken);
+        }
     }
 
     private async Task TryWriteAsync(CancellationToken cancellationToken)

@@ -25,7 +25,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
     /// <summary>Returns the worst findings first; none when nothing is wrong.</summary>
     public async Task<IReadOnlyList<Finding>> FindAsync(CancellationToken cancellationToken = default) => (await ReadAsync(cancellationToken)).Findings;
 
-    /// <param name="withTasks">Whether to search the database for tasks that failed. Otherwise those of the last reading are returned.</param>
+    /// <param name="withTasks">Whether to search the database for tasks and schedules that failed. Otherwise those of the last reading are returned.</param>
     internal async Task<NetworkHealth> ReadAsync(CancellationToken cancellationToken, bool withTasks = true)
     {
         var (last, (statistics, problem)) = (_last, await AskCoordinatorAsync(cancellationToken));
@@ -41,7 +41,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             problem,
             _history,
             failures,
-            crashing) { Schedules = problem is null && schedules is not null ? await FindSchedulesAsync(schedules, cancellationToken) : last.Schedules };
+            crashing) { Schedules = withTasks && problem is null && schedules is not null ? await FindSchedulesAsync(schedules, cancellationToken) : last.Schedules };
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

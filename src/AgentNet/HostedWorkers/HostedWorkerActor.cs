@@ -8,6 +8,9 @@ internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan CleaningInterval = TimeSpan.FromSeconds(10);
 
+    // For nodes without hosted workers. Only a new manager needs their report, and the proxy keeps it until that manager has started.
+    private static readonly TimeSpan EmptyReportInterval = TimeSpan.FromSeconds(2);
+
     private readonly WorkerHost _host;
     private readonly bool _hasContainers;
 
@@ -26,6 +29,7 @@ internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers
         {
             host.CheckMemory();
             if (host.IsReady) manager.ActorRef.Tell(host.Report(node));
+            Timers.StartSingleTimer("report", new SendReport(), host.IsReady && options.HostedWorkers.Count == 0 ? EmptyReportInterval : ReportInterval);
         });
         Receive<InstanceOrder>(host.Follow);
 
@@ -39,7 +43,7 @@ internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer("report", new SendReport(), ReportInterval);
+        Timers.StartSingleTimer("report", new SendReport(), ReportInterval);
         if (_hasContainers) Timers.StartPeriodicTimer("clean", new RemoveLeftovers(), CleaningInterval);
     }
 

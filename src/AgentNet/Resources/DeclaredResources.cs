@@ -15,6 +15,7 @@ public sealed class DeclaredResources(ActorSystem system, AgentNetOptions option
 
     private readonly Cluster _cluster = Cluster.Get(system);
     private readonly ConcurrentDictionary<string, long> _goneSince = [];
+    private readonly TaskCompletionSource _anyDeclared = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IReadOnlyDictionary<string, string> _known = new Dictionary<string, string>();
 
     /// <summary>Returns the resources of each node that has any, including those that have left recently.</summary>
@@ -29,6 +30,9 @@ public sealed class DeclaredResources(ActorSystem system, AgentNetOptions option
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var watching = WatchAsync(stoppingToken);
+
+        // Most networks have no resources, and their nodes need not wake up for them.
+        if (options.ReadResources().Count == 0) await _anyDeclared.Task.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (!stoppingToken.IsCancellationRequested)
         {
             try
@@ -49,7 +53,10 @@ public sealed class DeclaredResources(ActorSystem system, AgentNetOptions option
     private async Task WatchAsync(CancellationToken cancellationToken)
     {
         await foreach (var entry in state.WatchAsync(Key, cancellationToken))
+        {
             _known = entry?.Names.ToDictionary(name => name, name => entry.Get<string>(name) ?? "") ?? [];
+            if (_known.Count > 0) _anyDeclared.TrySetResult();
+        }
     }
 
     /// <summary>Writes what this node declares, and forgets nodes that have been away for too long.</summary>

@@ -5,7 +5,8 @@ namespace AgentNet.Schedules;
 /// of the program: the oldest one with the newest version. So schedules of a newer version disappear when it is rolled back.
 /// </summary>
 internal sealed class ScheduleRegistration(
-    AgentCatalog catalog, AgentNetOptions options, ScheduleClient schedules, ScheduleStore store, StoreFormat format, ActorSystem system, TimeProvider clock, ILogger<ScheduleRegistration> log) : BackgroundService
+    AgentCatalog catalog, AgentNetOptions options, ScheduleClient schedules, ScheduleStore store, StoreFormat format, ActorSystem system, AgentRegistry registry, TimeProvider clock,
+    ILogger<ScheduleRegistration> log) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
@@ -17,12 +18,10 @@ internal sealed class ScheduleRegistration(
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), clock);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
+            timer.Period = Interval;
             try
             {
-                if (!IsResponsible()) continue;
-
-                timer.Period = Interval;
-                await RegisterAsync(stoppingToken);
+                if (await registry.WaitUntilAsync(IsResponsible, Interval, stoppingToken)) await RegisterAsync(stoppingToken);
             }
             catch (Exception failure) when (failure is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
             {

@@ -43,6 +43,23 @@ public sealed class AuditLogTests : IDisposable
     }
 
     [Fact]
+    public async Task A_row_that_cannot_be_written_is_tried_again_although_no_other_follows()
+    {
+        var clock = new CountingClock();
+        using var log = new AuditLog(_store, _database, clock, NullLogger<AuditLog>.Instance);
+        await _database.WriteAsync([$"ALTER TABLE audit RENAME TO away"]);
+        await log.StartAsync(default);
+
+        log.Record(new AuditEntry("agents.pause", "greeter-1"));
+        await TestNetwork.UntilAsync(() => clock.Timers > 1);
+        await _database.WriteAsync([$"ALTER TABLE away RENAME TO audit"]);
+
+        await TestNetwork.UntilAsync(async () => (await _store.FindAsync(new FindAudit())).Count > 0);
+        await log.StopAsync(default);
+        (await FindAsync(new FindAudit())).ShouldBe(["agents.pause"]);
+    }
+
+    [Fact]
     public async Task A_client_that_keeps_asking_does_not_fill_the_log()
     {
         for (var request = 0; request < 1000; request++) _log.Record(new AuditEntry("tasks.get", "", "sign-in-required") { Client = "10.0.0.7" });
@@ -129,4 +146,15 @@ public sealed class AuditLogTests : IDisposable
     private AuditLog CreateLog() => new(new AuditStore(_database), _database, _clock, NullLogger<AuditLog>.Instance);
 
     private async Task<IEnumerable<string>> FindAsync(FindAudit query) => (await _log.FindAsync(query)).Select(row => row.Entry.Action);
+
+    private sealed class CountingClock : TimeProvider
+    {
+        public int Timers { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Timers++;
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.Registry;
 using AgentNet.Schedules;
 using AgentNet.State;
 using AgentNet.Storage;
@@ -189,7 +190,7 @@ public sealed class ScheduleRunnerTests(ScheduleRunnerTests.Node node) : IClassF
     {
         var options = new AgentNetOptions { Service = "shop", Schedules = declared.ToDictionary(_ => _name) };
         using var registration = new ScheduleRegistration(
-            new AgentCatalog(), options, Schedules, Store, node.Get<StoreFormat>(), node.Get<ActorSystem>(), _clock, NullLogger<ScheduleRegistration>.Instance);
+            new AgentCatalog(), options, Schedules, Store, node.Get<StoreFormat>(), node.Get<ActorSystem>(), node.Get<AgentRegistry>(), _clock, NullLogger<ScheduleRegistration>.Instance);
         await registration.RegisterAsync(default);
     }
 
