@@ -1,4 +1,5 @@
 using AgentNet.Dashboard.Hosting;
+using AgentNet.Dashboard.Network;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,9 +16,10 @@ public static class DashboardHosting
     {
         var options = AgentNetOptions.Read<DashboardOptions>(app.Configuration, DashboardOptions.Section);
 
-        // Created only after the node has started, since its services need a running node.
-        var dashboard = new Lazy<DashboardApplication>(() => new DashboardApplication(app.Services, options));
-        app.Lifetime.ApplicationStarted.Register(() => dashboard.Value.Start(app.Lifetime.ApplicationStopping));
+        // The monitor starts with the node, so that charts have a history when the first page opens. Many nodes never show a page.
+        var monitor = new Lazy<NetworkMonitor>(() => ActivatorUtilities.CreateInstance<NetworkMonitor>(app.Services, new ClusterLog(app.Services.GetRequiredService<TimeProvider>())));
+        var dashboard = new Lazy<DashboardApplication>(() => new DashboardApplication(app.Services, options, monitor.Value));
+        app.Lifetime.ApplicationStarted.Register(() => monitor.Value.Start(app.Lifetime.ApplicationStopping));
         app.Map($"{Path}/{{**page}}", (HttpContext http) => dashboard.Value.ServeAsync(http)).AllowAnonymous().ExcludeFromDescription();
         return app;
     }

@@ -18,6 +18,7 @@ public static class AgentNetHosting
     public static IHostApplicationBuilder AddAgentNet(this IHostApplicationBuilder builder, Action<AgentNetBuilder>? configure = null)
     {
         var options = AgentNetOptions.Read(builder.Configuration);
+        _ = Task.Run(() => Database.WarmUp(options));
         var catalog = new AgentCatalog();
         var net = new AgentNetBuilder(builder.Services, builder.Configuration, catalog);
         configure?.Invoke(net);
@@ -106,6 +107,7 @@ public static class AgentNetHosting
             {
                 akka.WithNode(services, builder.Configuration);
                 foreach (var addMore in net.AkkaConfigurations) addMore(akka, services);
+                akka.MergeHocon();
             })
             .AddHostedService<Membership>()
             .AddHostedService<StoreCheck>()

@@ -4,6 +4,7 @@ using AgentNet.Storage.Replication;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
+using Akka.Configuration.Hocon;
 using Akka.Hosting.Configuration;
 using Akka.Hosting.Logging;
 using Akka.Pattern;
@@ -46,6 +47,9 @@ internal static class NodeHosting
             .WithSupervised<Coordinator>("coordinator")
             .AddStartup((system, _) => SetExitCode(system, services.GetRequiredService<IHostApplicationLifetime>()));
     }
+
+    /// <summary>Joins all pieces of HOCON into one. Otherwise Akka.NET merges them again each time that it reads a section, which slows the start.</summary>
+    public static void MergeHocon(this AkkaConfigurationBuilder akka) => akka.AddHocon(new Config(new HoconRoot(akka.Configuration.Value.Root)), HoconAddMode.Replace);
 
     // Hides the many steps that Akka.NET logs at startup. Set akka:loglevel to INFO to see them.
     private static AkkaConfigurationBuilder WithLogging(this AkkaConfigurationBuilder akka, IServiceProvider services) => akka.ConfigureLoggers(loggers =>
@@ -128,6 +132,7 @@ internal static class NodeHosting
 
         // The plugin writes the events of many actors in one transaction, and they fail together. So the coordinator has its own journal plugin.
         akka.WithJournal("sql", database).WithJournal("coordinator", database).WithPlugin<TurnJournal>("journal.coordinator");
+        akka.WithActors((system, _) => ReadStashSize(system));
         return database.Replicas is null ? akka : akka
             .WithPlugin<ReplicatedJournal>("journal.sql")
             .WithPlugin<ReplicatedSnapshots>("snapshot-store.sql")
@@ -177,6 +182,9 @@ internal static class NodeHosting
                 system.ActorOf(resolver.Props<PoolKeeper>(), "pool-keeper");
                 system.ActorOf(resolver.Props<AgentDirectory>(), AgentDirectory.Name);
             });
+
+    // Akka.NET merges its whole configuration to find this size, and then remembers it. Otherwise all four plugins would do so when they start together.
+    private static void ReadStashSize(ActorSystem system) => system.Mailboxes.StashCapacity("akka.persistence.dispatchers.default-plugin-dispatcher", Deploy.NoMailboxGiven);
 
     // The exit code tells systemd or Kubernetes whether to restart this process: it must if the others have removed the node, or if it
     // found no network, but not if it was asked to stop.

@@ -66,16 +66,16 @@ internal sealed class DashboardApplication
     private readonly GatewayOptions _gateway;
     private readonly DashboardStore _store;
 
-    public DashboardApplication(IServiceProvider node, DashboardOptions options)
+    public DashboardApplication(IServiceProvider node, DashboardOptions options, NetworkMonitor monitor)
     {
-        _node = node;
+        (_node, _monitor) = (node, monitor);
         var services = new ServiceCollection();
         foreach (var type in Shared) services.AddSingleton(type, node.GetRequiredService(type));
         services
             .AddSingleton(options)
             .AddSingleton<Session>()
-            .AddSingleton<NetworkMonitor>()
-            .AddSingleton<ClusterLog>()
+            .AddSingleton(monitor)
+            .AddSingleton(monitor.Log)
             .AddScoped<Browser>()
             .AddScoped<Operator>()
             .AddLogging()
@@ -95,18 +95,11 @@ internal sealed class DashboardApplication
         services.AddOptions<KeyManagementOptions>().Configure<Database>((keys, database) => keys.XmlRepository = new SharedKeys(new DashboardStore(database)));
 
         _services = services.BuildServiceProvider();
-        (_session, _monitor) = (_services.GetRequiredService<Session>(), _services.GetRequiredService<NetworkMonitor>());
+        _session = _services.GetRequiredService<Session>();
         (_gateway, _store) = (node.GetRequiredService<GatewayOptions>(), new DashboardStore(node.GetRequiredService<Database>()));
         var pages = new ApplicationBuilder(_services);
         pages.UseStatusCodePagesWithReExecute("/not-found").UseRouting().UseAntiforgery().UseEndpoints(endpoints => endpoints.MapRazorComponents<App>().AddInteractiveServerRenderMode());
         _pages = pages.Build();
-    }
-
-    /// <summary>Starts collecting data, so that charts have a history when the first page opens.</summary>
-    public void Start(CancellationToken stopping)
-    {
-        _services.GetRequiredService<ClusterLog>().Follow(_services.GetRequiredService<ActorSystem>());
-        _ = _monitor.RunAsync(stopping);
     }
 
     public async Task ServeAsync(HttpContext http)

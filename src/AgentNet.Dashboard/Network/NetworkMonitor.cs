@@ -20,8 +20,16 @@ internal sealed class NetworkMonitor(
 
     public NetworkView Now { get; private set; } = NetworkView.Empty;
 
+    public ClusterLog Log => log;
+
     /// <summary>Whether this node can show anything.</summary>
     public bool IsMember => Akka.Cluster.Cluster.Get(system) is { IsTerminated: false, SelfMember.Status: MemberStatus.Up };
+
+    public void Start(CancellationToken stopping)
+    {
+        log.Follow(system);
+        _ = RunAsync(stopping);
+    }
 
     public async Task RunAsync(CancellationToken stopping)
     {

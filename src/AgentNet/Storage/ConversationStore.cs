@@ -67,7 +67,7 @@ public sealed class ConversationStore(Database database)
     /// <summary>Returns the journal entry up to which all idle conversations have been deleted.</summary>
     internal async Task<long> GetCleanedEntryAsync(CancellationToken cancellationToken)
     {
-        var value = await database.ReadAsync(db => db.FindSetting(CleanedEntry).FirstOrDefaultAsync(cancellationToken));
+        var value = await database.ReadAsync(db => db.FindSettingAsync(CleanedEntry, cancellationToken));
         return long.Parse(value ?? "0", CultureInfo.InvariantCulture);
     }
 

@@ -51,7 +51,7 @@ public sealed class CoordinatorJournal(Database database)
     private static Statement Insert(IReadOnlyList<Turn> turns) =>
         $"""
         INSERT INTO journal(persistence_id, sequence_number, message, manifest, identifier, created, deleted, writer_uuid)
-        VALUES {turns.Select(object[] (turn) => [PersistenceId, turn.Sequence, turn.Write(), Turn.Descriptor.Name, ProtobufSerializer.Id, DateTime.UtcNow.Ticks, false, ""])}
+        VALUES {turns.Select(object[] (turn) => [PersistenceId, turn.Sequence, turn.Write(), ProtobufSerializer.TurnManifest, ProtobufSerializer.Id, DateTime.UtcNow.Ticks, false, ""])}
         """;
 
     [Table("journal")]

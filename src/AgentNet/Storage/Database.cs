@@ -91,6 +91,14 @@ public sealed class Database
     /// <summary>The format of the stored data. It stays below <see cref="NewestFormat"/> until a node needs the newer one.</summary>
     public int Format { get; private set; }
 
+    /// <summary>Translates a query without running it. The first one takes linq2db a quarter of a second, in which a starting node can do other work.</summary>
+    internal static void WarmUp(AgentNetOptions options)
+    {
+        var provider = options.Database is null || options.IsReplicated ? ProviderName.SQLiteMS : ProviderName.PostgreSQL15;
+        using var db = new DataConnection(new DataOptions().UseConnectionString(provider, ""));
+        db.GetTable<StateRow>().ToSqlQuery();
+    }
+
     /// <summary>Returns what to do if the disk with the SQLite file is full or nearly so; null if it is not, or if the database is a server.</summary>
     internal string? FindDiskProblem() => IsPostgres ? null : new DataDisk(System.IO.Path.GetDirectoryName(Path)!).FindProblem();
 
@@ -232,7 +240,7 @@ public sealed class Database
     private string FindOrAddSetting(string name, string value)
     {
         Write([$"INSERT INTO settings(name, value) VALUES ({name}, {value}) ON CONFLICT DO NOTHING"]);
-        return Read(db => db.FindSetting(name).Single());
+        return Read(db => db.FindSetting(name)!);
     }
 
     // SQLite blocks its caller until it has written. Without this pause, the journal could never collect the events of several

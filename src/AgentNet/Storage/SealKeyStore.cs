@@ -33,5 +33,5 @@ public sealed class SealKeyStore(Database database, PayloadSeal seal)
         return PayloadSeal.CurrentIn(stored);
     }
 
-    private string? Find() => database.Read(db => db.FindSetting(Setting).FirstOrDefault());
+    private string? Find() => database.Read(db => db.FindSetting(Setting));
 }

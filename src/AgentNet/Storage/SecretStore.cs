@@ -11,6 +11,6 @@ public sealed class SecretStore(Database database)
     public byte[] Get(string name)
     {
         database.Write([$"INSERT INTO settings(name, value) VALUES ({name}, {Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(Length))}) ON CONFLICT DO NOTHING"]);
-        return Convert.FromHexString(database.Read(db => db.FindSetting(name).Single()));
+        return Convert.FromHexString(database.Read(db => db.FindSetting(name)!));
     }
 }

@@ -12,6 +12,8 @@ namespace AgentNet.Storage;
 /// </summary>
 internal static class Tables
 {
+    private const string SelectSetting = "SELECT value FROM settings WHERE name = @name";
+
     // The SQL is that of SQLite, where INTEGER PRIMARY KEY stores rows in the order of their numbers.
     private const string Create = """
         CREATE TABLE IF NOT EXISTS settings(name TEXT PRIMARY KEY, value TEXT NOT NULL);
@@ -191,7 +193,7 @@ internal static class Tables
             ? "SELECT COUNT(*) FROM information_schema.columns WHERE table_schema = current_schema() AND table_name = @table AND column_name = @column"
             : "SELECT COUNT(*) FROM pragma_table_info(@table) WHERE name = @column";
         return [.. from added in AddedColumns
-                   where db.Execute<long>(find, new { table = added.Table, column = added.Column }) == 0
+                   where db.Execute<long>(find, new DataParameter("table", added.Table), new DataParameter("column", added.Column)) == 0
                    select $"ALTER TABLE {added.Table} ADD COLUMN {added.Column} {added.Type}"];
     }
 
@@ -200,14 +202,11 @@ internal static class Tables
         $"INSERT INTO settings(name, value) VALUES ({name}, {value}) ON CONFLICT (name) DO UPDATE SET value = excluded.value";
 
     /// <summary>Finds the value of a setting.</summary>
-    public static IQueryable<string> FindSetting(this IDataContext db, string name) => db.GetTable<SettingRow>().Where(row => row.Name == name).Select(row => row.Value);
-}
+    public static string? FindSetting(this DataConnection db, string name) => db.Execute<string?>(SelectSetting, new DataParameter("name", name));
 
-[Table("settings")]
-internal sealed class SettingRow
-{
-    [PrimaryKey, Column("name")] public string Name { get; init; } = "";
-    [Column("value")] public string Value { get; init; } = "";
+    /// <inheritdoc cref="FindSetting"/>
+    public static Task<string?> FindSettingAsync(this DataConnection db, string name, CancellationToken cancellationToken) =>
+        db.ExecuteAsync<string?>(SelectSetting, cancellationToken, new DataParameter("name", name));
 }
 
 /// <summary>A task that has ended or sleeps. The columns beside <see cref="Info"/> are for searching.</summary>

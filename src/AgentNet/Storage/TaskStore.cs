@@ -33,11 +33,11 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     }
 
     /// <summary>Returns the last turn of the coordinator whose ended and sleeping tasks are stored.</summary>
-    public long GetStoredTurn() => long.Parse(database.Read(db => db.FindSetting(StoredTurn).FirstOrDefault()) ?? "0");
+    public long GetStoredTurn() => long.Parse(database.Read(db => db.FindSetting(StoredTurn)) ?? "0");
 
     /// <inheritdoc cref="GetStoredTurn"/>
     internal async Task<long> GetStoredTurnAsync(CancellationToken cancellationToken) =>
-        long.Parse(await database.ReadAsync(db => db.FindSetting(StoredTurn).FirstOrDefaultAsync(cancellationToken)) ?? "0");
+        long.Parse(await database.ReadAsync(db => db.FindSettingAsync(StoredTurn, cancellationToken)) ?? "0");
 
     /// <summary>Returns the highest number of a stored task, or 0.</summary>
     public long GetLastNumber() => database.Read(db => db.GetTable<TaskRow>().Max(row => (long?)row.Number)) ?? 0;
@@ -190,7 +190,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
 
     /// <summary>Returns the time by which the coordinator deletes old tasks. It is correct to the minute even if clocks are wrong; null before the first deletion.</summary>
     internal async Task<DateTimeOffset?> GetExpiryTimeAsync(CancellationToken cancellationToken = default) =>
-        await database.ReadAsync(db => db.FindSetting(ExpiryTime).FirstOrDefaultAsync(cancellationToken)) is { } time
+        await database.ReadAsync(db => db.FindSettingAsync(ExpiryTime, cancellationToken)) is { } time
             ? DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(time))
             : null;
 

@@ -7,6 +7,19 @@ namespace AgentNet.Tests.Storage;
 
 public sealed class DatabaseTests
 {
+    [Theory]
+    [InlineData(null)]
+    [InlineData("replicated")]
+    [InlineData("Host=db")]
+    public void Warming_up_needs_no_database(string? database)
+    {
+        var options = new AgentNetOptions { Database = database, DataFolder = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()) };
+
+        Database.WarmUp(options);
+
+        Directory.Exists(options.DataFolder).ShouldBeFalse();
+    }
+
     [Fact]
     public void Options_of_the_user_come_last_and_win()
     {

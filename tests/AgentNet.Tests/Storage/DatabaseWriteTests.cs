@@ -65,5 +65,5 @@ public sealed class DatabaseWriteTests : IDisposable
         db.Execute<long>("SELECT COUNT(tenant) FROM tasks").ShouldBe(0);
     }
 
-    private string? Find(string name) => _database.Read(db => db.FindSetting(name).FirstOrDefault());
+    private string? Find(string name) => _database.Read(db => db.FindSetting(name));
 }

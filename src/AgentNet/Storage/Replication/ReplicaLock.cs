@@ -22,7 +22,7 @@ internal sealed class ReplicaLock : IDisposable
 
         // Of several nodes that find the store free at the same moment, only one can change the setting. The others then see that it holds the lock.
         database.Write([$"INSERT INTO settings(name, value) VALUES ({Setting}, '') ON CONFLICT DO NOTHING"]);
-        var last = database.Read(db => db.FindSetting(Setting).Single());
+        var last = database.Read(db => db.FindSetting(Setting)!);
         if (Task.Run(() => replicas.AreOthersInNetworkAsync(CancellationToken.None)).GetAwaiter().GetResult()) return null;
 
         var taken = new ReplicaLock(replicas);
