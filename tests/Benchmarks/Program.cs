@@ -13,6 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks -- cost
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
 //   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants NUMBER
+//   dotnet run -c Release --project tests/Benchmarks -- start PROGRAM... | idle PROGRAM
 // The program also starts itself again, as an HTTP client, as a node whose restart is measured, and for more nodes than fit into a process.
 return args switch
 {
@@ -26,8 +27,10 @@ return args switch
     ["sleepers", var count, "--signals"] => await GrowAsync(SleepingTasks.MeasureSignalsAsync, count),
     ["nodes", var count] => await GrowAsync(ManyNodes.MeasureAsync, count),
     ["tenants", var count] => CompareTenants(count),
+    ["start", _, ..] => await InFolderAsync(folder => NodeProcesses.MeasureStartAsync(folder, args[1..])),
+    ["idle", var program] => await InFolderAsync(folder => NodeProcesses.MeasureIdleAsync(folder, program)),
     ["cost"] => await MeasureCostAsync(),
-    ["network", var connection] => await GrowAsync((folder, _) => MeasureNetworkAsync(folder, connection), "3"),
+    ["network", var connection] => await InFolderAsync(folder => MeasureNetworkAsync(folder, connection)),
     ["--postgres", var connection] => await MeasureAsync(connection),
     [] => await MeasureAsync(postgres: null),
     _ => Usage(),
@@ -81,12 +84,14 @@ static async Task MeasureTasksAsync(TaskClient tasks)
     Print("200 in flight, own random ids", $"{await Measure.RateAsync(200, () => tasks.RunAsync(NewTask("echo", $"{Guid.NewGuid()}"))):0} tasks/s");
 }
 
-static async Task<int> GrowAsync(Func<string, int, Task> measure, string count)
+static Task<int> GrowAsync(Func<string, int, Task> measure, string count) => InFolderAsync(folder => measure(folder, int.Parse(count, CultureInfo.InvariantCulture)));
+
+static async Task<int> InFolderAsync(Func<string, Task> measure)
 {
     var folder = Directory.CreateTempSubdirectory("agentnet-benchmarks-").FullName;
     try
     {
-        await measure(folder, int.Parse(count, CultureInfo.InvariantCulture));
+        await measure(folder);
         return 0;
     }
     finally
@@ -163,6 +168,6 @@ static void Print(string figure, string value) => Console.WriteLine($"{figure,-3
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | cost | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants NUMBER");
     return 2;
 }
