@@ -27,6 +27,7 @@ return args switch
     ["sleepers", var count, "--signals"] => await GrowAsync(SleepingTasks.MeasureSignalsAsync, count),
     ["nodes", var count] => await GrowAsync(ManyNodes.MeasureAsync, count),
     ["tenants", var count] => CompareTenants(count),
+    ["start" or "idle", _, ..] when args[1..].FirstOrDefault(program => !File.Exists(program)) is { } missing => RefuseMissing(missing),
     ["start", _, ..] => await InFolderAsync(folder => NodeProcesses.MeasureStartAsync(folder, args[1..])),
     ["idle", var program] => await InFolderAsync(folder => NodeProcesses.MeasureIdleAsync(folder, program)),
     ["cost"] => await MeasureCostAsync(),
@@ -165,6 +166,12 @@ static async Task<string> StartAgainAsync(params string[] arguments)
 static TaskRequest NewTask(string capability, string id = "") => new() { Id = id, Capability = capability, Input = PayloadStore.ToInline("\"hello\""u8.ToArray()) };
 
 static void Print(string figure, string value) => Console.WriteLine($"{figure,-32} {value}");
+
+static int RefuseMissing(string program)
+{
+    Console.Error.WriteLine($"There is no program '{program}'. Publish the tool first, as docs/benchmarks.md shows.");
+    return 2;
+}
 
 static int Usage()
 {

@@ -4,7 +4,6 @@ using AgentNet.Audit;
 using AgentNet.Dashboard.Access;
 using AgentNet.Dashboard.Layout;
 using AgentNet.Dashboard.Network;
-using AgentNet.Diagnosis;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Audit;
@@ -12,7 +11,6 @@ using AgentNet.Groups;
 using AgentNet.HostedWorkers;
 using AgentNet.Messaging;
 using AgentNet.People;
-using AgentNet.Registry;
 using AgentNet.Schedules;
 using AgentNet.Signals;
 using AgentNet.State;
@@ -52,7 +50,7 @@ internal sealed class DashboardApplication
     private static readonly Type[] Shared =
     [
         typeof(ActorSystem), typeof(AgentNetOptions), typeof(GatewayOptions), typeof(Database), typeof(DescriptorStore), typeof(PayloadStore),
-        typeof(AuditLog), typeof(TaskClient), typeof(AgentClient), typeof(NetworkDiagnosis), typeof(AgentRegistry), typeof(DeadLetterClient), typeof(GroupClient), typeof(HostedWorkerClient), typeof(SharedState), typeof(ConversationClient), typeof(InboxClient),
+        typeof(AuditLog), typeof(TaskClient), typeof(AgentClient), typeof(DeadLetterClient), typeof(GroupClient), typeof(HostedWorkerClient), typeof(SharedState), typeof(ConversationClient), typeof(InboxClient),
         typeof(ScheduleClient), typeof(SignalClient),
         typeof(IConfiguration), typeof(IWebHostEnvironment), typeof(IHostEnvironment), typeof(IHostApplicationLifetime), typeof(ILoggerFactory),
         typeof(DiagnosticListener), typeof(DiagnosticSource), typeof(TimeProvider),

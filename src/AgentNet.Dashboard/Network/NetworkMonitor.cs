@@ -53,7 +53,7 @@ internal sealed class NetworkMonitor(
 
     private async Task<NetworkView> ReadAsync(CancellationToken stopping)
     {
-        var health = await diagnosis.ReadAsync(stopping, withTasks: Changed is not null);
+        var health = await diagnosis.ReadAsync(stopping, withFailures: Changed is not null);
         var members = ClusterEndpoints.View(Akka.Cluster.Cluster.Get(system), registry).Members
             .Select(member => member.WithDrained(health.Statistics?.DrainedNodes ?? []).WithUse(health.Statistics?.Resources ?? [])).OrderBy(member => member.Name, StringComparer.Ordinal).ToList();
         if (health.Statistics is { } statistics && statistics.Epoch != Now.Statistics?.Epoch) log.AddCoordinator(statistics, members);

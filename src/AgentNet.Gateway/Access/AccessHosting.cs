@@ -41,6 +41,7 @@ internal static class AccessHosting
             });
         }
 
+        // Applications may call UseRateLimiter() without adding its services themselves.
         builder.Services.AddAuthorization().AddRateLimiter().AddSingleton<RequestLimit>();
 
         // The node's own certificate serves HTTPS too, unless the configuration names another.

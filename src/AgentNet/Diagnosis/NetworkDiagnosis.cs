@@ -25,11 +25,11 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
     /// <summary>Returns the worst findings first; none when nothing is wrong.</summary>
     public async Task<IReadOnlyList<Finding>> FindAsync(CancellationToken cancellationToken = default) => (await ReadAsync(cancellationToken)).Findings;
 
-    /// <param name="withTasks">Whether to search the database for tasks and schedules that failed. Otherwise those of the last reading are returned.</param>
-    internal async Task<NetworkHealth> ReadAsync(CancellationToken cancellationToken, bool withTasks = true)
+    /// <param name="withFailures">Whether to search the database for tasks and schedules that failed. Otherwise those of the last reading are returned.</param>
+    internal async Task<NetworkHealth> ReadAsync(CancellationToken cancellationToken, bool withFailures = true)
     {
         var (last, (statistics, problem)) = (_last, await AskCoordinatorAsync(cancellationToken));
-        var (failures, crashing) = !withTasks || problem is not null || statistics!.LastTurn == _searchedTurn
+        var (failures, crashing) = !withFailures || problem is not null || statistics!.LastTurn == _searchedTurn
             ? (last.Failures, last.Crashing)
             : await FindTasksAsync(last, statistics.LastTurn, cancellationToken);
         var state = Cluster.Get(system).State;
@@ -41,7 +41,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             problem,
             _history,
             failures,
-            crashing) { Schedules = withTasks && problem is null && schedules is not null ? await FindSchedulesAsync(schedules, cancellationToken) : last.Schedules };
+            crashing) { Schedules = withFailures && problem is null && schedules is not null ? await FindSchedulesAsync(schedules, cancellationToken) : last.Schedules };
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -12,6 +12,7 @@ internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan EmptyReportInterval = TimeSpan.FromSeconds(2);
 
     private readonly WorkerHost _host;
+    private readonly bool _hasWorkers;
     private readonly bool _hasContainers;
 
     public HostedWorkerActor(WorkerHost host, IRequiredActor<WorkerManager> manager, AgentNetOptions options, Database database)
@@ -19,6 +20,7 @@ internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers
         _host = host;
         var cluster = Cluster.Get(Context.System);
         var node = NodeId.Of(cluster.SelfUniqueAddress);
+        _hasWorkers = options.HostedWorkers.Count > 0;
         _hasContainers = options.HostedWorkers.Values.Any(worker => worker.Image is not null);
         var containers = host.Containers = new ContainerEngine(options.ContainerEngine, database.StoreId, node, () => [.. cluster.State.Members.Select(member => NodeId.Of(member.UniqueAddress))]);
 
@@ -29,7 +31,6 @@ internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers
         {
             host.CheckMemory();
             if (host.IsReady) manager.ActorRef.Tell(host.Report(node));
-            Timers.StartSingleTimer("report", new SendReport(), host.IsReady && options.HostedWorkers.Count == 0 ? EmptyReportInterval : ReportInterval);
         });
         Receive<InstanceOrder>(host.Follow);
 
@@ -43,7 +44,7 @@ internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        Timers.StartSingleTimer("report", new SendReport(), ReportInterval);
+        Timers.StartPeriodicTimer("report", new SendReport(), ReportInterval, _hasWorkers ? ReportInterval : EmptyReportInterval);
         if (_hasContainers) Timers.StartPeriodicTimer("clean", new RemoveLeftovers(), CleaningInterval);
     }
 

@@ -91,7 +91,7 @@ public sealed class Database
     /// <summary>The format of the stored data. It stays below <see cref="NewestFormat"/> until a node needs the newer one.</summary>
     public int Format { get; private set; }
 
-    /// <summary>Translates a query without running it. The first one takes linq2db a quarter of a second, in which a starting node can do other work.</summary>
+    /// <summary>Translates a query without running it. linq2db needs long for the first one, and a starting node can do other work meanwhile.</summary>
     internal static void WarmUp(AgentNetOptions options)
     {
         var provider = options.Database is null || options.IsReplicated ? ProviderName.SQLiteMS : ProviderName.PostgreSQL15;
