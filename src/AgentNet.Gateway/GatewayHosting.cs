@@ -25,7 +25,6 @@ using AgentNet.Gateway.Workers;
 using AgentNet.Gateway.Workflows;
 using AgentNet.Joining;
 using AgentNet.Schedules;
-using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing.Template;
 
@@ -62,7 +61,7 @@ public static class GatewayHosting
         builder.Services.AddSingleton<IClientRights, ClientRights>();
         builder.Services.AddSingleton<CatalogEntries>().AddSingleton<NetworkHost>();
         builder.Services.AddTelemetry();
-        builder.Services.AddHostedService<ManagementServer>();
+        builder.Services.AddSingleton<ReadinessFilter>().AddHostedService<ManagementServer>();
 
         builder.Services.AddOptions<HostOptions>().Configure<AgentNetOptions>((host, node) => host.ShutdownTimeout = node.TimeToFinish + TimeToHandOver);
         return builder;
@@ -115,17 +114,6 @@ public static class GatewayHosting
 
         // The API's description groups the endpoints by these tags.
         RouteGroupBuilder About(string topic, Permission forChanges) => api.MapGroup("").WithTags(topic).RequiresForChanges(forChanges);
-    }
-
-    internal static void MapHealth(this IEndpointRouteBuilder app)
-    {
-        app.MapHealthChecks("/health/live", new HealthCheckOptions { Predicate = _ => false }).AllowAnonymous();
-        app.MapHealthChecks("/health/ready", new HealthCheckOptions
-        {
-            Predicate = check => check.Tags.Contains("ready"),
-            ResponseWriter = (http, report) => http.Response.WriteAsync(
-                string.Join(' ', report.Entries.Values.Select(entry => entry.Description).Prepend(report.Status.ToString()).Where(text => text is not null))),
-        }).AllowAnonymous();
     }
 
     /// <summary>Refuses requests that match no endpoint. A body that is not declared as JSON is one of the reasons.</summary>

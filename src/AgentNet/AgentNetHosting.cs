@@ -54,6 +54,7 @@ public static class AgentNetHosting
             })
             .AddSingleton<CoordinatorJournal>()
             .AddSingleton<CoordinatorClock>()
+            .AddSingleton<NodeHealthCheck>()
             .AddSingleton<DatabaseHealthCheck>()
             .AddSingleton<CoordinatorHealthCheck>()
             .AddSingleton<AgentRegistry>()
@@ -133,7 +134,7 @@ public static class AgentNetHosting
     public static async Task WaitUntilReadyAsync(this IHost host, CancellationToken cancellationToken = default)
     {
         var stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        var health = ActivatorUtilities.CreateInstance<NodeHealthCheck>(host.Services);
+        var health = host.Services.GetRequiredService<NodeHealthCheck>();
         var (catalog, registry) = (host.Services.GetRequiredService<AgentCatalog>(), host.Services.GetRequiredService<AgentRegistry>());
         while (!stopping.IsCancellationRequested && !await IsReadyAsync()) await Task.Delay(LookAgainAfter, cancellationToken);
 

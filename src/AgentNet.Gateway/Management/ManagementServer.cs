@@ -13,7 +13,8 @@ namespace AgentNet.Gateway.Management;
 /// Serves what probes and other nodes need without signing in, at <see cref="AgentNetOptions.ManagementPort"/>. It is a separate server,
 /// so that nothing else can ever be reached there.
 /// </summary>
-internal sealed class ManagementServer(ActorSystem system, AgentNetOptions options, HealthCheckService health, MetricsEndpoint metrics) : IHostedService, IAsyncDisposable
+internal sealed class ManagementServer(ActorSystem system, AgentNetOptions options, HealthCheckService health, ReadinessFilter readiness, MetricsEndpoint metrics)
+    : IHostedService, IAsyncDisposable
 {
     private WebApplication? _app;
 
@@ -25,7 +26,7 @@ internal sealed class ManagementServer(ActorSystem system, AgentNetOptions optio
         var address = options.Discovery is null ? $"http://*:{port}" : $"{new UriBuilder("http", options.Host, port)}";
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls(address);
-        builder.Services.AddRoutingCore().AddSingleton(health).AddSingleton<IHostLifetime, NoSignals>();
+        builder.Services.AddRoutingCore().AddSingleton(health).AddSingleton(readiness).AddSingleton<IHostLifetime, NoSignals>();
 
         _app = builder.Build();
         _app.MapHealth();
