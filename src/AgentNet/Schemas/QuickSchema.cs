@@ -15,7 +15,11 @@ internal sealed class QuickSchema
     private readonly HashSet<string>? _types;
     private readonly byte[][]? _choices;
     private readonly string _format = "";
+    private readonly long? _minimum;
+    private readonly long? _maximum;
+    private readonly int _maxLength = int.MaxValue;
     private readonly QuickSchema? _items;
+    private readonly QuickSchema? _others;
     private readonly List<(byte[] Name, QuickSchema? Schema)> _properties = [];
     private readonly ulong _required;
     private readonly bool _allowsOthers = true;
@@ -36,14 +40,24 @@ internal sealed class QuickSchema
                 case "format" when keyword.Value.GetString() is "int32" or "int64":
                     _format = keyword.Value.GetString()!;
                     break;
+                case "minimum" when keyword.Value.TryGetInt64(out var minimum):
+                    _minimum = minimum;
+                    break;
+                case "maximum" when keyword.Value.TryGetInt64(out var maximum):
+                    _maximum = maximum;
+                    break;
+                case "maxLength" when keyword.Value.TryGetInt32(out var length) && length >= 0:
+                    _maxLength = length;
+                    break;
                 case "items":
                     _items = Read(keyword.Value);
                     break;
                 case "properties":
                     _properties = [.. keyword.Value.EnumerateObject().Select(property => (Encoding.UTF8.GetBytes(property.Name), Read(property.Value)))];
                     break;
-                case "additionalProperties" when keyword.Value.ValueKind is JsonValueKind.True or JsonValueKind.False:
-                    _allowsOthers = keyword.Value.GetBoolean();
+                case "additionalProperties":
+                    _allowsOthers = keyword.Value.ValueKind != JsonValueKind.False;
+                    _others = _allowsOthers ? Read(keyword.Value) : null;
                     break;
                 case "required":
                     break;
@@ -100,10 +114,11 @@ internal sealed class QuickSchema
         switch (reader.TokenType)
         {
             case JsonTokenType.String:
-                return Allows("string") && (_choices is null || IsChoice(ref reader));
+                // A text has no more characters than bytes.
+                return Allows("string") && reader.ValueSpan.Length <= _maxLength && (_choices is null || IsChoice(ref reader));
             case JsonTokenType.Number:
                 // 1.0 is an integer too, which the complete evaluation knows.
-                return _choices is null && (Allows("number") || (Allows("integer") && reader.TryGetInt64(out _)))
+                return _choices is null && (Allows("number") || (Allows("integer") && reader.TryGetInt64(out _))) && IsInRange(ref reader)
                     && _format switch { "int32" => reader.TryGetInt32(out _), "int64" => reader.TryGetInt64(out _), _ => true };
             case JsonTokenType.True or JsonTokenType.False:
                 return _choices is null && Allows("boolean");
@@ -130,12 +145,15 @@ internal sealed class QuickSchema
             if (index == _properties.Count && !_allowsOthers) return false;
 
             reader.Read();
-            if (!Accepts(index < _properties.Count ? _properties[index].Schema : null, ref reader)) return false;
+            if (!Accepts(index < _properties.Count ? _properties[index].Schema : _others, ref reader)) return false;
             if (index < _properties.Count) found |= 1UL << index;
         }
 
         return (found & _required) == _required;
     }
+
+    private bool IsInRange(ref Utf8JsonReader reader) =>
+        (_minimum is null && _maximum is null) || (reader.TryGetInt64(out var number) && number >= (_minimum ?? number) && number <= (_maximum ?? number));
 
     private bool IsChoice(ref Utf8JsonReader reader)
     {

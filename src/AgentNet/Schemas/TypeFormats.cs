@@ -26,8 +26,6 @@ internal static class TypeFormats
         [typeof(ulong)] = ("uint64", ulong.MinValue, ulong.MaxValue),
     };
 
-    public static FormatRegistry Registry { get; } = CreateRegistry();
-
     /// <summary>Returns null if the type needs no format.</summary>
     public static string? Of(Type type) =>
         Integers.TryGetValue(type, out var integer) ? integer.Name
@@ -37,7 +35,7 @@ internal static class TypeFormats
         : type == typeof(byte[]) || type == typeof(Memory<byte>) || type == typeof(ReadOnlyMemory<byte>) ? Bytes
         : null;
 
-    private static FormatRegistry CreateRegistry()
+    public static FormatRegistry CreateRegistry()
     {
         var formats = new FormatRegistry();
         foreach (var (name, min, max) in Integers.Values)

@@ -69,6 +69,6 @@ public sealed class DescriptorStore(Database database)
         if (_schemas.TryGetValue(key, out var known)) return known;
 
         var offered = (await GetAsync(agent, cancellationToken)).Capabilities.FirstOrDefault(one => one.Name == capability);
-        return _schemas.GetOrAdd(key, new PayloadSchema((isInput ? offered?.InputSchema : offered?.OutputSchema) ?? ""));
+        return _schemas.GetOrAdd(key, new PayloadSchema((isInput ? offered?.InputSchema : offered?.OutputSchema) ?? "", isTrusted: true));
     }
 }
