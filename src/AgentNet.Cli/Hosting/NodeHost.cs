@@ -33,8 +33,8 @@ internal static class NodeHost
     public static async Task<WebApplication> StartNodeAsync(
         this CommandContext context, string url, bool isQuiet, bool isTyped = false, Action<ReadyAgentsOptions>? configure = null)
     {
-        // Only our own sources count, and not an appsettings.json that happens to be in the current folder.
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        // Only our own sources count, and not an appsettings.json that happens to be in the current folder. So no file needs to be watched.
+        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, Args = ["--hostBuilder:reloadConfigOnChange=false"] });
         builder.Configuration.Sources.Clear();
         builder.Configuration.AddSettings(context.Typed, isQuiet ? Quiet : null);
         if (isTyped) builder.Configuration["urls"] = url;
