@@ -41,5 +41,7 @@ public sealed class PayloadSchema
 
     /// <summary>Checks an input with references to results of other tasks. Returns only violations that no such result can resolve.</summary>
     internal string? FindViolation(ReadOnlyMemory<byte> json, IReadOnlyList<InputReference> references) =>
-        Text == "" || _quick?.Accepts(json.Span) == true ? null : (_complete ??= new CompleteSchema(Text)).FindViolation(json, references);
+        Text == "" || _quick?.Accepts(json.Span) == true
+            ? null
+            : (_complete ??= new CompleteSchema(Text)).FindViolation(json, [.. references.Select(reference => reference.Place)]);
 }

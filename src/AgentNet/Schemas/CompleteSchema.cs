@@ -15,10 +15,11 @@ internal sealed class CompleteSchema(string text)
     // Uses a registry of its own, because two agents may give different schemas the same $id.
     private readonly JsonSchema _schema = JsonSchema.FromText(text, new BuildOptions { SchemaRegistry = new SchemaRegistry() });
 
-    /// <summary>Returns where and how the JSON violates the schema, apart from violations that the references may resolve. Returns null if it fits.</summary>
-    public string? FindViolation(ReadOnlyMemory<byte> json, IReadOnlyList<InputReference> references)
+    /// <summary>Returns where and how the JSON violates the schema, or null when it fits.</summary>
+    /// <param name="missing">The places of values that are not known yet. Violations that such a value may resolve do not count.</param>
+    public string? FindViolation(ReadOnlyMemory<byte> json, IReadOnlyList<string> missing)
     {
-        if (references.Count > 0 && HasAlternatives) return null;
+        if (missing.Count > 0 && HasAlternatives) return null;
 
         try
         {
@@ -28,11 +29,11 @@ internal sealed class CompleteSchema(string text)
             var violations = from detail in _schema.Evaluate(document.RootElement, InDetail).Details ?? []
                              from error in detail.Errors ?? []
                              let place = detail.InstanceLocation.ToString()
-                             where !references.Any(reference => IsUpTo(reference.Place, place, error.Key))
+                             where !missing.Any(unknown => IsUpTo(unknown, place, error.Key))
                              let problem = Explain(error.Key, error.Value, detail)
                              select place == "" ? problem : $"{place}: {problem}";
             var found = string.Join("; ", violations.Distinct().Take(5));
-            return found == "" && references.Count > 0 ? null : found;
+            return found == "" && missing.Count > 0 ? null : found;
         }
         catch (JsonException error)
         {
