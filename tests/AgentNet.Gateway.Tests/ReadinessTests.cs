@@ -4,6 +4,7 @@ using Akka.Actor;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace AgentNet.Gateway.Tests;
 
@@ -11,7 +12,7 @@ public sealed class ReadinessTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
     private readonly LogLines _errors = new();
-    private readonly SkippingClock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
 
     public void Dispose()
     {
@@ -28,7 +29,7 @@ public sealed class ReadinessTests : IDisposable
         (await ProbeAsync(app)).ShouldStartWith("Unhealthy The node ");
         _errors.Text.ShouldBeEmpty();
 
-        _clock.Skip(TimeSpan.FromMinutes(1));
+        _clock.Advance(TimeSpan.FromMinutes(1));
         (await ProbeAsync(app)).ShouldStartWith("Unhealthy The node ");
         _errors.Text.ShouldContain("Health check node");
         await app.StopAsync();
@@ -39,7 +40,7 @@ public sealed class ReadinessTests : IDisposable
     {
         await using var app = await StartAsync();
         await app.WaitUntilReadyAsync();
-        _clock.Skip(TimeSpan.FromMinutes(1));
+        _clock.Advance(TimeSpan.FromMinutes(1));
 
         await Akka.Cluster.Cluster.Get(app.Services.GetRequiredService<ActorSystem>()).LeaveAsync();
 
@@ -65,14 +66,5 @@ public sealed class ReadinessTests : IDisposable
         var app = builder.AddAgentNet().Build().MapAgentNet();
         await app.StartAsync();
         return app;
-    }
-
-    private sealed class SkippingClock : TimeProvider
-    {
-        private long _skipped;
-
-        public override long GetTimestamp() => base.GetTimestamp() + Volatile.Read(ref _skipped);
-
-        public void Skip(TimeSpan time) => Interlocked.Add(ref _skipped, (long)(time.TotalSeconds * TimestampFrequency));
     }
 }
