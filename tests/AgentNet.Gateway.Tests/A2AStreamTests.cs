@@ -1,9 +1,14 @@
 using System.Net.Http.Json;
 using System.Net.ServerSentEvents;
+using System.Security.Claims;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using A2A;
 using AgentNet.Gateway.A2A;
 using AgentNet.Messages;
+using AgentNet.Tasks;
 using Microsoft.Extensions.DependencyInjection;
+using TaskState = A2A.TaskState;
 
 namespace AgentNet.Gateway.Tests;
 
@@ -14,9 +19,8 @@ public sealed class A2AStreamTests(GatewayNode node)
     [Fact]
     public async Task A_client_that_resumes_after_any_update_gets_each_other_one_once()
     {
-        List<SseItem<string>> all;
-        do all = await ReadAsync(new HttpRequestMessage(HttpMethod.Post, "/a2a/message:stream") { Content = JsonContent.Create(Count()) });
-        while (all.Count < 5);   // It had ended before it was looked at.
+        var all = await ReadAsync(new HttpRequestMessage(HttpMethod.Post, "/a2a/message:stream") { Content = JsonContent.Create(Count()) });
+        all.Count.ShouldBeGreaterThan(4);
 
         var id = JsonNode.Parse(all[0].Data)!["task"]!["id"];
         for (var seen = 1; seen < all.Count; seen++)
@@ -24,6 +28,28 @@ public sealed class A2AStreamTests(GatewayNode node)
             var request = new HttpRequestMessage(HttpMethod.Get, $"/a2a/tasks/{id}:subscribe") { Headers = { { "Last-Event-ID", all[seen].EventId } } };
             (await ReadAsync(request)).Select(item => item.Data).ShouldBe(all[(seen + 1)..].Select(item => item.Data), $"after {all[seen].EventId}");
         }
+    }
+
+    [Fact]
+    public async Task The_stream_of_a_message_has_updates_although_its_task_ended_before_the_first_was_read()
+    {
+        var message = Count();
+        var stream = await StreamAsync(message);
+
+        await node.PostAsync("/a2a/message:send", message);
+
+        await ShouldEndWithUpdatesAsync(stream);
+    }
+
+    [Fact]
+    public async Task The_stream_of_an_answer_has_updates_although_its_task_ended_before_the_first_was_read()
+    {
+        var id = $"{(await node.PostAsync("/a2a/message:send", Call("ask", "")))["task"]!["id"]}";
+        var stream = await StreamAsync(JsonNode.Parse($$"""{ "message": { "messageId": "1", "role": "ROLE_USER", "taskId": "{{id}}", "parts": [{ "text": "yes" }] } }""")!);
+
+        await node.GetAsync($"/v1/tasks/{id}?wait=true");
+
+        await ShouldEndWithUpdatesAsync(stream);
     }
 
     /// <summary>An agent can ask before its task is read for the first time, and before the network knows that it has started.</summary>
@@ -36,9 +62,8 @@ public sealed class A2AStreamTests(GatewayNode node)
         var item = (await ReadAsync(new HttpRequestMessage(HttpMethod.Get, $"/a2a/tasks/{id}:subscribe"))).ShouldHaveSingleItem();
         JsonNode.Parse(item.Data)!["task"]!["status"]!["state"]!.GetValue<string>().ShouldBe("TASK_STATE_INPUT_REQUIRED");
 
-        var updates = new List<TaskUpdate>();
-        await foreach (var update in node.Services.GetRequiredService<TaskUpdates>().FollowAsync(id, StartAsync(id), new AgentAddress("", node.Url))) updates.Add(update);
-        updates.ShouldHaveSingleItem();
+        var task = await node.Services.GetRequiredService<TaskClient>().GetAsync(id);
+        (await CollectAsync(node.Services.GetRequiredService<TaskUpdates>().FollowAsync(task, StartAsync(id), new AgentAddress("", node.Url)))).ShouldHaveSingleItem();
     }
 
     [Theory]
@@ -50,6 +75,24 @@ public sealed class A2AStreamTests(GatewayNode node)
         var request = new JsonObject { ["jsonrpc"] = "2.0", ["id"] = 1, ["method"] = method, ["params"] = JsonNode.Parse(parameters.Replace("TASK", $"{sent["task"]!["id"]}")) };
 
         (await node.PostAsync("/a2a", request))["error"]!["code"]!.GetValue<int>().ShouldBe(code);
+    }
+
+    private Task<IAsyncEnumerable<TaskUpdate>> StreamAsync(JsonNode request) => node.Services.GetRequiredService<AgentServer>()
+        .StreamAsync(request.Deserialize<SendMessageRequest>(A2AJson.Options)!, new AgentAddress("", node.Url), new ClaimsPrincipal(), CancellationToken.None);
+
+    private static async Task ShouldEndWithUpdatesAsync(IAsyncEnumerable<TaskUpdate> stream)
+    {
+        var updates = await CollectAsync(stream);
+        updates[0].Task!.Artifacts.ShouldBeNull();
+        updates[^2].ArtifactUpdate.ShouldNotBeNull();
+        updates[^1].StatusUpdate!.Status.State.ShouldBe(TaskState.Completed);
+    }
+
+    private static async Task<List<StreamResponse>> CollectAsync(IAsyncEnumerable<TaskUpdate> stream)
+    {
+        var updates = new List<StreamResponse>();
+        await foreach (var update in stream) updates.Add(update.Content);
+        return updates;
     }
 
     private static async IAsyncEnumerable<TaskEvent> StartAsync(string id)

@@ -54,12 +54,9 @@ public sealed class A2ATests(GatewayNode node)
     {
         var client = await ConnectAsync(binding);
 
-        // One that has ended before it was looked at comes whole, in a single update.
-        List<StreamResponse> updates;
-        do updates = await ReadAsync(client.SendStreamingMessageAsync(Say("3", "count")));
-        while (updates.Count == 1);
+        var updates = await ReadAsync(client.SendStreamingMessageAsync(Say("3", "count")));
 
-        updates[0].PayloadCase.ShouldBe(StreamResponseCase.Task);
+        updates[0].Task!.Status.State.ShouldBe(TaskState.Submitted);
         updates[^1].StatusUpdate!.Status.State.ShouldBe(TaskState.Completed);
         updates.Where(update => update.ArtifactUpdate is not null).Select(update => $"{update.ArtifactUpdate!.Append} {update.ArtifactUpdate.Artifact.Parts[0].Data}").ShouldBe(["False 1", "True 2", "True 3"]);
     }
@@ -102,13 +99,18 @@ public sealed class A2ATests(GatewayNode node)
         (await client.GetTaskAsync(new GetTaskRequest { Id = asking.Id })).Artifacts!.Single().Parts[0].Data!.Value.GetBoolean().ShouldBeTrue();
     }
 
-    [Fact]
-    public async Task A_message_that_is_sent_again_is_the_same_task()
+    [Theory]
+    [InlineData("greet", TaskState.Completed)]
+    [InlineData("ask", TaskState.InputRequired)]
+    public async Task A_message_that_is_sent_again_gets_the_same_task_at_once(string skill, TaskState state)
     {
         var client = await ConnectAsync(Rpc);
-        var message = Say("Ada", "greet");
+        var message = Say("Ada", skill);
+        var first = (await client.SendMessageAsync(message)).Task!;
 
-        (await client.SendMessageAsync(message)).Task!.Id.ShouldBe((await client.SendMessageAsync(message)).Task!.Id);
+        var again = (await client.SendMessageAsync(message).WaitAsync(TimeSpan.FromSeconds(20))).Task!;
+
+        (again.Id, again.Status.State).ShouldBe((first.Id, state));
     }
 
     [Fact]

@@ -38,7 +38,7 @@ internal sealed class AgentServer(
             await Waiting.ForAsync(options.MaxWait, stop => WaitAsync(task, events, stop), host.ApplicationStopping, cancellationToken);
         return new SendMessageResponse
         {
-            Task = await view.DescribeAsync(await tasks.GetAsync(task, cancellationToken), address, request.Configuration?.HistoryLength, cancellationToken: cancellationToken),
+            Task = await view.DescribeAsync(await tasks.GetAsync(task.Request.Id, cancellationToken), address, request.Configuration?.HistoryLength, cancellationToken: cancellationToken),
         };
     }
 
@@ -55,7 +55,7 @@ internal sealed class AgentServer(
         var task = await FindAsync(request.Id, address, cancellationToken);
         if (task.EndedAt > 0 && after is null)
             throw new A2AException($"Task '{request.Id}' has ended, so there are no more updates. Get the task instead.", A2AErrorCode.UnsupportedOperation);
-        return updates.FollowAsync(request.Id, events, address, after, cancellationToken);
+        return updates.FollowAsync(task, events, address, after, cancellationToken);
     }
 
     public async Task<AgentTask> GetAsync(GetTaskRequest request, AgentAddress address, CancellationToken cancellationToken) =>
@@ -111,8 +111,9 @@ internal sealed class AgentServer(
             : throw new A2AException($"Task '{request.Id}' has already ended.", A2AErrorCode.TaskNotCancelable);
     }
 
-    /// <summary>Handles a message. With the id of a task, it answers the question of that task; any other message begins a task. Returns the id of the task.</summary>
-    private async Task<string> TakeAsync(SendMessageRequest request, AgentAddress address, ClaimsPrincipal user, CancellationToken cancellationToken)
+    /// <summary>Handles a message. With the id of a task, it answers the question of that task; any other message begins a task.</summary>
+    /// <returns>The task before its agent reacted to the message, so that a stream has the same updates for a fast agent as for a slow one.</returns>
+    private async Task<TaskInfo> TakeAsync(SendMessageRequest request, AgentAddress address, ClaimsPrincipal user, CancellationToken cancellationToken)
     {
         var message = request.Message ?? throw new A2AException("The request has no message.", A2AErrorCode.InvalidParams);
         if (string.IsNullOrEmpty(message.TaskId)) return await SubmitAsync(request, address, user, cancellationToken);
@@ -124,11 +125,11 @@ internal sealed class AgentServer(
             $"Task '{message.TaskId}' {(task.EndedAt > 0 ? "has ended" : "waits for no answer")}. Send the message without taskId to begin another task in the same context.",
             A2AErrorCode.UnsupportedOperation);
         await inbox.AnswerAsync(question.Id, string.Join("\n\n", message.Parts.Select(part => part.Text ?? $"{part.Data}")), user.Identity?.Name, cancellationToken);
-        return message.TaskId;
+        return task;
     }
 
-    /// <summary>Begins a task. A repeated message gets the same task.</summary>
-    private async Task<string> SubmitAsync(SendMessageRequest request, AgentAddress address, ClaimsPrincipal user, CancellationToken cancellationToken)
+    /// <summary>Begins a task. A repeated message gets the same task, as it is now.</summary>
+    private async Task<TaskInfo> SubmitAsync(SendMessageRequest request, AgentAddress address, ClaimsPrincipal user, CancellationToken cancellationToken)
     {
         var message = request.Message;
         if (message.ContextId is { Length: > 0 } given && !TaskRequestRules.IsValidId(given))
@@ -143,7 +144,7 @@ internal sealed class AgentServer(
         var push = request.Configuration?.PushNotificationConfig;
         if (push is not null) await notifications.CheckAsync(push, cancellationToken);
         var context = string.IsNullOrEmpty(message.ContextId) ? id : message.ContextId;
-        await tasks.SubmitAsync(
+        var submitted = await tasks.SubmitAsync(
             new TaskRequest
             {
                 Id = id,
@@ -157,19 +158,21 @@ internal sealed class AgentServer(
             }.SubmittedBy(user),
             cancellationToken);
         if (push is not null) await notifications.SubscribeAsync(id, push, address, cancellationToken);
-        return id;
+
+        var task = await tasks.GetAsync(id, cancellationToken);
+        return submitted.Existing ? task : new TaskInfo { Request = task.Request, State = TaskState.Pending, SubmittedAt = task.SubmittedAt };
     }
 
-    private async Task WaitAsync(string taskId, IAsyncEnumerable<TaskEvent> events, CancellationToken cancellationToken)
+    private async Task WaitAsync(TaskInfo task, IAsyncEnumerable<TaskEvent> events, CancellationToken cancellationToken)
     {
-        // The task of a repeated message may have ended already.
-        if ((await tasks.GetAsync(taskId, cancellationToken)).EndedAt > 0) return;
+        // The task of a repeated message may have ended or asked already, and one that got an answer may have more questions.
+        if (task.EndedAt > 0 || await view.FindQuestionAsync(task, cancellationToken) is not null) return;
 
-        var tree = await tasks.GetTreeAsync(taskId, cancellationToken);
+        var tree = await tasks.GetTreeAsync(task.Request.Id, cancellationToken);
         await foreach (var happened in events.WithCancellation(cancellationToken))
         {
             if (!tree.Contains(happened)) continue;
-            if (happened.TaskId == taskId && happened.Ended is not null) return;
+            if (happened.TaskId == task.Request.Id && happened.Ended is not null) return;
             if (happened.Submitted?.Capability == Question.Capability) return;
         }
     }

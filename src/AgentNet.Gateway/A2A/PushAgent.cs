@@ -20,7 +20,8 @@ internal sealed class PushAgent(TaskClient tasks, TaskUpdates updates, PushNotif
         {
             var events = await tasks.FollowAsync(cancellationToken: end.Token);
             var subscription = await notifications.ReadAsync(context.TaskId, end.Token);
-            await foreach (var update in updates.FollowAsync(subscription.TaskId, events, subscription.Address, cancellationToken: end.Token))
+            var task = await tasks.GetAsync(subscription.TaskId, end.Token);
+            await foreach (var update in updates.FollowAsync(task, events, subscription.Address, cancellationToken: end.Token))
                 await notifications.NotifyAsync(subscription.Config, update.Content, end.Token);
         }
         catch (AgentNetException gone) when (gone.Code == "unknown-task")

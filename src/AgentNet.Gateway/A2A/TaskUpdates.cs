@@ -8,13 +8,13 @@ namespace AgentNet.Gateway.A2A;
 /// <summary>Streams the updates of a task, at any node: first the whole task, then each change until it has ended.</summary>
 internal sealed class TaskUpdates(TaskClient tasks, TaskView view)
 {
-    /// <param name="events">The events of all tasks, beginning before the task is read.</param>
+    /// <param name="task">The task as the stream begins with it.</param>
+    /// <param name="events">The events of all tasks, beginning before the task was in this state.</param>
     /// <param name="after">The last update that the client has; null to begin with the whole task.</param>
     public async IAsyncEnumerable<TaskUpdate> FollowAsync(
-        string taskId, IAsyncEnumerable<TaskEvent> events, AgentAddress address, StreamPosition? after = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        TaskInfo task, IAsyncEnumerable<TaskEvent> events, AgentAddress address, StreamPosition? after = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var task = await tasks.GetAsync(taskId, cancellationToken);
-        var (request, context) = (task.Request, TaskView.ContextOf(task.Request));
+        var (taskId, request, context) = (task.Request.Id, task.Request, TaskView.ContextOf(task.Request));
         var (status, nextPart) = (after?.Status ?? "", after?.NextPart ?? 0);
         if (after?.IsEnd == true) yield break;
 
