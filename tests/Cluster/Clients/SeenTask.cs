@@ -10,11 +10,14 @@ internal sealed record SeenTask(
 
     public DateTimeOffset? AsleepSince { get; init; }
 
+    /// <summary>The attempts that an agent has started. Others were withdrawn before that, for example because their agent had just left.</summary>
+    public IReadOnlyList<SeenAttempt> Runs => [.. Attempts.Where(attempt => attempt.StartedAt is not null)];
+
     /// <summary>Whether an agent had started the task, and another one had to start over.</summary>
     public bool WasInterrupted => Attempts.SkipLast(1).Any(attempt => attempt.StartedAt is not null);
 }
 
-internal sealed record SeenAttempt(string AgentId, string? Node, DateTimeOffset? StartedAt, bool? IsLate);
+internal sealed record SeenAttempt(string AgentId, string? Node, DateTimeOffset? StartedAt, bool? IsLate, SeenProblem? Problem);
 
 internal sealed record SeenProgress(string Message);
 

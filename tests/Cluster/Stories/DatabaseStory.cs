@@ -34,7 +34,7 @@ internal static class DatabaseStory
         stage.Time("accepted again after", stage.Client.AcceptedAgainAfter(backAt), promisedSeconds: 3);
         var interrupted = ended.Where(task => task.WasInterrupted).ToList();
         stage.Tell($"{victim.Name} killed meanwhile with {interrupted.Count} long tasks");
-        stage.Expect(interrupted.All(task => task.Attempts[0].Node!.StartsWith($"{victim.Host}:")), "a task was interrupted, although its node lived on");
+        stage.Expect(interrupted.All(task => task.Runs[0].Node!.StartsWith($"{victim.Host}:")), "a task was interrupted, although its node lived on");
 
         using var intruder = new StoreLock(new Database(stage.Cluster.Store));
         stage.Expect(!intruder.TryTake(formsNetwork: true), "another network may work on the store");

@@ -27,7 +27,7 @@ internal static class WorkersStory
 
             victim.Kill();
             var ended = await Task.WhenAll(tasks.Select(task => stage.Client.WaitAsync(task.Id)));
-            stage.Expect(ended.All(task => task.Attempts.Count == 1), "a task began again, although only a node died");
+            stage.Expect(ended.All(task => task.Runs.Count == 1), "a task began again, although only a node died");
             stage.Tell($"{victim.Name} killed, both workers went on");
         }
 
@@ -42,13 +42,13 @@ internal static class WorkersStory
         await UntilKnownAsync(stage, workers: 2);
         first.Freeze();
         var frozenAt = DateTime.UtcNow;
-        var again = await UntilAsync(cluster, longTask, seen => seen.Attempts is [_, { StartedAt: not null }]);
-        stage.Time("another one took over after", again.Attempts[1].StartedAt!.Value.UtcDateTime - frozenAt, promisedSeconds: 21);
+        var again = await UntilAsync(cluster, longTask, seen => seen.Runs.Count > 1);
+        stage.Time("another one took over after", again.Runs[1].StartedAt!.Value.UtcDateTime - frozenAt, promisedSeconds: 21);
 
         // The first worker has less left to do than the second, so its late result comes first.
         first.Thaw();
-        await UntilAsync(cluster, longTask, seen => seen.Attempts[0].IsLate == true);
-        stage.Expect((await stage.Client.WaitAsync(longTask.Id)).Attempts.Count == 2, "a late result was applied");
+        await UntilAsync(cluster, longTask, seen => seen.Runs[0].IsLate == true);
+        stage.Expect((await stage.Client.WaitAsync(longTask.Id)).Runs.Count == 2, "a late result was applied");
         stage.Expect((await File.ReadAllTextAsync(log)).Contains("is recorded, but does not change the task"), "the worker does not know that it was late");
     }
 
@@ -67,11 +67,15 @@ internal static class WorkersStory
     private static async Task<SeenTask> UntilAsync(TestCluster cluster, TestTask task, Func<SeenTask, bool> holds)
     {
         SeenTask? seen = null;
-        await TestCluster.UntilAsync($"{task.Id} is as far as it should be", Patience, async () =>
+        try
         {
-            seen = await cluster.Nodes[0].Http.GetFromJsonAsync<SeenTask>($"/v1/tasks/{task.Id}");
-            return holds(seen!);
-        });
-        return seen!;
+            await TestCluster.UntilAsync($"{task.Id} is as far as it should be", Patience, async () =>
+                holds((seen = await cluster.Nodes[0].Http.GetFromJsonAsync<SeenTask>($"/v1/tasks/{task.Id}"))!));
+            return seen!;
+        }
+        catch (StoryFailedException failure) when (seen is not null)
+        {
+            throw new StoryFailedException($"{failure.Message}. It is {seen.State}, after {string.Join(" and ", seen.Attempts)}");
+        }
     }
 }
