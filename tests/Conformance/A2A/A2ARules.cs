@@ -49,7 +49,9 @@ internal static partial class A2ARules
         await CheckAsync("sending waits for the end, unless the client does not want to", async () =>
         {
             Expect("TASK_STATE_COMPLETED", $"{(await SendAsync("sleep", "0.5"))["status"]!["state"]}");
-            Expect(true, $"{(await SendAsync("sleep", "0.5", wait: false))["status"]!["state"]}" is "TASK_STATE_SUBMITTED" or "TASK_STATE_WORKING");
+            var running = await SendAsync("sleep", "3600", wait: false);
+            Expect(true, $"{running["status"]!["state"]}" is "TASK_STATE_SUBMITTED" or "TASK_STATE_WORKING");
+            await CancelAsync($"{running["id"]}");
         });
         await CheckAsync("times are UTC to the millisecond", async () =>
             Expect(true, Time().IsMatch($"{(await SendAsync("greet", "Ada"))["status"]!["timestamp"]}")));
@@ -71,7 +73,6 @@ internal static partial class A2ARules
             await SendAsync("greet", "Ada");
             await http.GetAsync($"/v1/tasks/{early}?wait=true");
 
-            // Tasks of earlier checks may end meanwhile.
             var all = JsonNode.Parse(await http.GetStringAsync("/a2a/tasks?pageSize=100"))!["tasks"]!.AsArray();
             var times = all.Select(task => $"{task!["status"]!["timestamp"]}").ToList();
             Expect(string.Join(' ', times.OrderDescending(StringComparer.Ordinal)), string.Join(' ', times));
@@ -83,7 +84,7 @@ internal static partial class A2ARules
         });
         await CheckAsync("a subscription has only the members of the standard, which the client for Python insists on", async () =>
         {
-            var id = $"{(await SendAsync("sleep", "60", wait: false))["id"]}";
+            var id = await BeginAsync();
             using var request = new HttpRequestMessage(HttpMethod.Post, $"/a2a/tasks/{id}/pushNotificationConfigs")
             {
                 Content = new StringContent("""{ "url": "http://127.0.0.1:9/hook", "token": "mine" }""", Encoding.UTF8, "application/json"),
@@ -92,29 +93,38 @@ internal static partial class A2ARules
             using var answer = await http.SendAsync(request);
             var members = JsonNode.Parse(await answer.Content.ReadAsStringAsync())!.AsObject().Select(member => member.Key).Order();
             Expect("id taskId token url", string.Join(' ', members));
-            await http.PostAsync($"/a2a/tasks/{id}:cancel", null);
+            await CancelAsync(id);
         });
         await CheckAsync("all who watch a task see the same", async () =>
         {
-            var id = $"{(await SendAsync("sleep", "1", wait: false))["id"]}";
-            var (one, other) = (WatchAsync(HttpMethod.Post, id), WatchAsync(HttpMethod.Get, id));
-            var seen = await one;
+            var id = await BeginAsync();
+            using var one = await SubscribeAsync(HttpMethod.Post, id);
+            using var other = await SubscribeAsync(HttpMethod.Get, id);
+            await CancelAsync(id);
+            var seen = await ReadAsync(one);
             Expect(true, JsonNode.Parse(seen[0].Data)!["task"] is not null);
-            Expect(seen[^1].Data, (await other)[^1].Data);
-            Expect("TASK_STATE_COMPLETED", $"{JsonNode.Parse(seen[^1].Data)!["statusUpdate"]!["status"]!["state"]}");
+            Expect(seen[^1].Data, (await ReadAsync(other))[^1].Data);
+            Expect("TASK_STATE_CANCELED", $"{JsonNode.Parse(seen[^1].Data)!["statusUpdate"]!["status"]!["state"]}");
         });
 
         await CheckAsync("a stream goes on after the last event that was seen", async () =>
         {
-            var id = $"{(await SendAsync("sleep", "1", wait: false))["id"]}";
+            var id = await BeginAsync();
             await using var events = SseParser.Create(await http.GetStreamAsync($"/v1/events?task={id}&after=0")).EnumerateAsync().GetAsyncEnumerator();
             await events.MoveNextAsync();
-            var seen = await WatchAsync(HttpMethod.Post, id, events.Current.EventId);
+            using var resumed = await SubscribeAsync(HttpMethod.Post, id, events.Current.EventId);
+            await CancelAsync(id);
+            var seen = await ReadAsync(resumed);
             Expect(true, seen.TrueForAll(item => JsonNode.Parse(item.Data)!["task"] is null));
-            Expect("TASK_STATE_COMPLETED", $"{JsonNode.Parse(seen[^1].Data)!["statusUpdate"]!["status"]!["state"]}");
+            Expect("TASK_STATE_CANCELED", $"{JsonNode.Parse(seen[^1].Data)!["statusUpdate"]!["status"]!["state"]}");
         });
 
         Task CheckAsync(string rule, Func<Task> check) => report.CheckAsync($"A2A: {rule}", check);
+
+        // The task runs until it is cancelled, so a slow machine cannot miss it.
+        async Task<string> BeginAsync() => $"{(await SendAsync("sleep", "3600", wait: false))["id"]}";
+
+        Task CancelAsync(string id) => http.PostAsync($"/a2a/tasks/{id}:cancel", null);
 
         async Task<JsonNode> SendAsync(string skill, string text, bool wait = true, string? id = null)
         {
@@ -133,10 +143,14 @@ internal static partial class A2ARules
             return JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["task"]!;
         }
 
-        async Task<List<SseItem<string>>> WatchAsync(HttpMethod method, string id, string? lastSeen = null)
+        async Task<HttpResponseMessage> SubscribeAsync(HttpMethod method, string id, string? lastSeen = null)
         {
             using var request = new HttpRequestMessage(method, $"/a2a/tasks/{id}:subscribe") { Headers = { { "Last-Event-ID", lastSeen } } };
-            using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        }
+
+        static async Task<List<SseItem<string>>> ReadAsync(HttpResponseMessage answer)
+        {
             var items = new List<SseItem<string>>();
             await foreach (var item in SseParser.Create(await answer.Content.ReadAsStreamAsync()).EnumerateAsync()) items.Add(item);
             return items;

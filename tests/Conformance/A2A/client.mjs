@@ -3,7 +3,7 @@ import { Role, TaskState } from '@a2a-js/sdk';
 import { ClientFactory, ClientFactoryOptions } from '@a2a-js/sdk/client';
 import { strict as assert } from 'node:assert';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
+import { on, once } from 'node:events';
 import { createServer } from 'node:http';
 
 for (const binding of ['JSONRPC', 'HTTP+JSON']) {
@@ -22,7 +22,7 @@ for (const binding of ['JSONRPC', 'HTTP+JSON']) {
     assert.equal(updates.at(-1).value.status.state, TaskState.TASK_STATE_COMPLETED);
   });
   await check('who does not want to wait gets, watches and cancels the task', async () => {
-    const { id } = await begin(3600);
+    const { id } = await begin();
     assert.equal((await client.getTask({ id })).id, id);
     const stream = client.resubscribeTask({ id });
     assert.equal((await stream.next()).value.payload.$case, 'task');
@@ -55,19 +55,20 @@ for (const binding of ['JSONRPC', 'HTTP+JSON']) {
   });
   await check('a client is called when something happens, with its token', async () => {
     const server = createServer().listen(0, '127.0.0.1');
+    const calls = on(server, 'request');
     await once(server, 'listening');
     try {
-      const { id } = await begin(0.5);
+      const { id } = await begin();
       const url = `http://127.0.0.1:${server.address().port}/`;
       assert.equal((await client.createTaskPushNotificationConfig({ taskId: id, id: 'mine', url, token: 'secret' })).url, url);
       assert.equal((await client.getTaskPushNotificationConfig({ taskId: id, id: 'mine' })).token, 'secret');
       assert.equal((await client.listTaskPushNotificationConfig({ taskId: id })).configs.length, 1);
-      for (let state; state !== 'TASK_STATE_COMPLETED';) {
-        const [request, response] = await once(server, 'request');
+      await client.cancelTask({ id });
+      for await (const [request, response] of calls) {
         assert.equal(request.headers['x-a2a-notification-token'], 'secret');
         const update = JSON.parse((await request.toArray()).join(''));
-        state = (update.task ?? update.statusUpdate)?.status.state;
         response.end();
+        if ((update.task ?? update.statusUpdate)?.status.state === 'TASK_STATE_CANCELED') break;
       }
 
       await client.deleteTaskPushNotificationConfig({ taskId: id, id: 'mine' });
@@ -77,8 +78,8 @@ for (const binding of ['JSONRPC', 'HTTP+JSON']) {
     }
   });
 
-  function begin(seconds) {
-    const request = say(`${seconds}`, 'sleep');
+  function begin() {
+    const request = say('3600', 'sleep');
     request.configuration = { acceptedOutputModes: [], returnImmediately: true };
     return client.sendMessage(request);
   }
