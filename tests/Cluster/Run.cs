@@ -19,6 +19,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         ? EarlierBuild.MakeAsync(Path.Combine(folder, "earlier-build"))
         : Task.FromResult<string?>(null);
 
+    private readonly Lock _reporting = new();
     private int _passed;
     private int _failed;
 
@@ -62,11 +63,18 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         var history = new History { Streams = [new EventStream("The first reader"), new EventStream("The second reader")] };
         var readers = Task.CompletedTask;
         var known = new HashSet<string>();
+        var background = new List<Task>();
         foreach (var story in chosen)
         {
             var clock = Stopwatch.StartNew();
             using var client = new Client(cluster, history);
             var stage = new Stage(story.Name, cluster, client, random, postgres, _startedAt + budget - TimeForLastStory);
+            if (story.IsInBackground)
+            {
+                background.Add(RunInBackgroundAsync(story, name, stage, stop));
+                continue;
+            }
+
             try
             {
                 await cluster.StartAsync().WaitAsync(stop);
@@ -82,7 +90,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
             }
             catch (Exception failure) when (!stop.IsCancellationRequested)
             {
-                stage.Mistakes.Add(failure is StoryFailedException ? failure.Message : $"{failure}");
+                stage.Fail(failure);
             }
 
             stage.Mistakes.AddRange(Oracle.Judge(history).Where(known.Add));
@@ -90,7 +98,22 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         }
 
         await reading.CancelAsync();
-        await readers;
+        await Task.WhenAll([readers, .. background]);
+    }
+
+    private async Task RunInBackgroundAsync(Story story, string setup, Stage stage, CancellationToken stop)
+    {
+        var clock = Stopwatch.StartNew();
+        try
+        {
+            await story.RunAsync(stage).WaitAsync(stop);
+        }
+        catch (Exception failure) when (!stop.IsCancellationRequested)
+        {
+            stage.Fail(failure);
+        }
+
+        Report(story.Name, setup, clock.Elapsed, stage);
     }
 
     /// <summary>Returns false if there is no earlier build, so the story must be skipped.</summary>
@@ -127,6 +150,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
 
     private void Report(string story, string setup, TimeSpan took, Stage stage)
     {
+        using var alone = _reporting.EnterScope();
         var isRight = stage.Mistakes.Count == 0;
         if (isRight) _passed++;
         else _failed++;

@@ -2,31 +2,35 @@ using ClusterTests.Nodes;
 
 namespace ClusterTests.Stories;
 
-/// <summary>
-/// Nodes that find each other by discovery form one network, even after all of them were killed. A node that finds none of the others
-/// exits instead of forming its own network.
-/// </summary>
+/// <summary>Nodes that find each other by discovery. They are not those of the other stories.</summary>
 internal static class BootstrapStory
 {
     private const int Size = 3;
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
+    /// <summary>They form one network, even after all of them were killed.</summary>
     public static async Task RunAsync(Stage stage)
     {
-        var (nodes, lonely) = (await CreateAsync(stage, "bootstrap", firstHost: 11), await CreateAsync(stage, "lonely", firstHost: 21));
+        var nodes = await CreateAsync(stage, "bootstrap", firstHost: 11);
         try
         {
-            lonely[0].Start();
             stage.Tell($"{Size} nodes are one network {(await StartAllAsync(nodes)).TotalSeconds:0} s after their start");
 
             nodes.ForEach(node => node.Kill());
             stage.Tell($"again after {(await StartAllAsync(nodes)).TotalSeconds:0} s");
-            await stage.ExpectGivenUpAsync(lonely[0]);
         }
         finally
         {
-            foreach (var node in nodes.Concat(lonely)) node.Dispose();
+            nodes.ForEach(node => node.Dispose());
         }
+    }
+
+    /// <summary>A node that finds none of the others exits instead of forming its own network.</summary>
+    public static async Task RunAloneAsync(Stage stage)
+    {
+        using var lonely = (await CreateAsync(stage, "lonely", firstHost: 21))[0];
+        lonely.Start();
+        await stage.ExpectGivenUpAsync(lonely);
     }
 
     private static async Task<List<NodeProcess>> CreateAsync(Stage stage, string name, int firstHost)

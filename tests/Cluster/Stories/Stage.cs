@@ -41,6 +41,8 @@ internal sealed class Stage(string story, TestCluster cluster, Client client, Ra
         if (!holds) Mistakes.Add(otherwise);
     }
 
+    public void Fail(Exception failure) => Mistakes.Add(failure is StoryFailedException ? failure.Message : $"{failure}");
+
     /// <summary>Reports how long something took. Machines are busy, so only twice the promised time is a failure.</summary>
     public void Time(string what, TimeSpan took, double promisedSeconds)
     {

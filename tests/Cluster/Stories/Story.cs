@@ -2,7 +2,8 @@ namespace ClusterTests.Stories;
 
 /// <summary>A fault, and the checks of what must survive it. Afterwards three nodes are running, or can at least be restarted.</summary>
 /// <param name="IsLong">Whether it runs only by its name, or if there is much time.</param>
-internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setup = Setup.Postgres, bool IsLong = false)
+/// <param name="IsInBackground">Whether the next stories run meanwhile, because it only waits for a node of its own.</param>
+internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setup = Setup.Postgres, bool IsLong = false, bool IsInBackground = false)
 {
     /// <summary>All stories in the order in which they run, grouped by setup.</summary>
     public static IReadOnlyList<Story> All { get; } =
@@ -27,6 +28,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("rolling-update", RollingUpdateStory.RunAsync),
         new("network", NetworkStory.RunAsync),
         new("moving-agents", MovingAgentsStory.RunAsync, IsLong: true),
+        new("lonely-node", BootstrapStory.RunAloneAsync, IsInBackground: true),
         new("workers", WorkersStory.RunAsync),
         new("blocked-threads", BlockedThreadsStory.RunAsync),
         new("partition", PartitionStory.RunAsync),
