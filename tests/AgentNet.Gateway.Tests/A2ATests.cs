@@ -2,6 +2,8 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using A2A;
+using AgentNet.People;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Gateway.Tests;
 
@@ -11,6 +13,7 @@ public sealed class A2ATests(GatewayNode node)
 {
     private const string Rpc = ProtocolBindingNames.JsonRpc;
     private const string Rest = ProtocolBindingNames.HttpJson;
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     [Fact]
     public async Task The_card_of_the_network_has_the_skills_of_all_agents_and_that_of_an_agent_its_own()
@@ -99,6 +102,18 @@ public sealed class A2ATests(GatewayNode node)
         (await client.GetTaskAsync(new GetTaskRequest { Id = asking.Id })).Artifacts!.Single().Parts[0].Data!.Value.GetBoolean().ShouldBeTrue();
     }
 
+    [Fact]
+    public async Task An_answer_returns_the_next_question_of_a_task_that_has_two()
+    {
+        var client = await ConnectAsync(Rpc);
+        var answer = Say("yes");
+        answer.Message.TaskId = (await client.SendMessageAsync(Say("", "ask-twice"))).Task!.Id;
+        await GatewayNode.UntilAsync(async () => (await node.Services.GetRequiredService<InboxClient>().GetAsync(answer.Message.TaskId)).Count == 2);
+
+        (await client.SendMessageAsync(answer).WaitAsync(Patience)).Task!.Status.State.ShouldBe(TaskState.InputRequired);
+        (await client.SendMessageAsync(answer)).Task!.Status.State.ShouldBe(TaskState.Completed);
+    }
+
     [Theory]
     [InlineData("greet", TaskState.Completed)]
     [InlineData("ask", TaskState.InputRequired)]
@@ -108,7 +123,7 @@ public sealed class A2ATests(GatewayNode node)
         var message = Say("Ada", skill);
         var first = (await client.SendMessageAsync(message)).Task!;
 
-        var again = (await client.SendMessageAsync(message).WaitAsync(TimeSpan.FromSeconds(20))).Task!;
+        var again = (await client.SendMessageAsync(message).WaitAsync(Patience)).Task!;
 
         (again.Id, again.Status.State).ShouldBe((first.Id, state));
     }

@@ -84,6 +84,9 @@ internal sealed class TestAgent
     [Capability("ask")]
     public Task<bool> Ask(TaskContext context) => context.ApproveAsync("May I?");
 
+    [Capability("ask-twice")]
+    public Task<bool[]> AskTwice(TaskContext context) => Task.WhenAll(context.ApproveAsync("May I?"), context.ApproveAsync("Really?"));
+
     [Capability("climb")]
     public async Task Climb(TaskContext context)
     {
