@@ -51,11 +51,11 @@ public sealed class AgentActor : ReceivePersistentActor
         if (_agent?.CheckHealth is not null && !AgentId.IsConversation(id))
             _monitor = Context.ActorOf(DependencyResolver.For(Context.System).Props<HealthMonitor>(_agent), "health");
 
-        Command<WakeAgent>(_ => Publish());
+        Command<WakeAgent>(_ => Publish(hasChanged: false));
         Command<HealthMonitor.Changed>(changed =>
         {
             _isHealthy = changed.IsHealthy;
-            Publish();
+            PublishChange();
         });
         Command<GetHealth>(query =>
         {
@@ -72,15 +72,15 @@ public sealed class AgentActor : ReceivePersistentActor
         Command<SetAgentStatus>(set =>
         {
             if (set.Status == AgentStatus.Active && _state.Status.Status == AgentStatus.Active) Sender.Tell(_state.Status);
-            else PersistAndReply(new AgentStatusSet { Status = set.Status, Reason = set.Reason, Place = _state.Status.Place }, Publish);
+            else PersistAndReply(new AgentStatusSet { Status = set.Status, Reason = set.Reason, Place = _state.Status.Place }, PublishChange);
         });
-        Command<PlaceAgent>(place => PersistAndReply(new AgentStatusSet(_state.Status) { Place = place.Node }, Publish));
+        Command<PlaceAgent>(place => PersistAndReply(new AgentStatusSet(_state.Status) { Place = place.Node }, PublishChange));
         Command<RestartAgent>(_ =>
         {
             Sleep();
             Sender.Tell(new AgentRestarting());
         });
-        Command<ScalePool>(scale => PersistAndReply(new PoolScaled { Size = scale.Size }, Publish));
+        Command<ScalePool>(scale => PersistAndReply(new PoolScaled { Size = scale.Size }, PublishChange));
         Command<RecallValue>(recall => Sender.Tell(new ValueRemembered { Key = recall.Key, Value = _state.Find(recall.Key) }));
         Command<RememberValue>(Remember);
         Command<RememberTurn>(remember => Remember(remember.Turn));
@@ -101,7 +101,9 @@ public sealed class AgentActor : ReceivePersistentActor
 
     public override string PersistenceId => PersistencePrefix + _id;
 
-    private void Publish()
+    private void PublishChange() => Publish(hasChanged: true);
+
+    private void Publish(bool hasChanged)
     {
         if (_agent is null || _registry.View.IsSurplus(_id))
         {
@@ -115,7 +117,7 @@ public sealed class AgentActor : ReceivePersistentActor
 
         // The first agent stores the size of the pool.
         var poolSize = _id != _agent.FirstId ? 0 : _state.PoolSize > 0 ? _state.PoolSize : _agent.Identity.Instances;
-        _registry.Publish(_id, _agent, status, poolSize, _state.Status.Place);
+        _registry.Publish(_id, _agent, status, poolSize, _state.Status.Place, hasChanged);
     }
 
     private void Run(IEnumerable<RunAttempt> runs)

@@ -163,12 +163,13 @@ public sealed class AgentRegistry(ActorSystem system, AgentNetOptions options)
         .Where(member => member.HasRole(service)).Select(member => member.AppVersion.Version).Distinct().Skip(1).Any();
 
     /// <summary>Registers an agent. Each agent calls this for itself at every wake-up. Only changes are written, since each is sent to every node.</summary>
-    public void Publish(string id, AgentDefinition agent, AgentStatus status, int poolSize = 0) => Publish(id, agent, status, poolSize, place: "");
+    public void Publish(string id, AgentDefinition agent, AgentStatus status, int poolSize = 0) => Publish(id, agent, status, poolSize, place: "", hasChanged: false);
 
     /// <param name="place">The node where an operator has put the agent.</param>
-    internal void Publish(string id, AgentDefinition agent, AgentStatus status, int poolSize, string place)
+    /// <param name="hasChanged">Writes the entry even if the view has the same, since the view may still lack the change before this one.</param>
+    internal void Publish(string id, AgentDefinition agent, AgentStatus status, int poolSize, string place, bool hasChanged)
     {
-        if (View.Find(id) is { } known && known.Node == Self && known.Place == place
+        if (!hasChanged && View.Find(id) is { } known && known.Node == Self && known.Place == place
             && known.Status == status && known.DescriptorHash == agent.DescriptorHash && known.PoolSize == poolSize) return;
 
         var entry = new RegisteredAgent

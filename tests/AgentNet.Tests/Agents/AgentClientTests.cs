@@ -44,6 +44,23 @@ public sealed class AgentClientTests
         async Task<string> RefusalOfAsync(string agent, string node) => (await Should.ThrowAsync<AgentNetException>(agents.MoveAsync(agent, node))).Code;
     }
 
+    [Fact]
+    public async Task The_registry_has_a_change_that_is_undone_before_its_node_has_seen_it()
+    {
+        await using var network = await TestNetwork.StartAsync(nodes: 1, net => net.AddAgent("host", "echo", (string text) => text));
+        var (agents, registry) = (network.Get<AgentClient>(), network.Get<AgentRegistry>());
+        await TestNetwork.UntilAsync(() => registry.View.Find("host-1") is not null);
+
+        for (var round = 0; round < 5; round++)
+        {
+            await agents.PauseAsync("host-1");
+            await agents.ResumeAsync("host-1");
+
+            await registry.RefreshAsync(CancellationToken.None);
+            registry.View.Find("host-1")!.Status.ShouldBe(AgentStatus.Active);
+        }
+    }
+
     /// <summary>Returns the agents that sharding would move away if all of these were on the second node.</summary>
     private static async Task<IImmutableSet<string>> FindMovesAsync(TestNetwork network, ImmutableList<string> agents)
     {
