@@ -9,8 +9,12 @@ public sealed class PbmCommandTests(TestNode node)
     [InlineData("cluster down-unreachable", "^Count: 0 nodes\n$")]
     [InlineData("actor hierarchy -s /user/agents -d 1", "^/user/agents\n(/user/agents/.+\n)*/user/agents/tester-1\n")]
     [InlineData("actor hierarchy -d 1", "^/\n/system\n/user\n$")]
-    public async Task It_prints_what_pbm_prints(string command, string expected) =>
+    public async Task It_prints_what_pbm_prints(string command, string expected)
+    {
+        await node.RunUntilAsync("tester-1", "pbm", "actor", "hierarchy", "-s", "/user/agents", "-d", "1");
+
         (await node.RunAsync(["pbm", .. command.Split(' ')])).Output.ShouldMatch(expected);
+    }
 
     [Fact]
     public async Task Shard_regions_are_counted_and_their_agents_found()
