@@ -31,7 +31,7 @@ internal static class DatabaseStory
         var backAt = DateTime.UtcNow;
         var ended = await Task.WhenAll(tasks.Select(task => stage.Client.WaitAsync(task.Id)));
         await traffic.StopAsync();
-        stage.Time("accepted again after", stage.Client.AcceptedAgainAfter(backAt), promisedSeconds: 3);
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(backAt), promisedSeconds: 3);
         var interrupted = ended.Where(task => task.WasInterrupted).ToList();
         stage.Tell($"{victim.Name} killed meanwhile with {interrupted.Count} long tasks");
         stage.Expect(interrupted.All(task => task.Runs[0].Node!.StartsWith($"{victim.Host}:")), "a task was interrupted, although its node lived on");

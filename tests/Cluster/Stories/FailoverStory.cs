@@ -37,7 +37,7 @@ internal static class FailoverStory
         var ended = await Task.WhenAll(tasks.Select(task => stage.Client.WaitAsync(task.Id)));
         stage.Expect(ended.All(task => !task.WasInterrupted), "a task was interrupted, although its node lived on");
         await traffic.StopAsync();
-        stage.Time("accepted again after", stage.Client.AcceptedAgainAfter(backAt), promisedSeconds: 8);
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(backAt), promisedSeconds: 8);
 
         await SetSynchronousAsync(postgres, "''");
         other.Kill();

@@ -14,7 +14,7 @@ internal static class FiveReplicasStory
         second.Kill();
         var killedAt = DateTime.UtcNow;
         await stage.Client.RunAsync(TestTask.Echo(stage.NextId(), "without two nodes"));
-        stage.Time($"{first.Name} and {second.Name} killed, accepted again after", stage.Client.AcceptedAgainAfter(killedAt), promisedSeconds: 15);
+        stage.Time($"{first.Name} and {second.Name} killed, accepted again after", await stage.AcceptedAgainAfterAsync(killedAt), promisedSeconds: 15);
         await cluster.StartAsync();
 
         (first, second) = (await cluster.FindCoordinatorAsync(), await stage.FindOtherAsync());
@@ -22,7 +22,7 @@ internal static class FiveReplicasStory
         var cutOffAt = DateTime.UtcNow;
         await Task.WhenAll(stage.ExpectGivenUpAsync(first), stage.ExpectGivenUpAsync(second));
         await stage.Client.RunAsync(TestTask.Echo(stage.NextId(), "without a minority"));
-        stage.Time($"{first.Name} and {second.Name} cut off, accepted again after", stage.Client.AcceptedAgainAfter(cutOffAt), promisedSeconds: 15);
+        stage.Time($"{first.Name} and {second.Name} cut off, accepted again after", await stage.AcceptedAgainAfterAsync(cutOffAt), promisedSeconds: 15);
         cluster.Network.Heal();
         await cluster.StartAsync();
 

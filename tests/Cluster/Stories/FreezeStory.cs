@@ -35,6 +35,6 @@ internal static class FreezeStory
         await stage.ExpectGivenUpAsync(victim);
         await stage.ExpectGivenUpAsync(cluster.Fourth);
         await traffic.StopAsync();
-        stage.Time("accepted again after", stage.Client.AcceptedAgainAfter(frozenAt), promisedSeconds: 15);
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(frozenAt), promisedSeconds: 15);
     }
 }

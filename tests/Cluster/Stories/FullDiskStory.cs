@@ -33,7 +33,7 @@ internal static class FullDiskStory
         var fullAt = DateTime.UtcNow;
         await stage.ExpectGivenUpAsync(victim);
         await stage.Client.RunAsync(TestTask.Echo(stage.NextId(), "without the full disk"));
-        stage.Time("accepted again after", stage.Client.AcceptedAgainAfter(fullAt), promisedSeconds: 15);
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(fullAt), promisedSeconds: 15);
 
         victim.Start();
         await UntilLoggedAsync(victim, "The node waits before it joins the others. The disk with ");
@@ -61,7 +61,7 @@ internal static class FullDiskStory
         var freeAt = DateTime.UtcNow;
         await stage.Cluster.StartAsync();
         await Task.WhenAll(large);
-        stage.Time("accepted again after", stage.Client.AcceptedAgainAfter(freeAt), promisedSeconds: 15);
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(freeAt), promisedSeconds: 15);
     }
 
     private static Task<(string? Code, TimeSpan Took)[]> AskAllAsync(Stage stage) =>

@@ -18,6 +18,6 @@ internal static class KillAllStory
         stage.Tell($"all killed, ready again {(await cluster.StartAsync()).TotalSeconds:0.0} s after they were started");
         await Task.WhenAll(tasks.Select(task => stage.Client.WaitAsync(task.Id)));
         await traffic.StopAsync();
-        stage.Tell($"accepted again after {stage.Client.AcceptedAgainAfter(killedAt).TotalSeconds:0.0} s");
+        stage.Tell($"accepted again after {(await stage.AcceptedAgainAfterAsync(killedAt)).TotalSeconds:0.0} s");
     }
 }

@@ -37,7 +37,7 @@ internal static class KillStory
 
         var again = ended.Where(task => task.Attempts.Count > 1).ToList();
         stage.Tell($"{victim.Name} killed with {again.Count} long tasks");
-        stage.Time("accepted again after", stage.Client.AcceptedAgainAfter(killedAt), promisedSeconds: 15);
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(killedAt), promisedSeconds: 15);
         stage.Tell($"slowest acceptance {stage.Client.SlowestAcceptance.TotalSeconds:0.0} s");
         return again.Select(task => task.Attempts[^1].StartedAt!.Value.UtcDateTime).DefaultIfEmpty(killedAt).Max() - killedAt;
     }

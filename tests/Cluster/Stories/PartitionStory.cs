@@ -25,6 +25,6 @@ internal static class PartitionStory
         stage.Tell($"a member again {(await cluster.StartAsync()).TotalSeconds:0.0} s after the network was healed");
         victim.Program = [];
         await traffic.StopAsync();
-        stage.Time("accepted again after", stage.Client.AcceptedAgainAfter(cutOffAt), promisedSeconds: 15);
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(cutOffAt), promisedSeconds: 15);
     }
 }

@@ -30,6 +30,6 @@ internal static class PowerFailureStory
         await Task.WhenAll(tasks.Select(task => stage.Client.WaitAsync(task.Id)));
         await traffic.StopAsync();
         await register.StopAsync(stage);
-        stage.Tell($"accepted again after {stage.Client.AcceptedAgainAfter(failedAt).TotalSeconds:0.0} s");
+        stage.Tell($"accepted again after {(await stage.AcceptedAgainAfterAsync(failedAt)).TotalSeconds:0.0} s");
     }
 }

@@ -19,7 +19,7 @@ internal static class ReplicasStory
         var killedAt = DateTime.UtcNow;
         cluster.Wipe(first);
         stage.Time($"{first.Name} lost its disk, and has a copy after", await cluster.StartAsync(), promisedSeconds: 30);
-        stage.Time("accepted again after", stage.Client.AcceptedAgainAfter(killedAt), promisedSeconds: 15);
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(killedAt), promisedSeconds: 15);
 
         second.Kill();
         killedAt = DateTime.UtcNow;
@@ -27,6 +27,6 @@ internal static class ReplicasStory
         await Task.Delay(TimeSpan.FromSeconds(1));
         await traffic.StopAsync();
         await register.StopAsync(stage);
-        stage.Time($"{second.Name} killed, accepted again after", stage.Client.AcceptedAgainAfter(killedAt), promisedSeconds: 15);
+        stage.Time($"{second.Name} killed, accepted again after", await stage.AcceptedAgainAfterAsync(killedAt), promisedSeconds: 15);
     }
 }

@@ -50,6 +50,13 @@ internal sealed class Stage(string story, TestCluster cluster, Client client, Ra
         Expect(took.TotalSeconds <= 2 * promisedSeconds, $"{what} {took.TotalSeconds:0.0} s, and {promisedSeconds} s are promised");
     }
 
+    /// <summary>Returns the time from a moment until a new task was accepted. Submits one if all clients have waited for earlier requests since then.</summary>
+    public async Task<TimeSpan> AcceptedAgainAfterAsync(DateTime moment)
+    {
+        if (client.AcceptedAgainAfter(moment) is null) await client.RunAsync(TestTask.Echo(NextId(), "again"));
+        return client.AcceptedAgainAfter(moment)!.Value;
+    }
+
     /// <summary>Expects a node that the others have removed to end, with the exit code for that.</summary>
     public async Task ExpectGivenUpAsync(NodeProcess node) =>
         Tell($"{node.Name} ended after {(await ExpectEndAsync(node, exitCode: 75)).TotalSeconds:0.0} s");
