@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using A2A;
 using AgentNet.Gateway.A2A;
+using AgentNet.Gateway.Tests.Client;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Extensions.DependencyInjection;
@@ -63,7 +64,7 @@ public sealed class A2AStreamTests(GatewayNode node)
         JsonNode.Parse(item.Data)!["task"]!["status"]!["state"]!.GetValue<string>().ShouldBe("TASK_STATE_INPUT_REQUIRED");
 
         var task = await node.Services.GetRequiredService<TaskClient>().GetAsync(id);
-        (await CollectAsync(node.Services.GetRequiredService<TaskUpdates>().FollowAsync(task, StartAsync(id), new AgentAddress("", node.Url)))).ShouldHaveSingleItem();
+        (await node.Services.GetRequiredService<TaskUpdates>().FollowAsync(task, StartAsync(id), new AgentAddress("", node.Url)).ReadAllAsync()).ShouldHaveSingleItem();
     }
 
     [Theory]
@@ -82,17 +83,10 @@ public sealed class A2AStreamTests(GatewayNode node)
 
     private static async Task ShouldEndWithUpdatesAsync(IAsyncEnumerable<TaskUpdate> stream)
     {
-        var updates = await CollectAsync(stream);
+        var updates = (await stream.ReadAllAsync()).ConvertAll(update => update.Content);
         updates[0].Task!.Artifacts.ShouldBeNull();
         updates[^2].ArtifactUpdate.ShouldNotBeNull();
         updates[^1].StatusUpdate!.Status.State.ShouldBe(TaskState.Completed);
-    }
-
-    private static async Task<List<StreamResponse>> CollectAsync(IAsyncEnumerable<TaskUpdate> stream)
-    {
-        var updates = new List<StreamResponse>();
-        await foreach (var update in stream) updates.Add(update.Content);
-        return updates;
     }
 
     private static async IAsyncEnumerable<TaskEvent> StartAsync(string id)

@@ -6,7 +6,7 @@ using ClusterTests.Stories;
 
 namespace ClusterTests;
 
-/// <summary>Runs stories one after the other, each with the nodes that its setup requires.</summary>
+/// <summary>Runs stories, each with the nodes that its setup requires. Those that share nodes run one after the other.</summary>
 internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random random, string folder)
 {
     private const int MistakesToShow = 10;
