@@ -13,6 +13,11 @@ public sealed partial class TaskInfo
     /// <summary>Whether this only tells the store that the coordinator has the task in memory, and for which signals it waits.</summary>
     internal bool IsInMemory => State == TaskState.Assigned;
 
+    /// <summary>The tasks outside of its own tree that must stay in the store while this task may run again.</summary>
+    internal IEnumerable<string> NeededTasks => Request.Dependencies;
+
+    internal bool HasNeededTasks => Request.Dependencies.Count > 0;
+
     internal TaskInfo ToInMemory() => new()
     {
         Request = new TaskRequest { Id = Request.Id }, Number = Number, State = TaskState.Assigned, AwaitedSignals = { AwaitedSignals },

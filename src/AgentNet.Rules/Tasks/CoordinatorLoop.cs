@@ -121,6 +121,19 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         _isTimeToLook |= _hasMoreDue;
     }
 
+    /// <summary>Returns what the store must know about these tasks before it deletes any that have expired.</summary>
+    internal TasksInUse FindInUse(IReadOnlySet<string> ids)
+    {
+        var (needed, inMemory) = (new HashSet<string>(), new HashSet<string>());
+        foreach (var task in tasks.OpenTasks.Select(open => open.Info).Concat(unstored.All).Concat(tasks.JustEnded).Concat(tasks.JustSlept))
+        {
+            if (ids.Contains(task.Request.Id)) inMemory.Add(task.Request.Id);
+            if (task.HasNeededTasks) needed.UnionWith(task.NeededTasks.Where(ids.Contains));
+        }
+
+        return new TasksInUse(needed, inMemory, unstored.StoredTurn);
+    }
+
     /// <summary>Decides each submission on its own, and answers once all have an answer.</summary>
     private void ReceiveAll(IReadOnlyList<SubmitTasks> submissions, Action<IMessage> answer)
     {

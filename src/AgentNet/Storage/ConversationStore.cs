@@ -145,7 +145,12 @@ public sealed class ConversationStore(Database database)
         foreach (var some in taskIds.Chunk(RowsAtOnce))
         {
             await DeleteAsync(
-                [$"DELETE FROM payload_owners WHERE owner IN ({some})", $"DELETE FROM payloads WHERE owner IN ({some})", $"DELETE FROM tasks WHERE id IN ({some})"],
+                [
+                    $"DELETE FROM payload_owners WHERE owner IN ({some})",
+                    $"DELETE FROM payloads WHERE owner IN ({some})",
+                    $"DELETE FROM task_needs WHERE owner IN ({some})",
+                    $"DELETE FROM tasks WHERE id IN ({some})",
+                ],
                 cancellationToken);
         }
     }

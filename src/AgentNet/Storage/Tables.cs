@@ -42,6 +42,7 @@ internal static class Tables
             info BLOB NOT NULL,
             tenant TEXT NOT NULL DEFAULT '',
             wake_at INTEGER NOT NULL DEFAULT 0);
+        CREATE TABLE IF NOT EXISTS task_needs(needed TEXT NOT NULL, owner TEXT NOT NULL, ended_at INTEGER NOT NULL);
         CREATE TABLE IF NOT EXISTS schedules(
             id TEXT PRIMARY KEY,
             tenant TEXT NOT NULL,
@@ -96,6 +97,8 @@ internal static class Tables
         CREATE INDEX IF NOT EXISTS tasks_not_completed ON tasks(number) WHERE state <> 4;
         CREATE INDEX IF NOT EXISTS tasks_wake_at ON tasks(wake_at) WHERE wake_at <> 0;
         CREATE INDEX IF NOT EXISTS tasks_asleep ON tasks(number) WHERE wake_at <> 0;
+        CREATE INDEX IF NOT EXISTS task_needs_needed ON task_needs(needed);
+        CREATE INDEX IF NOT EXISTS task_needs_owner ON task_needs(owner);
         CREATE INDEX IF NOT EXISTS signals_topic ON signals(topic) WHERE taken_by = '';
         CREATE INDEX IF NOT EXISTS signals_tenant ON signals(tenant, kept_until) WHERE taken_by = '';
         CREATE INDEX IF NOT EXISTS signals_kept_until ON signals(kept_until);

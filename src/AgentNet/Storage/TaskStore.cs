@@ -12,13 +12,7 @@ namespace AgentNet.Storage;
 public sealed partial class TaskStore(Database database, ILogger<TaskStore>? logger)
 {
     private const string StoredTurn = "stored-turn";
-    private const int DeletedAtOnce = 1000;
     private const int RowsAtOnce = 500;
-
-    // How much faster than real time tasks may expire. After a month without nodes, the expiry time catches up within three days. If a clock
-    // is wrong by a month, operators have the same three days to notice.
-    private const string ExpiryTime = "expiry-time";
-    private const int FastestExpiry = 10;
 
     // Much shorter than rows of the audit log are kept.
     private static readonly TimeSpan TimeToKnowAudit = TimeSpan.FromSeconds(1);
@@ -46,6 +40,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     public async Task<long> SaveAsync(IReadOnlyList<TaskInfo> tasks, long afterTurn, long turn)
     {
         (tasks, var before, var after) = ReplaceSleepers(tasks);
+        after = [.. after, .. ReplaceNeeds(tasks)];
 
         // Rows in the order of their keys are added at the end of the table.
         var rows = tasks.Select(ToRow).OrderBy(row => row.Number).ToList();
@@ -90,6 +85,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     [
         $"INSERT INTO settings(name, value) VALUES ({StoredTurn}, '0') ON CONFLICT DO NOTHING",
         Statement.MustChange($"UPDATE settings SET value = {to.ToString()} WHERE name = {StoredTurn} AND value = {from.ToString()}"),
+        $"UPDATE settings SET value = {to.ToString()} WHERE name = {NeedsTurn} AND value = {from.ToString()}",
     ];
 
     private static Statement Insert(TaskRow[] rows) =>
@@ -172,43 +168,6 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
 
     public async Task<int> CountAsync(FindTasks query, CancellationToken cancellationToken = default) =>
         CanMatch(query) ? await database.ReadAsync(db => Filter(db, query).CountAsync(cancellationToken)) : 0;
-
-    /// <summary>
-    /// Deletes tasks that ended longer ago than the retention. The time that decides this is stored, and follows the clock at a limited speed:
-    /// a coordinator whose clock is wrong by a month must not delete the history.
-    /// </summary>
-    /// <param name="interval">The time since the last call.</param>
-    public async Task DeleteExpiredAsync(TimeSpan retention, DateTimeOffset now, TimeSpan interval)
-    {
-        var last = await GetExpiryTimeAsync() ?? DateTimeOffset.FromUnixTimeMilliseconds(
-            await database.ReadAsync(db => db.GetTable<TaskRow>().Where(row => row.WakeAt == 0).OrderByDescending(row => row.Number).Select(row => row.EndedAt).FirstOrDefaultAsync()));
-        var latest = last + (FastestExpiry * interval);
-        var time = now < latest ? now : latest;
-        await database.WriteAsync([Tables.SaveSetting(ExpiryTime, time.ToUnixTimeMilliseconds().ToString())]);
-        await DeleteAsync(time - retention);
-    }
-
-    /// <summary>Returns the time by which the coordinator deletes old tasks. It is correct to the minute even if clocks are wrong; null before the first deletion.</summary>
-    internal async Task<DateTimeOffset?> GetExpiryTimeAsync(CancellationToken cancellationToken = default) =>
-        await database.ReadAsync(db => db.FindSettingAsync(ExpiryTime, cancellationToken)) is { } time
-            ? DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(time))
-            : null;
-
-    /// <summary>Deletes tasks that ended before this time, and their payloads, in batches that do not block other queries for long.</summary>
-    public async Task DeleteAsync(DateTimeOffset endedBefore)
-    {
-        var time = endedBefore.ToUnixTimeMilliseconds();
-        var numbers = await FindEndedAsync();
-        await _audit.ExpireTasksAsync(time, hasTasks: numbers.Count > 0);
-        for (; numbers.Count > 0; numbers = await FindEndedAsync())
-        {
-            await database.WriteAsync(
-                [$"DELETE FROM payloads WHERE owner IN (SELECT id FROM tasks WHERE number IN ({numbers}))", $"DELETE FROM tasks WHERE number IN ({numbers})"]);
-        }
-
-        Task<List<long>> FindEndedAsync() => database.ReadAsync(db =>
-            db.GetTable<TaskRow>().Where(row => row.EndedAt < time && row.WakeAt == 0).OrderBy(row => row.Number).Take(DeletedAtOnce).Select(row => row.Number).ToListAsync());
-    }
 
     /// <summary>Returns the size of the whole database on disk, in bytes.</summary>
     public async Task<long> GetSizeAsync(CancellationToken cancellationToken = default)

@@ -35,6 +35,7 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
     private readonly RecentTurns _recentTurns = new();
     private readonly HashSet<IActorRef> _followers = [];
     private readonly long _startedAt = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private Task _cleanup = Task.CompletedTask;
     private long _writtenTurn;
     private long _lastSnapshot;
 
@@ -128,8 +129,14 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
         {
             // The number of sleeping tasks is wrong if the database has lost the end of the journal.
             Loop.LookForSleepers(always: true);
-            InBackground(_store.DeleteExpiredAsync(options.Tasks.Retention, clock.GetUtcNow(), CleanupInterval), "Expired tasks");
+            if (!_cleanup.IsCompleted) return;
+
+            var self = Self;
+            _cleanup = _store.DeleteExpiredAsync(
+                options.Tasks.Retention, clock.GetUtcNow(), CleanupInterval, ids => self.Ask<TasksInUse>(new FindInUse(ids), CleanupInterval));
+            InBackground(_cleanup, "Expired tasks");
         });
+        Command<FindInUse>(find => Sender.Tell(Loop.FindInUse(find.Ids)));
         Command<SaveSnapshotSuccess>(saved =>
         {
             // Events since the snapshot before this one are kept for streams that resume.
@@ -304,6 +311,7 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
     private sealed record CheckAttempts;
     private sealed record Measure;
     private sealed record DeleteExpired;
+    private sealed record FindInUse(IReadOnlySet<string> Ids);
     private sealed record StoreEndedTasks;
     private sealed record EndedTasksStored(long Turn);
     private sealed record SleepersRead(Sleepers? Found);

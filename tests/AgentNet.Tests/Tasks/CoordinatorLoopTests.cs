@@ -61,6 +61,30 @@ public sealed class CoordinatorLoopTests
     }
 
     [Fact]
+    public void A_task_and_its_dependencies_are_in_use_until_the_store_has_the_task()
+    {
+        var loop = CreateLoop(new TaskOptions());
+        var later = new TaskRequest { Id = "later", Capability = "echo", Dependencies = { "old" }, StartAt = loop.Tasks.Now + 60_000 };
+        var open = new TaskRequest { Id = "open", Capability = "echo", Dependencies = { "older" } };
+        var ended = ((string[])["old", "older"]).Select(id => new EndedTask { Id = id, State = TaskState.Completed });
+        loop.Receive(new SubmitTasks { Tasks = { later, open }, EndedTasks = { ended } }, _ => { });
+        FindInUse().ShouldBe("old older / later open");
+
+        loop.Finish(loop.NextWrite()!);
+        var turn = loop.BeginStoring()!.Value.Turn;
+        FindInUse().ShouldBe("old older / later open");
+
+        loop.FinishStoring(turn);
+        FindInUse().ShouldBe("older / open");
+
+        string FindInUse()
+        {
+            var inUse = loop.FindInUse(new HashSet<string> { "old", "older", "unused", "later", "open" });
+            return $"{string.Join(' ', inUse.Needed.Order())} / {string.Join(' ', inUse.InMemory.Order())}";
+        }
+    }
+
+    [Fact]
     public void Turns_of_any_size_are_written_as_Protobuf_does_it()
     {
         var loop = CreateLoop(new TaskOptions());
