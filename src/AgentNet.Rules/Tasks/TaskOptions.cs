@@ -49,7 +49,7 @@ public sealed class TaskOptions
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan WorkerLease { get; set; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long ended tasks are stored. Sub-tasks stay as long as their parent, and other tasks as long as an open task depends on them.</summary>
+    /// <summary>How long ended tasks are stored.</summary>
     public TimeSpan Retention { get; set; } = TimeSpan.FromDays(30);
 
     /// <summary>The number of events between two snapshots. A new coordinator reads about this many events at most. Each snapshot contains all open tasks.</summary>
