@@ -16,6 +16,9 @@ public sealed partial class Problem
     /// <summary>The code for something that the client or the task may not use. A retry does not help.</summary>
     internal const string NotAllowed = "not-allowed";
 
+    /// <summary>The code of a task that sleeps until its program is updated or an operator lets it go on.</summary>
+    internal const string Held = "held";
+
     /// <summary>The code for an exception from the agent's own code.</summary>
     internal const string AgentError = "agent-error";
 

@@ -2,6 +2,9 @@ namespace AgentNet.Messages;
 
 public sealed partial class TaskInfo
 {
+    /// <summary>Whether the task sleeps until its program is updated or an operator lets it go on. Its <see cref="Problem"/> says why.</summary>
+    public bool IsHeld => AsleepSince > 0 && Problem?.Code == Problem.Held;
+
     /// <summary>The total time that the task has slept or waited for answers of people, in milliseconds. It does not count towards timeouts and budgets.</summary>
     public long WaitedForPersonUntil(long now)
     {

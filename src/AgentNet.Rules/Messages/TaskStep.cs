@@ -3,10 +3,19 @@ namespace AgentNet.Messages;
 public sealed partial class TaskStep
 {
     private const string Refused = "refused ";
+    private const string Warning = "warning ";
 
     /// <summary>Creates the step of a task that tried to use something that it may not use.</summary>
     public static TaskStep OfRefusal(string what, long at) => new() { Name = $"{Refused}{what}", What = what, StartedAt = at, EndedAt = at };
 
     /// <param name="name">The name of a step.</param>
     public static bool IsRefusal(string name) => name.StartsWith(Refused, StringComparison.Ordinal);
+
+    /// <summary>Returns the error code of a step that is a warning about the task's code, or null. Its <see cref="What"/> is the message with the remedy.</summary>
+    /// <param name="name">The name of a step.</param>
+    public static string? FindWarningCode(string name) => name.StartsWith(Warning, StringComparison.Ordinal) ? name.Split(' ')[1] : null;
+
+    /// <param name="subject">The capability or step that the warning is about.</param>
+    internal static TaskStep OfWarning(Problem warning, string subject, long at) =>
+        new() { Name = $"{Warning}{warning.Code} {subject}".TrimEnd(), What = warning.Message, StartedAt = at, EndedAt = at };
 }

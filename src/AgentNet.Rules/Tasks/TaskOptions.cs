@@ -49,6 +49,12 @@ public sealed class TaskOptions
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan WorkerLease { get; set; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>What happens when the code of a task would repeat finished work or lose a result. See docs/durable-code.md.</summary>
+    public ChangedCalls ChangedCalls { get; set; }
+
+    /// <summary>Whether a task sleeps while it waits for the answer of a person. Its method then runs again after the answer.</summary>
+    public bool SleepOnQuestions { get; set; }
+
     /// <summary>How long ended tasks are stored.</summary>
     public TimeSpan Retention { get; set; } = TimeSpan.FromDays(30);
 
