@@ -28,6 +28,9 @@ internal sealed class Journal(World world)
 
     public bool HasEnded(string id) => _ended.Contains(id);
 
+    public List<string> FindQuestions(string id) =>
+        [.. _replica.FindOpen(id)?.SubTasks.Where(task => task.IsQuestion).Select(task => task.Id).Order() ?? Enumerable.Empty<string>()];
+
     public void CheckAccepted(string id) =>
         World.Require("accepted-is-written", _replica.Find(id) is not null || _ended.Contains(id), $"{id} was accepted, and nobody knows it.");
 

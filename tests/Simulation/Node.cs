@@ -81,6 +81,10 @@ internal sealed class Node(World world, string id)
         var outcome = kind switch { < 5 => TaskState.Failed, 5 => TaskState.TimedOut, _ => TaskState.Completed };
         work.Result = new AttemptResult { Outcome = outcome, Declined = kind < 2, Permanent = random.Next(3) == 0, Node = id, StartedAt = 1, Problem = new Problem() };
         if (kind is 6 or 7) (work.Result.RetryAfter, work.Result.Sleeps) = (random.Next(1, 10_000), kind == 7);
+
+        // Only the end of a question wakes such a task before the simulation gives up.
+        if (kind > 10 && world.Journal.FindQuestions(taskId) is { Count: > 0 } questions)
+            work.Result = new AttemptResult { Node = id, StartedAt = 1, Sleeps = true, RetryAfter = 24 * 60 * 60_000, AwaitedQuestions = { questions } };
         _work[taskId] = work;
     }
 

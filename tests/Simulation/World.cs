@@ -153,7 +153,7 @@ internal sealed class World : TimeProvider
 
         if (random.Next(8) == 0) request.Deadline = GetUtcNow().ToUnixTimeMilliseconds() + random.Next(20_000);
         else if (random.Next(5) == 0 && request.Capability == "greet") request.StartAt = GetUtcNow().ToUnixTimeMilliseconds() + random.Next(40_000);
-        if (random.Next(4) == 0) request.ParentId = known;
+        if (random.Next(request.Capability == Question.Capability ? 2 : 4) == 0) request.ParentId = known;
         else if (random.Next(3) == 0 && known != "") request.Dependencies.Add(known);
         return request;
     }

@@ -22,6 +22,7 @@ public sealed partial class FindTasks
         var agentId = task.Attempts.Count > 0 ? task.Attempts[^1].AgentId : request.Agent;
         return (BeforeNumber == 0 || task.Number < BeforeNumber)
             && (States.Count == 0 || States.Contains(task.State))
+            && (!Held || task.IsHeld)
             && (Capability == "" || Capability == request.Capability)
             && (Agent == "" || Agent == agentId || Agent == AgentId.PoolOf(agentId) || (Agent[0] == '@' && agentId.EndsWith(Agent, StringComparison.Ordinal)))
             && (BatchId == "" || BatchId == request.BatchId)

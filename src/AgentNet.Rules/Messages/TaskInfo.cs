@@ -17,9 +17,9 @@ public sealed partial class TaskInfo
     internal bool IsInMemory => State == TaskState.Assigned;
 
     /// <summary>The tasks outside of its own tree that must stay in the store while this task may run again.</summary>
-    internal IEnumerable<string> NeededTasks => Request.Dependencies;
+    internal IEnumerable<string> NeededTasks => Request.Dependencies.Concat(Request.RetryOf);
 
-    internal bool HasNeededTasks => Request.Dependencies.Count > 0;
+    internal bool HasNeededTasks => Request.Dependencies.Count > 0 || Request.RetryOf.Count > 0;
 
     internal TaskInfo ToInMemory() => new()
     {

@@ -124,10 +124,10 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     /// <summary>Returns what the store must know about these tasks before it deletes any that have expired.</summary>
     internal TasksInUse FindInUse(IReadOnlySet<string> ids)
     {
-        var (needed, inMemory) = (new HashSet<string>(), new HashSet<string>());
+        var (needed, inMemory) = (new HashSet<string>(), new Dictionary<string, long>());
         foreach (var task in tasks.OpenTasks.Select(open => open.Info).Concat(unstored.All).Concat(tasks.JustEnded).Concat(tasks.JustSlept))
         {
-            if (ids.Contains(task.Request.Id)) inMemory.Add(task.Request.Id);
+            if (ids.Contains(task.Request.Id)) inMemory.TryAdd(task.Request.Id, task.RoundAfterNumber);
             if (task.HasNeededTasks) needed.UnionWith(task.NeededTasks.Where(ids.Contains));
         }
 

@@ -43,8 +43,7 @@ public sealed partial class TaskQueue
 
         if (result.Sleeps)
         {
-            var slept = new TaskSlept { WakeAt = Now + result.RetryAfter, AwaitedSignals = { result.AwaitedSignals }, Memory = result.Memory };
-            EndAttempt(task, new AttemptEnded { Problem = result.Problem }, slept);
+            EndAttempt(task, new AttemptEnded { Problem = result.Problem }, SleepOf(result));
             ServeAgent(attempt.AgentId);
             return true;
         }

@@ -48,15 +48,34 @@ public sealed partial class TaskQueue
         foreach (var task in _open.Values.Where(task => task.IsAsleep && numbers.Contains(task.Info.Number)).ToList()) Wake(task.Id);
     }
 
-    /// <summary>Starts a task now that was to start later.</summary>
+    /// <summary>Starts a task now that was to start later, or that is held.</summary>
     public Problem? Start(StartTask start)
     {
         if (!_open.TryGetValue(start.TaskId, out var task)) return new Problem("unknown-task", $"Task '{start.TaskId}' does not exist or has ended.");
-        if (task is not { IsAsleep: true, Info.AttemptCount: 0 })
+        if (task is not ({ IsAsleep: true, Info.AttemptCount: 0 } or { Info.IsHeld: true }))
             return new Problem("task-started", $"Task '{start.TaskId}' does not wait for its time to start. `agentnet task {start.TaskId}` shows what it does.");
 
         Wake(task.Id);
         return null;
+    }
+
+    /// <summary>Returns how a task sleeps, or null if one of its questions has ended while the result was on its way.</summary>
+    private TaskSlept? SleepOf(AttemptResult result)
+    {
+        var awaitsQuestion = result.AwaitedQuestions.Count > 0 && result.Problem?.Code != Problem.Held;
+        if (awaitsQuestion && !result.AwaitedQuestions.All(_open.ContainsKey)) return null;
+
+        return new TaskSlept
+        {
+            WakeAt = Now + result.RetryAfter, AwaitedSignals = { result.AwaitedSignals }, Memory = result.Memory,
+            AwaitsQuestion = awaitsQuestion, StartsOver = result.StartsOver,
+        };
+    }
+
+    /// <summary>Wakes a task that sleeps until one of its questions ends. Its open question has kept it in memory.</summary>
+    private void WakeForQuestion(OpenTask task)
+    {
+        if (task is { IsAsleep: true, Info.AwaitsQuestion: true } && IsOpen(task)) Wake(task.Id);
     }
 
     private void Sleep(OpenTask task, TaskSlept slept)
@@ -74,6 +93,8 @@ public sealed partial class TaskQueue
         var info = task.Info;
         (info.AsleepSince, info.RetryAt) = (now, slept.WakeAt);
         info.AwaitedSignals.Add(slept.AwaitedSignals);
+        info.AwaitsQuestion = slept.AwaitsQuestion;
+        if (slept.StartsOver) (info.Failures, info.Crashes, info.RoundAfterNumber) = (0, 0, _lastNumber);
         if (slept.Memory is { } memory) info.Memory = new TaskMemory(memory) { Content = memory.Content ?? info.Memory?.Content };
         Pause(task);
         if (task.Parent is not null || task.SubTasks.Count > 0 || task.IsConversation || task.Dependants.Exists(IsOpen))
@@ -116,7 +137,7 @@ public sealed partial class TaskQueue
         _sleepers--;
         var info = task.Info;
         var hasWaits = info.AwaitedSignals.Count > 0;
-        (info.AsleepSince, info.RetryAt) = (0, 0);
+        (info.AsleepSince, info.RetryAt, info.AwaitsQuestion) = (0, 0, false);
         info.AwaitedSignals.Clear();
         if (hasWaits) _justSlept.Add(info.ToInMemory());
         foreach (var waiting in task.Ancestors.Prepend(task)) waiting.Continue(now);

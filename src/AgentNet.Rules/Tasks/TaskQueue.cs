@@ -70,6 +70,9 @@ public sealed partial class TaskQueue(
             if (task.OpenDependencies == 0) Wait(task);
             else SetAlarm(task, task.Request.Deadline);
         }
+
+        // A coordinator of an earlier version ends a question without waking the task that has asked.
+        foreach (var task in _open.Values.Where(task => task.Info.AwaitsQuestion && !task.SubTasks.Any(subTask => subTask.IsQuestion)).ToList()) WakeForQuestion(task);
     }
 
     /// <summary>
@@ -209,6 +212,7 @@ public sealed partial class TaskQueue(
         else (ended.AgentId, ended.Node, ended.StartedAt) = (attempt.AgentId, attempt.Node, attempt.StartedAt);
         SetAlarm(task, 0);
         Decide(task.Id, attempt?.Token, new TaskEvent { Ended = ended });
+        if (task is { IsQuestion: true, Parent: { } asking }) WakeForQuestion(asking);
     }
 
     private bool IsOpen(OpenTask task) => _open.ContainsKey(task.Id);

@@ -91,7 +91,13 @@ public sealed class AuditStore
         var hashes = new Dictionary<long, byte[]>();
         foreach (var some in numbers.Chunk(TasksAtOnce))
         {
-            foreach (var task in await db.GetTable<TaskRow>().Where(row => row.Number.In(some)).ToListAsync(cancellationToken))
+            // Only the columns that the hash includes: the backup of an earlier version lacks some others.
+            var tasks = db.GetTable<TaskRow>().Where(row => row.Number.In(some)).Select(row => new TaskRow
+            {
+                Number = row.Number, Id = row.Id, State = row.State, Capability = row.Capability, Agent = row.Agent, BatchId = row.BatchId,
+                ParentId = row.ParentId, Labels = row.Labels, SubmittedAt = row.SubmittedAt, EndedAt = row.EndedAt, Info = row.Info, Tenant = row.Tenant,
+            });
+            foreach (var task in await tasks.ToListAsync(cancellationToken))
                 hashes[task.Number] = await AreIntactAsync(db, PayloadsOf(task), cancellationToken) ? HashOf([task]) : [];
         }
 

@@ -41,7 +41,8 @@ internal static class Tables
             ended_at INTEGER NOT NULL,
             info BLOB NOT NULL,
             tenant TEXT NOT NULL DEFAULT '',
-            wake_at INTEGER NOT NULL DEFAULT 0);
+            wake_at INTEGER NOT NULL DEFAULT 0,
+            is_held INTEGER NOT NULL DEFAULT 0);
         CREATE TABLE IF NOT EXISTS task_needs(needed TEXT NOT NULL, owner TEXT NOT NULL, ended_at INTEGER NOT NULL);
         CREATE TABLE IF NOT EXISTS schedules(
             id TEXT PRIMARY KEY,
@@ -97,6 +98,7 @@ internal static class Tables
         CREATE INDEX IF NOT EXISTS tasks_not_completed ON tasks(number) WHERE state <> 4;
         CREATE INDEX IF NOT EXISTS tasks_wake_at ON tasks(wake_at) WHERE wake_at <> 0;
         CREATE INDEX IF NOT EXISTS tasks_asleep ON tasks(number) WHERE wake_at <> 0;
+        CREATE INDEX IF NOT EXISTS tasks_held ON tasks(number) WHERE is_held <> 0;
         CREATE INDEX IF NOT EXISTS task_needs_needed ON task_needs(needed);
         CREATE INDEX IF NOT EXISTS task_needs_owner ON task_needs(owner);
         CREATE INDEX IF NOT EXISTS signals_topic ON signals(topic) WHERE taken_by = '';
@@ -109,7 +111,12 @@ internal static class Tables
         """;
 
     /// <summary>The columns that stores of earlier versions lack.</summary>
-    private static readonly (string Table, string Column, string Type)[] AddedColumns = [("tasks", "tenant", "TEXT NOT NULL DEFAULT ''"), ("tasks", "wake_at", "INTEGER NOT NULL DEFAULT 0")];
+    private static readonly (string Table, string Column, string Type)[] AddedColumns =
+    [
+        ("tasks", "tenant", "TEXT NOT NULL DEFAULT ''"),
+        ("tasks", "wake_at", "INTEGER NOT NULL DEFAULT 0"),
+        ("tasks", "is_held", "INTEGER NOT NULL DEFAULT 0"),
+    ];
 
     // In a replicated store, Akka.Persistence.Sql cannot create its tables: each change is a write of all nodes. These are equal to those that it creates.
     private const string CreateJournal = """
@@ -233,6 +240,7 @@ internal sealed class TaskRow
 
     /// <summary>When a sleeping task wakes at the latest; 0 for a task that has ended.</summary>
     [Column("wake_at")] public long WakeAt { get; init; }
+    [Column("is_held")] public long IsHeld { get; init; }
 }
 
 /// <summary>A payload that is too large for messages between nodes.</summary>

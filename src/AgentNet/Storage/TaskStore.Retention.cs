@@ -90,24 +90,26 @@ public sealed partial class TaskStore
 
     // No store has this turn, so every parent without a row counts as open.
     private static Task<TasksInUse> WithoutCoordinator(IReadOnlySet<string> ids) =>
-        Task.FromResult(new TasksInUse(new HashSet<string>(), new HashSet<string>(), StoredTurn: -1));
+        Task.FromResult(new TasksInUse(new HashSet<string>(), new Dictionary<string, long>(), StoredTurn: -1));
 
     private Task<List<ExpiredRow>> ReadExpiredAsync(long time, Func<IQueryable<TaskRow>, IQueryable<TaskRow>> filter) => database.ReadAsync(db =>
         filter(db.GetTable<TaskRow>().Where(row => row.EndedAt < time && row.WakeAt == 0))
             .Select(row => new ExpiredRow(row.Number, row.Id, row.ParentId, row.EndedAt)).ToListAsync());
 
-    /// <summary>Returns those of these expired tasks that have no parent any more, and that no task needs.</summary>
+    /// <summary>Returns those of these expired tasks that no task needs, and that have no parent or belong to one of its earlier rounds.</summary>
     private async Task<List<ExpiredRow>> FindUnusedAsync(IReadOnlyList<ExpiredRow> rows, long time, FindInUse findInUse)
     {
         var parents = rows.Select(row => row.ParentId).Where(id => id != "").ToHashSet();
         var inUse = await findInUse(rows.Select(row => row.Id).Concat(parents).ToHashSet());
-        parents.ExceptWith(inUse.InMemory);
+        var rounds = new Dictionary<string, long>(inUse.InMemory);
+        parents.ExceptWith(rounds.Keys);
         if (parents.Count > 0)
-            parents.ExceptWith(await database.ReadAsync(db => db.GetTable<TaskRow>().Where(row => row.Id.In(parents)).Select(row => row.Id).ToListAsync()));
+            foreach (var stored in await FindAsync(parents)) rounds[stored.Request.Id] = stored.RoundAfterNumber;
 
         // A parent that has woken since the coordinator's answer has no row either. Then a later cleanup decides.
-        var areGone = parents.Count > 0 && await GetStoredTurnAsync(default) == inUse.StoredTurn;
-        return await RemoveNeededAsync(rows.Where(row => row.ParentId == "" || (areGone && parents.Contains(row.ParentId))), time, inUse);
+        var areOthersGone = !parents.All(rounds.ContainsKey) && await GetStoredTurnAsync(default) == inUse.StoredTurn;
+        var unused = rows.Where(row => row.ParentId == "" || (rounds.TryGetValue(row.ParentId, out var last) ? row.Number <= last : areOthersGone));
+        return await RemoveNeededAsync(unused, time, inUse);
     }
 
     /// <summary>A task that is not in the coordinator's answer was stored before it. Its needs stay in the table when it wakes, so none is missed.</summary>

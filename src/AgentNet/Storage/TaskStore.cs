@@ -90,8 +90,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
 
     private static Statement Insert(TaskRow[] rows) =>
         $"""
-        INSERT INTO tasks(number, id, state, capability, agent, batch_id, parent_id, labels, submitted_at, ended_at, info, tenant, wake_at)
-        VALUES {rows.Select(object[] (row) => [row.Number, row.Id, row.State, row.Capability, row.Agent, row.BatchId, row.ParentId, row.Labels, row.SubmittedAt, row.EndedAt, row.Info, row.Tenant, row.WakeAt])}
+        INSERT INTO tasks(number, id, state, capability, agent, batch_id, parent_id, labels, submitted_at, ended_at, info, tenant, wake_at, is_held)
+        VALUES {rows.Select(object[] (row) => [row.Number, row.Id, row.State, row.Capability, row.Agent, row.BatchId, row.ParentId, row.Labels, row.SubmittedAt, row.EndedAt, row.Info, row.Tenant, row.WakeAt, row.IsHeld])}
         """;
 
     /// <summary>Stores the rows that the database accepts. It finds the others by halving the rows until one is left.</summary>
@@ -107,7 +107,11 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         }
 
         // Most likely one of the search columns is invalid, so leave them out.
-        var plain = new TaskRow { Id = row.Id, Number = row.Number, State = row.State, SubmittedAt = row.SubmittedAt, EndedAt = row.EndedAt, Info = row.Info, Tenant = row.Tenant, WakeAt = row.WakeAt };
+        var plain = new TaskRow
+        {
+            Id = row.Id, Number = row.Number, State = row.State, SubmittedAt = row.SubmittedAt, EndedAt = row.EndedAt, Info = row.Info, Tenant = row.Tenant,
+            WakeAt = row.WakeAt, IsHeld = row.IsHeld,
+        };
         if (await TryReplaceAsync([plain], turn) is null)
             logger?.LogError("The database refuses to index task {TaskId}: {Reason} The task is stored, but filters do not find it.", row.Id, refusal);
         else
@@ -212,6 +216,9 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         if (query.SubmittedAfter > 0) rows = rows.Where(row => row.SubmittedAt >= query.SubmittedAfter);
         if (query.SubmittedBefore > 0) rows = rows.Where(row => row.SubmittedAt < query.SubmittedBefore);
         foreach (var label in query.Labels) rows = rows.Where(row => row.Labels.Contains("\n" + label + "\n", StringComparison.Ordinal));
+
+        // With a plain condition, SQLite would prefer the index of a tenant or of all sleeping tasks.
+        if (query.Held) rows = rows.Where(row => row.Number.In(db.GetTable<TaskRow>().Where(held => held.IsHeld != 0).Select(held => held.Number)));
         return rows;
     }
 
@@ -247,6 +254,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         Info = task.ToByteArray(),
         Tenant = TenantId.TenantOf(task.Request.Id),
         WakeAt = task.AsleepSince > 0 ? task.RetryAt : 0,
+        IsHeld = task.IsHeld ? 1 : 0,
     };
 
     private sealed record LastWrite(long Turn, AuditRow Audited, long At);

@@ -160,9 +160,10 @@ public sealed partial class TaskClient(
             if (query.BelowIds.Count > 0 && !answer.KnowsBelow)
                 return [.. query.KeepBelow(await FindOpenAsync(new FindTasks { Limit = int.MaxValue }, cancellationToken)).Where(query.Fits)];
 
-            found.AddRange(answer.Tasks);
+            // Coordinators of earlier versions ignore that only held tasks are wanted.
+            found.AddRange(answer.Tasks.Where(task => !query.Held || task.IsHeld));
             if (!answer.IsCut) return found;
-            next = new FindTasks(query) { BeforeNumber = found[^1].Number, Limit = query.Limit - found.Count };
+            next = new FindTasks(query) { BeforeNumber = answer.Tasks[^1].Number, Limit = query.Limit - found.Count };
         }
     }
 
@@ -170,6 +171,10 @@ public sealed partial class TaskClient(
     public async Task<int> CountAsync(FindTasks query, CancellationToken cancellationToken = default)
     {
         var all = new FindTasks(Tenant.Current.Enter(query)) { BeforeNumber = 0, Limit = 0 };
+
+        // The coordinator of an earlier version would count all its tasks as held.
+        if (all.Held && !format.TryUse(Feature.History)) return await store.CountAsync(all, cancellationToken);
+
         for (var tries = 1; ; tries++)
         {
             var open = await AskAsync<TasksFound>(all, cancellationToken);
@@ -193,7 +198,7 @@ public sealed partial class TaskClient(
         }
     }
 
-    /// <summary>Starts a task now that was to start later.</summary>
+    /// <summary>Starts a task now that was to start later, or that is held.</summary>
     public Task StartAsync(string taskId, CancellationToken cancellationToken = default) =>
         AskAsync<TaskStarting>(new StartTask { TaskId = Tenant.Current.Enter(taskId) }, cancellationToken);
 

@@ -92,6 +92,14 @@ public sealed class AuditedTasksTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_file_of_an_earlier_version_is_verified_without_its_missing_columns()
+    {
+        Change("DROP INDEX tasks_held", "ALTER TABLE tasks DROP COLUMN is_held");
+
+        (await AuditVerifier.VerifyAsync(AuditStore.OfFile(_database.Path))).Tasks.ShouldBe(40);
+    }
+
+    [Fact]
     public async Task The_last_end_of_a_task_counts()
     {
         var again = Ended(4);

@@ -116,6 +116,37 @@ public sealed class RetentionTests : IDisposable
     }
 
     [Fact]
+    public async Task Failed_tasks_stay_with_their_sub_tasks_while_their_retry_may_go_on()
+    {
+        await SaveAsync(Ended("order", day: 2, TaskState.Failed), Ended("order.charge", day: 1));
+        var retry = Asleep("retry");
+        retry.Request.RetryOf.Add("order");
+        await SaveAsync(retry);
+        (await DeleteAsync(day: 10)).ShouldBe("order order.charge retry");
+
+        await SaveAsync(retry.ToInMemory());
+        await SaveAsync(new TaskInfo(Ended("retry", day: 25, TaskState.Failed)) { Request = retry.Request });
+        (await DeleteAsync(day: 20)).ShouldBe("order order.charge retry");
+
+        (await DeleteAsync(day: 30)).ShouldBe("");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Sub_tasks_of_earlier_rounds_expire_although_their_parent_is_open(bool isStored)
+    {
+        var watcher = Asleep("watch");
+        await SaveAsync(Ended("watch.1", day: 1), Ended("watch.1.a", day: 1), Ended("watch.2", day: 15), Ended("watch.3", day: 16));
+        watcher.RoundAfterNumber = _numbers["watch.2"];
+        if (isStored) await SaveAsync(watcher);
+        else _inMemory.Add(watcher);
+
+        (await DeleteAsync(day: 10)).ShouldBe(isStored ? "watch watch.2 watch.3" : "watch.2 watch.3");
+        (await DeleteAsync(day: 20)).ShouldBe(isStored ? "watch watch.3" : "watch.3");
+    }
+
+    [Fact]
     public async Task The_dependencies_of_tasks_that_an_earlier_version_has_stored_are_found_once()
     {
         await SaveAsync(Ended("old", day: 1), Ended("data", day: 15));
@@ -193,8 +224,8 @@ public sealed class RetentionTests : IDisposable
         return string.Join(' ', (await _store.FindAsync(new FindTasks { Limit = 100 })).Select(task => task.Request.Id).Reverse());
     }
 
-    private Task<TasksInUse> FindInUseAsync(IReadOnlySet<string> ids) => Task.FromResult(
-        new TasksInUse(_inMemory.SelectMany(task => task.NeededTasks).ToHashSet(), _inMemory.Select(task => task.Request.Id).ToHashSet(), _turn));
+    private Task<TasksInUse> FindInUseAsync(IReadOnlySet<string> ids) => Task.FromResult(new TasksInUse(
+        _inMemory.SelectMany(task => task.NeededTasks).ToHashSet(), _inMemory.ToDictionary(task => task.Request.Id, task => task.RoundAfterNumber), _turn));
 
     private long Count(string table) => _database.Read(db => db.Execute<long>($"SELECT COUNT(*) FROM {table}"));
 

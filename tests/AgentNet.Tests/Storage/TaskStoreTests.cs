@@ -59,6 +59,17 @@ public sealed class TaskStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Held_tasks_are_found_among_sleeping_and_ended_ones()
+    {
+        var held = new Problem(Problem.Held, "The input does not fit.");
+        var asleep = (string id, long number) => new TaskInfo { Request = new TaskRequest { Id = id }, Number = number, AsleepSince = 1, RetryAt = 2 };
+        await _store.SaveAsync([new(asleep("acme~held", 1)) { Problem = held }, asleep("acme~asleep", 2), new(Ended("ended", 3)) { Problem = held }], 0, 1);
+
+        (await _store.FindAsync(new FindTasks { Held = true, Limit = 10 })).Select(task => task.Request.Id).ShouldBe(["acme~held"]);
+        (await _store.CountAsync(new FindTasks { Held = true, Tenant = "acme" })).ShouldBe(1);
+    }
+
+    [Fact]
     public async Task The_last_end_of_a_task_counts()
     {
         await _store.SaveAsync([Ended("a", 1)], afterTurn: 0, turn: 1);

@@ -80,7 +80,7 @@ public sealed class CoordinatorLoopTests
         string FindInUse()
         {
             var inUse = loop.FindInUse(new HashSet<string> { "old", "older", "unused", "later", "open" });
-            return $"{string.Join(' ', inUse.Needed.Order())} / {string.Join(' ', inUse.InMemory.Order())}";
+            return $"{string.Join(' ', inUse.Needed.Order())} / {string.Join(' ', inUse.InMemory.Keys.Order())}";
         }
     }
 

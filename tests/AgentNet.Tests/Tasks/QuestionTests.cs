@@ -55,5 +55,79 @@ public sealed class QuestionTests : TaskQueueTest
         EndOf("may-i")!.Problem.Message.ShouldBe("No person answered before the deadline.");
     }
 
+    [Theory]
+    [InlineData("answer", true)]
+    [InlineData("cancel", false)]
+    [InlineData("deadline", true)]
+    public void A_sleeping_task_wakes_when_one_of_its_questions_ends(string how, bool fromSnapshot)
+    {
+        Sleep(AskTwice());
+        Pass(seconds: 30);
+        TakeOver(fromSnapshot);
+        Started().ShouldBeEmpty();
+
+        if (how == "answer") Answer("1.a");
+        else if (how == "cancel") Queue.Cancel(new CancelTasks { TaskId = "1.a" });
+        else Pass(seconds: 31);
+
+        Started().ShouldBe(["1"]);
+    }
+
+    [Fact]
+    public void A_task_does_not_fall_asleep_if_its_question_has_just_been_answered()
+    {
+        var attempt = AskTwice();
+        Answer("1.a");
+
+        Sleep(attempt);
+
+        Started().ShouldBe(["1"]);
+    }
+
+    [Fact]
+    public void A_held_task_stays_asleep_when_its_questions_are_answered()
+    {
+        var attempt = AskTwice();
+        Answer("1.a");
+        Sleep(attempt, new Problem(Problem.Held, ""));
+        Answer("1.b");
+
+        Queue.FindOpen("1")!.Info.IsHeld.ShouldBeTrue();
+    }
+
+    [Fact]
+    public void A_cancelled_task_is_not_woken_by_the_end_of_its_questions()
+    {
+        Sleep(AskTwice());
+
+        Queue.Cancel(new CancelTasks { TaskId = "1" }).ShouldBe(3);
+
+        Journal.ShouldNotContain(happened => happened.Woken != null);
+    }
+
+    [Fact]
+    public void A_task_wakes_if_an_earlier_version_has_recorded_the_answers()
+    {
+        Sleep(AskTwice());
+        Answer("1.a");
+        var woken = Journal.ToList().FindIndex(happened => happened.Woken is not null);
+        Answer("1.b");
+
+        TakeOverWithout(woken..^1);
+
+        Queue.FindOpen("1")!.Attempt.ShouldNotBeNull();
+    }
+
+    private AttemptId AskTwice()
+    {
+        Submit("1");
+        Submit("1.a", Question.Capability, task => (task.ParentId, task.Deadline) = ("1", Now + 60_000));
+        Submit("1.b", Question.Capability, task => task.ParentId = "1");
+        return TakeAttempt();
+    }
+
+    private void Sleep(AttemptId attempt, Problem? problem = null) =>
+        Queue.Complete(new AttemptResult { Attempt = attempt, Sleeps = true, RetryAfter = 3_600_000, AwaitedQuestions = { "1.a", "1.b" }, Problem = problem });
+
     private string? Answer(string id) => Queue.Answer(new AnswerQuestion { TaskId = id, Answer = Yes })?.Code;
 }

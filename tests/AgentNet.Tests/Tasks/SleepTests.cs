@@ -129,6 +129,40 @@ public sealed class SleepTests : TaskQueueTest
     public void A_deadline_before_the_start_is_refused() =>
         Refuse(Task("1", configure: task => (task.StartAt, task.Deadline) = (Now + 60_000, Now + 60_000))).ShouldBe("invalid-request");
 
+    [Fact]
+    public void A_held_task_goes_on_when_it_is_started_and_its_next_sleep_is_an_ordinary_one()
+    {
+        var (held, start) = (new FindTasks { Held = true }, new StartTask { TaskId = "1" });
+        Submit("1", configure: task => task.Agent = "greeter@alice");
+        Queue.Complete(new AttemptResult { Attempt = TakeAttempt(), Sleeps = true, RetryAfter = 1000L * Day, Problem = new Problem(Problem.Held, "") });
+        held.Fits(Queue.FindOpen("1")!.Info).ShouldBeTrue();
+
+        Queue.Start(start).ShouldBeNull();
+        held.Fits(Queue.FindOpen("1")!.Info).ShouldBeFalse();
+        Sleep(TakeAttempt(), 100);
+
+        held.Fits(Queue.FindOpen("1")!.Info).ShouldBeFalse();
+        Queue.Start(start)!.Code.ShouldBe("task-started");
+    }
+
+    [Fact]
+    public void A_task_that_starts_over_has_all_its_retries_again_and_leaves_its_sub_tasks_behind()
+    {
+        Submit("1", configure: task => (task.MaxRetries, task.RetryDelay) = (1, 100));
+        for (var round = 1; round <= 3; round++)
+        {
+            Fail(TakeAttempt());
+            Pass(seconds: 1);
+            var attempt = TakeAttempt();
+            Submit($"1.{round}", configure: task => task.ParentId = "1");
+            Complete(TakeAttempt());
+            Queue.Complete(new AttemptResult { Attempt = attempt, Sleeps = true, RetryAfter = 1, StartsOver = true });
+            Pass(seconds: 1);
+
+            Queue.FindOpen("1").ShouldNotBeNull().Info.RoundAfterNumber.ShouldBe(1 + round);
+        }
+    }
+
     private void Sleep(OpenTask task, int seconds) => Sleep(new AttemptId { TaskId = task.Id, Token = task.Attempt!.Token }, seconds);
 
     private void Sleep(AttemptId attempt, int seconds) => Queue.Complete(new AttemptResult
