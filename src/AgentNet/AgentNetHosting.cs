@@ -75,6 +75,7 @@ public static class AgentNetHosting
             .AddSingleton<ConversationStore>()
             .AddHostedService<ConversationCleaner>()
             .AddHostedService<PayloadCleaner>()
+            .AddHostedService<History.HeldTaskReleaser>()
             .AddSingleton<SignalStore>()
             .AddSingleton<Triggers>()
             .AddSingleton<SignalClient>()
