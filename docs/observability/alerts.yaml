@@ -84,6 +84,27 @@ groups:
           description: "`agentnet tasks --state failed,timed-out --capability {{ $labels.capability }}` says why."
           runbook: docs/operations.md#tasks-fail
 
+      - alert: AgentNetTasksAreHeld
+        expr: sum(agentnet_tasks_held) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} tasks are held until their code is corrected."
+          description: "`agentnet tasks --held` lists them with their reasons. They repeat nothing meanwhile."
+          runbook: docs/operations.md#tasks-are-held
+
+      # A series begins with its first warning and moves with the coordinator, so increase() would miss warnings.
+      - alert: AgentNetCodeHasMistakes
+        expr: |
+          sum by (capability, code) (agentnet_code_warnings_total) > 0
+            unless sum by (capability, code) (agentnet_code_warnings_total)
+              == max by (capability, code) (max_over_time(agentnet_code_warnings_total[15m] offset 1h))
+        labels: { severity: warning }
+        annotations:
+          summary: "The code of {{ $labels.capability }} has made the mistake {{ $labels.code }} within the last hour."
+          description: "Finished work may have been repeated. `agentnet doctor` shows the newest task and the remedy."
+          runbook: docs/operations.md#the-code-of-a-task-has-a-mistake
+
       - alert: AgentNetSchedulesFail
         expr: sum(agentnet_schedules_failing) > 0
         labels: { severity: warning }

@@ -18,9 +18,20 @@ public sealed class PlannedEventTests
         PlannedEvent.Merge(schedules, tasks, limit: 1).ShouldHaveSingleItem().At.ShouldBe(Noon.AddHours(1));
     }
 
+    [Fact]
+    public void Tasks_that_are_held_or_sleep_without_a_time_are_not_planned()
+    {
+        var held = TaskOf("held until its deadline", Noon.AddHours(1));
+        held.Problem = new Problem("held", "A call has changed.");
+
+        PlannedEvent.Merge([], [held, TaskOf("asks a person", Noon.AddYears(100))], limit: 10).ShouldBeEmpty();
+    }
+
     private static ScheduleInfo ScheduleOf(string name, DateTimeOffset? next) =>
         new(name, new Schedule(), IsPaused: next is null, next, LastAt: null, LastTask: null, LastState: null, Failures: 0, Problem: null, IsLate: false);
 
-    private static TaskInfo TaskOf(string id, DateTimeOffset wake, params string[] signals) =>
-        new() { Request = new TaskRequest { Id = id }, RetryAt = wake.ToUnixTimeMilliseconds(), AwaitedSignals = { signals } };
+    private static TaskInfo TaskOf(string id, DateTimeOffset wake, params string[] signals) => new()
+    {
+        Request = new TaskRequest { Id = id }, AsleepSince = Noon.ToUnixTimeMilliseconds(), RetryAt = wake.ToUnixTimeMilliseconds(), AwaitedSignals = { signals },
+    };
 }

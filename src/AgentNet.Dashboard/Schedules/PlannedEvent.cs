@@ -1,3 +1,4 @@
+using AgentNet.Dashboard.Tasks;
 using AgentNet.Messages;
 using AgentNet.Schedules;
 
@@ -13,8 +14,11 @@ internal sealed record PlannedEvent(DateTimeOffset? At, ScheduleInfo? Schedule =
     public static IReadOnlyList<PlannedEvent> Merge(IEnumerable<ScheduleInfo> schedules, IEnumerable<TaskInfo> sleeping, int limit) =>
     [
         .. schedules.Select(schedule => new PlannedEvent(schedule.NextAt, schedule))
-            .Concat(sleeping.Where(task => task.AwaitedSignals.Count == 0).Select(task => new PlannedEvent(DateTimeOffset.FromUnixTimeMilliseconds(task.RetryAt), Task: task)))
+            .Concat(sleeping.Where(IsPlanned).Select(task => new PlannedEvent(DateTimeOffset.FromUnixTimeMilliseconds(task.RetryAt), Task: task)))
             .OrderBy(planned => planned.At ?? DateTimeOffset.MaxValue)
             .Take(limit),
     ];
+
+    /// <summary>The time of a held task is its deadline, at which it ends.</summary>
+    private static bool IsPlanned(TaskInfo task) => task is { AwaitedSignals.Count: 0, IsHeld: false } && SleepText.HasEnd(task);
 }

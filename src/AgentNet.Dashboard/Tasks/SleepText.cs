@@ -11,11 +11,14 @@ internal static class SleepText
     public static string? Of(TaskInfo task, Browser browser) => task switch
     {
         { AsleepSince: 0 } => null,
+        { IsHeld: true } => "Held until its program is updated, or it is retried.",
         { AwaitedSignals.Count: > 0 } => $"Waits for the signal {string.Join(" or ", task.AwaitedSignals)}{(HasEnd(task) ? $" until {browser.Time(task.RetryAt)}" : "")}.",
         { AttemptCount: 0 } => $"Starts at {browser.Time(task.RetryAt)}.",
-        _ => $"Sleeps until {browser.Time(task.RetryAt)}.",
+        _ when HasEnd(task) => $"Sleeps until {browser.Time(task.RetryAt)}.",
+        { AsksPersonSince: > 0 } => "Sleeps until a person answers.",
+        _ => "Sleeps without a time limit.",
     };
 
     /// <summary>A task that waits for any time has an end in a hundred years.</summary>
-    private static bool HasEnd(TaskInfo task) => task.RetryAt - task.AsleepSince < (SignalRules.LongestWait / 2).TotalMilliseconds;
+    public static bool HasEnd(TaskInfo task) => task.RetryAt - task.AsleepSince < (SignalRules.LongestWait / 2).TotalMilliseconds;
 }

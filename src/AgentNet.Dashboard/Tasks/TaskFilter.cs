@@ -6,13 +6,17 @@ namespace AgentNet.Dashboard.Tasks;
 /// <summary>The filter of the task list. It is part of the page's address, so that a link can be shared.</summary>
 internal static class TaskFilter
 {
+    public const string Held = "held";
+    public const string Failed = "failed";
+
     public static readonly IReadOnlyList<(string Name, string Text, TaskState[] States)> States =
     [
         ("", "All", []),
         ("open", "Open", [TaskState.Pending, TaskState.Waiting, TaskState.Assigned, TaskState.InProgress]),
         ("running", "Running", [TaskState.Assigned, TaskState.InProgress]),
+        (Held, "Held", []),
         ("completed", "Completed", [TaskState.Completed]),
-        ("failed", "Failed", [TaskState.Failed, TaskState.TimedOut]),
+        (Failed, "Failed", [TaskState.Failed, TaskState.TimedOut]),
         ("cancelled", "Cancelled", [TaskState.Cancelled]),
     ];
 
@@ -20,6 +24,7 @@ internal static class TaskFilter
     public static FindTasks Create(string? state, string? capability, string? text, NetworkView network)
     {
         var find = new FindTasks { States = { States.FirstOrDefault(known => known.Name == state).States ?? [] }, Capability = capability ?? "" };
+        find.Held = state == Held;
         text = text?.Trim() ?? "";
         if (text == "") return find;
 

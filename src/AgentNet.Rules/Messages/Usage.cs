@@ -7,8 +7,8 @@ public sealed partial class Usage
 
     public long Tokens => InputTokens + OutputTokens;
 
-    /// <summary>Adds one usage and subtracts another one that was counted before.</summary>
-    internal static Usage Sum(Usage? used, Usage? more, Usage? less) => new()
+    /// <summary>Adds one usage and subtracts another one that was counted before. Null without any usage: no language model was involved.</summary>
+    internal static Usage? Sum(Usage? used, Usage? more, Usage? less) => (used ?? more) is null ? null : new()
     {
         InputTokens = (used?.InputTokens ?? 0) + (more?.InputTokens ?? 0) - (less?.InputTokens ?? 0),
         OutputTokens = (used?.OutputTokens ?? 0) + (more?.OutputTokens ?? 0) - (less?.OutputTokens ?? 0),

@@ -3,10 +3,12 @@ using AgentNet.Messages;
 
 namespace AgentNet.Tasks;
 
-/// <summary>Statistics of tasks. Totals are never reset; latencies and rates begin at the last snapshot before this coordinator started.</summary>
+/// <summary>Statistics of tasks. Totals survive restarts; latencies and rates begin at the last snapshot before this coordinator started.</summary>
 public sealed class TaskStatistics
 {
     private const int Minute = 60;
+    private const int MaxWarnings = 50;
+    private const int MaxWarningLength = 1000;
 
     private readonly long[] _endedBySecond = new long[Minute];
     private readonly Dictionary<string, Work> _byCapability = [];
@@ -17,11 +19,19 @@ public sealed class TaskStatistics
 
     public Totals Totals { get; set; } = new();
 
-    public void Count(TaskEvent happened)
+    public void Count(TaskEvent happened) => Count(happened, task: null);
+
+    /// <param name="task">The task of a step. Without it, a warning is counted for no capability.</param>
+    internal void Count(TaskEvent happened, OpenTask? task)
     {
+        // Only events change the totals, so that a replay of the journal gives the same ones.
+        while (Totals.Warnings.Count > 0 && Totals.Warnings[0].IsExpired(happened.At)) Totals.Warnings.RemoveAt(0);
+
         if (happened.Submitted is not null) Totals.Submitted++;
         else if (happened.AttemptEnded is { Outcome: not TaskState.Pending, Declined: false }) Totals.Retried++;
         else if (happened.LateResult is not null) Totals.LateResults++;
+        else if (happened.Step is { } step && TaskStep.FindWarningCode(step.Name) is { } code) CountWarning(task?.Request.Capability ?? "", code, happened);
+        else if (happened.AttemptEnded?.Problem?.Code == Problem.Held) CountHeld(happened.TaskId);
     }
 
     public void CountEnded(TaskInfo task, Attempt? attempt)
@@ -82,6 +92,31 @@ public sealed class TaskStatistics
                 Execution = work.Execution.Summarize(),
             };
         }
+    }
+
+    private void CountWarning(string capability, string code, TaskEvent happened)
+    {
+        var warnings = Totals.Warnings;
+        var earlier = warnings.FirstOrDefault(warning => warning.Capability == capability && warning.Code == code);
+        if (earlier is not null) warnings.Remove(earlier);
+        if (warnings.Count == MaxWarnings) warnings.RemoveAt(0);
+
+        var message = happened.Step.What;
+        warnings.Add(new WarningCount
+        {
+            Capability = capability,
+            Code = code,
+            Count = (earlier?.Count ?? 0) + 1,
+            LastAt = happened.At,
+            TaskId = happened.TaskId,
+            Message = message.Length > MaxWarningLength ? $"{message[..MaxWarningLength]}…" : message,
+        });
+    }
+
+    private void CountHeld(string taskId)
+    {
+        // A task is held right after the warning that is the reason.
+        if (Totals.Warnings.LastOrDefault(warning => warning.TaskId == taskId) is { } reason) reason.WasHeld = true;
     }
 
     private void MoveTo(long second)

@@ -9,10 +9,12 @@ internal static class DiagnosisRules
     private static readonly TimeSpan TimeToCompare = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan TimeToShowModelFailures = TimeSpan.FromMinutes(10);
 
+    private static readonly Func<NetworkHealth, IEnumerable<Finding>>[] Checks =
+        [CheckCoordinator, CheckNodes, CheckQueues, CheckHeld, CheckFailures, CheckWarnings, CheckSchedules, CheckAgents, CheckVersions, CheckSealKeys];
+
     /// <summary>Returns the worst findings first.</summary>
     public static IReadOnlyList<Finding> FindAll(NetworkHealth network) =>
-        [.. new[] { CheckCoordinator(network), CheckNodes(network), CheckQueues(network), CheckFailures(network), CheckSchedules(network), CheckAgents(network), CheckVersions(network), CheckSealKeys(network) }
-            .SelectMany(findings => findings).OrderByDescending(finding => finding.Level)];
+        [.. Checks.SelectMany(check => check(network)).OrderByDescending(finding => finding.Level)];
 
     private static IEnumerable<Finding> CheckCoordinator(NetworkHealth network)
     {
@@ -49,6 +51,31 @@ internal static class DiagnosisRules
                 paused is null ? $"agentnet agents --capability {work.Name}" : $"agentnet agents resume {paused}");
         }
     }
+
+    private static IEnumerable<Finding> CheckHeld(NetworkHealth network)
+    {
+        foreach (var (count, newest) in network.Held)
+        {
+            var (capability, id) = (newest.Request.Capability, newest.Request.Id);
+            yield return new Finding(
+                "tasks-held", "tasks", FindingLevel.Warning, capability,
+                count == 1 ? $"A task for {capability} is held" : $"{count:N0} tasks for {capability} are held",
+                $"{(count == 1 ? "Task" : "The newest is")} {id}: {newest.Problem.Message} After an update of the program, held tasks go on by themselves. "
+                + $"`agentnet retry {id}` continues this one now.",
+                $"agentnet tasks --held --capability {capability}");
+        }
+    }
+
+    /// <summary>A warning whose task was held has done no harm, and <see cref="CheckHeld"/> reports the task for as long as it is held.</summary>
+    private static IEnumerable<Finding> CheckWarnings(NetworkHealth network) =>
+        from warning in (network.Statistics?.Totals.Warnings ?? []).Reverse()
+        where !warning.WasHeld && !warning.IsExpired(network.At.ToUnixTimeMilliseconds())
+        let times = warning.Count == 1 ? "Once," : $"{warning.Count:N0} times, last"
+        select new Finding(
+            "code-warning", "code", FindingLevel.Warning, warning.TaskId,
+            $"The code of {(warning.Capability == "" ? "a task" : warning.Capability)} has a mistake: {warning.Code}",
+            $"{times} {Ago(network.At - DateTimeOffset.FromUnixTimeMilliseconds(warning.LastAt))} in task {warning.TaskId}: {warning.Message}",
+            $"agentnet explain {warning.Code}");
 
     private static IEnumerable<Finding> CheckFailures(NetworkHealth network)
     {
@@ -110,6 +137,13 @@ internal static class DiagnosisRules
         if (without.Count > 0 && without.Count < network.Nodes.Count)
             yield return new Finding("seal-keys-missing", "payloads", FindingLevel.Warning, "", "Payloads are not encrypted yet", $"{string.Join(", ", without)} started without AgentNet:Seal:Keys. Set the keys there, and restart these nodes.");
     }
+
+    private static string Ago(TimeSpan time) => time.TotalMinutes switch
+    {
+        < 1 => "just now",
+        < 60 => $"{(int)time.TotalMinutes} min ago",
+        _ => $"{(int)time.TotalHours} h ago",
+    };
 
     private static bool IsPaused(AgentStatus status) => status is AgentStatus.Inactive or AgentStatus.Maintenance;
 

@@ -25,13 +25,13 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
     /// <summary>Returns the worst findings first; none when nothing is wrong.</summary>
     public async Task<IReadOnlyList<Finding>> FindAsync(CancellationToken cancellationToken = default) => (await ReadAsync(cancellationToken)).Findings;
 
-    /// <param name="withFailures">Whether to search the database for tasks and schedules that failed. Otherwise those of the last reading are returned.</param>
+    /// <param name="withFailures">Whether to search the database for held tasks and for failures. Otherwise those of the last reading are returned.</param>
     internal async Task<NetworkHealth> ReadAsync(CancellationToken cancellationToken, bool withFailures = true)
     {
         var (last, (statistics, problem)) = (_last, await AskCoordinatorAsync(cancellationToken));
-        var (failures, crashing) = !withFailures || problem is not null || statistics!.LastTurn == _searchedTurn
-            ? (last.Failures, last.Crashing)
-            : await FindTasksAsync(last, statistics.LastTurn, cancellationToken);
+        var (failures, crashing, held) = !withFailures || problem is not null || statistics!.LastTurn == _searchedTurn
+            ? (last.Failures, last.Crashing, last.Held)
+            : await FindTasksAsync(last, statistics, cancellationToken);
         var state = Cluster.Get(system).State;
         return _last = new NetworkHealth(
             clock.GetUtcNow(),
@@ -41,7 +41,11 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             problem,
             _history,
             failures,
-            crashing) { Schedules = withFailures && problem is null && schedules is not null ? await FindSchedulesAsync(schedules, cancellationToken) : last.Schedules };
+            crashing)
+        {
+            Held = held,
+            Schedules = withFailures && problem is null && schedules is not null ? await FindSchedulesAsync(schedules, cancellationToken) : last.Schedules,
+        };
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -102,19 +106,21 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
         }
     }
 
-    private async Task<(IReadOnlyList<TaskInfo> Failures, IReadOnlyList<TaskInfo> Crashing)> FindTasksAsync(NetworkHealth last, long turn, CancellationToken cancellationToken)
+    private async Task<(IReadOnlyList<TaskInfo> Failures, IReadOnlyList<TaskInfo> Crashing, IReadOnlyList<HeldTasks> Held)> FindTasksAsync(
+        NetworkHealth last, Statistics statistics, CancellationToken cancellationToken)
     {
         try
         {
             var failures = await tasks.FindAsync(new FindTasks { States = { TaskState.Failed, TaskState.TimedOut }, Limit = MaxFailures }, cancellationToken);
             var open = await tasks.FindAsync(new FindTasks { States = { TaskState.Pending, TaskState.Assigned, TaskState.InProgress }, Limit = MaxOpenTasks }, cancellationToken);
-            _searchedTurn = turn;
-            return (failures, [.. open.Where(task => task.Crashes >= ManyCrashes)]);
+            var held = statistics.Sleeping == 0 ? [] : await HeldTasks.FindAsync(tasks, cancellationToken);
+            _searchedTurn = statistics.LastTurn;
+            return (failures, [.. open.Where(task => task.Crashes >= ManyCrashes)], held);
         }
         catch (Exception unavailable) when (unavailable is AgentNetException or DbException)
         {
             // The other findings do not need the database.
-            return (last.Failures, last.Crashing);
+            return (last.Failures, last.Crashing, last.Held);
         }
     }
 }

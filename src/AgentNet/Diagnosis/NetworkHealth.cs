@@ -21,6 +21,8 @@ internal sealed record NetworkHealth(
     /// <summary>Schedules that keep failing or are late.</summary>
     public IReadOnlyList<ScheduleInfo> Schedules { get; init; } = [];
 
+    public IReadOnlyList<HeldTasks> Held { get; init; } = [];
+
     public IReadOnlyList<Finding> Findings => field ??= DiagnosisRules.FindAll(this);
 }
 

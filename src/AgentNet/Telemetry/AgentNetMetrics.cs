@@ -54,6 +54,8 @@ public sealed class AgentNetMetrics
         Observe("agentnet.coordinator.epoch", "{epoch}", "Grows with every start of a coordinator.", statistics => [new(statistics.Epoch)]);
         Observe("agentnet.agents", "{agent}", "Agents of the network.", _ =>
             registry.View.Agents.CountBy(registry.StatusOf).Select(count => In(count.Value, Statuses[count.Key])));
+        meter.CreateObservableCounter(
+            "agentnet.code.warnings", () => Statistics is { } statistics ? CountWarnings(statistics) : [], "{warning}", "Mistakes in the code of tasks.");
         meter.CreateObservableGauge("agentnet.members", () => CountMembers(Cluster.Get(system).State), "{node}", "Nodes of the network, as this one sees them.");
 
         void Observe(string name, string unit, string description, Func<Statistics, IEnumerable<Measurement<long>>> read) =>
@@ -108,6 +110,11 @@ public sealed class AgentNetMetrics
             In(statistics.Sleeping, "sleeping"),
         ];
     }
+
+    // The value without labels keeps the metric in existence while there are no warnings.
+    private static IEnumerable<Measurement<long>> CountWarnings(Statistics statistics) => statistics.Totals.Warnings
+        .Select(warning => new Measurement<long>(warning.Count, new("capability", warning.Capability), new("code", warning.Code)))
+        .Append(new Measurement<long>(0));
 
     private static IEnumerable<Measurement<long>> CountMembers(ClusterEvent.CurrentClusterState state) => state.Members
         .CountBy(member => state.Unreachable.Contains(member) ? "unreachable" : member.Status.ToString().ToLowerInvariant())

@@ -7,7 +7,7 @@ namespace AgentNet.Telemetry;
 internal static class TelemetryHosting
 {
     public static IServiceCollection AddTelemetry(this IServiceCollection services) =>
-        services.AddMetrics().AddSingleton<AgentNetMetrics>().AddSources().AddHostedService<TelemetryExport>();
+        services.AddMetrics().AddSingleton<AgentNetMetrics>().AddSources().AddHostedService<TelemetryExport>().AddHostedService<HeldTaskMetrics>();
 
     /// <summary>Registers AgentNet's sources with OpenTelemetry, whether AgentNet or the program sets it up.</summary>
     public static IServiceCollection AddSources(this IServiceCollection services) => services

@@ -29,7 +29,9 @@ internal static class Tracing
         if (span is null) return;
 
         span.SetTag("agentnet.outcome", outcome);
-        if (problem is not null) span.SetTag("error.type", problem.Code).SetStatus(ActivityStatusCode.Error, problem.Message);
+
+        // A held task has not failed: it waits.
+        if (problem is { Code: not Problem.Held }) span.SetTag("error.type", problem.Code).SetStatus(ActivityStatusCode.Error, problem.Message);
         if (at > 0) span.SetEndTime(DateTimeOffset.FromUnixTimeMilliseconds(at).UtcDateTime);
         span.Dispose();
     }

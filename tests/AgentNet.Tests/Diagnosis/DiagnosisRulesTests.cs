@@ -58,6 +58,36 @@ public sealed class DiagnosisRulesTests
     }
 
     [Fact]
+    public void Held_tasks_are_found_with_the_newest_reason()
+    {
+        var newest = new TaskInfo { Request = new TaskRequest { Id = "order-7", Capability = "order" }, Problem = new Problem("held", "'total' is missing.") };
+        _network = _network with { Held = [new HeldTasks(3, newest)] };
+
+        var finding = Find().ShouldHaveSingleItem();
+        (finding.Summary, finding.Command).ShouldBe(("3 tasks for order are held", "agentnet tasks --held --capability order"));
+        finding.Detail.ShouldStartWith("The newest is order-7: 'total' is missing.");
+        finding.Detail.ShouldContain("`agentnet retry order-7`");
+    }
+
+    [Fact]
+    public void A_mistake_in_code_is_found_with_its_remedy()
+    {
+        _statistics.Totals.Warnings.Add(Warning(hoursAgo: 2));
+
+        var finding = Find().ShouldHaveSingleItem();
+        (finding.Summary, finding.Command).ShouldBe(("The code of order has a mistake: call-changed", "agentnet explain call-changed"));
+        finding.Detail.ShouldBe("12 times, last 2 h ago in task order-7: Give the call a key.");
+    }
+
+    [Fact]
+    public void A_mistake_is_not_found_after_a_day_or_if_its_task_was_held()
+    {
+        _statistics.Totals.Warnings.Add([Warning(hoursAgo: 24), new WarningCount(Warning(hoursAgo: 0)) { WasHeld = true }]);
+
+        Find().ShouldBeEmpty();
+    }
+
+    [Fact]
     public void A_schedule_that_is_late_is_worse_than_one_that_fails()
     {
         var failing = new ScheduleInfo("report", new Schedule(), IsPaused: false, Now.AddHours(1), Now.AddHours(-1), "report-1", TaskState.Failed, Failures: 2, new Problem("agent-error", "No data."), IsLate: false);
@@ -83,6 +113,12 @@ public sealed class DiagnosisRulesTests
     }
 
     private IReadOnlyList<Finding> Find() => DiagnosisRules.FindAll(_network);
+
+    private static WarningCount Warning(int hoursAgo) => new()
+    {
+        Capability = "order", Code = "call-changed", Count = 12, TaskId = "order-7", Message = "Give the call a key.",
+        LastAt = Now.AddHours(-hoursAgo).ToUnixTimeMilliseconds(),
+    };
 
     private static NodeHealth Node(string name) => new(name, "test", "1.0.0", IsReachable: true);
 
