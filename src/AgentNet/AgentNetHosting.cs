@@ -1,4 +1,5 @@
 using AgentNet.Gateway;
+using AgentNet.History;
 using AgentNet.Storage.Replication;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -62,6 +63,7 @@ public static class AgentNetHosting
             .AddSingleton<Embeddings>()
             .AddSingleton<AgentRegions>()
             .AddSingleton<AgentRunner>()
+            .AddHistory()
             .AddSingleton<BalancingStrategies>()
             .AddSingleton<TurnReader>()
             .AddSingleton<TaskResults>()

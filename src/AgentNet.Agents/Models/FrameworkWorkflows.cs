@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using AgentNet.History;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Agents.AI.Workflows.Checkpointing;
 
@@ -12,7 +13,15 @@ public static class FrameworkWorkflows
     /// Runs a workflow to its end. Each of its steps is a checkpoint: when the node dies or the task is retried, the workflow continues
     /// from the last one, on any node. If it had ended already, the steps that produced its outputs run again.
     /// </summary>
-    public static async Task<Run> RunWorkflowAsync<TInput>(this TaskContext context, Workflow workflow, TInput input)
+    public static Task<Run> RunWorkflowAsync<TInput>(this TaskContext context, Workflow workflow, TInput input)
+        where TInput : notnull
+    {
+        // The framework would report the exception of a sleep as the failure of an executor, and its checkpoints skip what executors have called.
+        context.TaskHistory.ThrowsToSleep = false;
+        return TaskHistory.OutsideOfOrderAsync(() => RunAsync(context, workflow, input));
+    }
+
+    private static async Task<Run> RunAsync<TInput>(TaskContext context, Workflow workflow, TInput input)
         where TInput : notnull
     {
         var (store, stop) = (new Checkpoints(context.Steps), context.CancellationToken);
@@ -53,7 +62,7 @@ public static class FrameworkWorkflows
         public async Task NoteOutputsAsync(Run run)
         {
             var before = run.OutgoingEvents.TakeWhile(happened => happened is not WorkflowOutputEvent).OfType<SuperStepStartedEvent>().LastOrDefault();
-            if (before is not null) await steps.OnceAsync(BeforeOutputs, () => Task.FromResult(before.StepNumber));
+            if (before is not null) await steps.FindOrRunAsync(BeforeOutputs, () => Task.FromResult(before.StepNumber));
         }
 
         public override async ValueTask<CheckpointInfo> CreateCheckpointAsync(string sessionId, JsonElement value, CheckpointInfo? parent = null)

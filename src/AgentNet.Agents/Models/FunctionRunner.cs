@@ -31,9 +31,6 @@ internal sealed class FunctionRunner(TaskContext context, ILogger logger)
     {
         // The network itself stores the result of a sub-task, and a refusal is the same each time.
         var isStored = call.Function.GetService<NetworkFunction>() is null && call.Function.GetService<RefusedFunction>() is null;
-        var step = new TaskStep { Name = $"function {call.Iteration}.{call.FunctionCallIndex}", What = call.Function.Name, StartedAt = Now() };
-        if (isStored && await context.Steps.FindAsync(step.Name) is { } known) return ToResult(known);
-
         if (AnswerReader.IsUnreadable(call.CallContent))
         {
             logger.LogWarning("The language model called {Function} with arguments that are not a JSON object. The function does not run, and the model is asked to correct them.", call.Function.Name);
@@ -42,6 +39,19 @@ internal sealed class FunctionRunner(TaskContext context, ILogger logger)
 
         if (!isStored) return await call.Function.InvokeAsync(call.Arguments, cancellationToken);
 
+        var step = new TaskStep { Name = $"function {call.Iteration}.{call.FunctionCallIndex}", What = call.Function.Name };
+        var result = await context.Steps.OnceAsync(step.Name, () =>
+        {
+            step.StartedAt = Now();
+            return RunAsync(call, cancellationToken);
+        });
+        step.EndedAt = Now();
+        if (step.StartedAt > 0) await context.Budget.RecordAsync(step);
+        return ToResult(result);
+    }
+
+    private async Task<JsonElement> RunAsync(FunctionInvocationContext call, CancellationToken cancellationToken)
+    {
         object? result;
         try
         {
@@ -53,11 +63,7 @@ internal sealed class FunctionRunner(TaskContext context, ILogger logger)
             result = "Error: the function failed.";
         }
 
-        var written = JsonSerializer.SerializeToElement(result, AIJsonUtilities.DefaultOptions);
-        await context.Steps.SaveAsync(step.Name, written);
-        step.EndedAt = Now();
-        await context.Budget.RecordAsync(step);
-        return ToResult(written);
+        return JsonSerializer.SerializeToElement(result, AIJsonUtilities.DefaultOptions);
     }
 
     /// <summary>Removes the quotation marks of JSON from a text, so that the model reads the same the first time and after a retry.</summary>

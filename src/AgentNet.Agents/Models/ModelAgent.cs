@@ -16,6 +16,8 @@ internal sealed class ModelAgent(AIAgent agent, string[] tools, AgentClient agen
 
     public async Task<string> AnswerAsync(string message, TaskContext context)
     {
+        // The framework would report the exception of a sleep to the model, as the failure of a function.
+        context.TaskHistory.ThrowsToSleep = false;
         var stop = context.CancellationToken;
         var session = context.Session is { } kept ? await agent.DeserializeSessionAsync(kept, cancellationToken: stop) : await agent.CreateSessionAsync(stop);
         ContextFit? fit = null;

@@ -58,15 +58,16 @@ public static class AgentJson
     }
 
     /// <summary>Reads a value. Integers may be written as 5.0 or 1e2, as Python, JavaScript and language models do.</summary>
-    internal static object? Read(ReadOnlySpan<byte> json, Type type)
+    internal static object? Read(ReadOnlySpan<byte> json, Type type, JsonSerializerOptions? options = null)
     {
+        options ??= Options;
         try
         {
-            return JsonSerializer.Deserialize(json, type, Options);
+            return JsonSerializer.Deserialize(json, type, options);
         }
         catch (JsonException) when (HasWholeNumbersWithPoint(json, out var plain))
         {
-            return JsonSerializer.Deserialize(plain, type, Options);
+            return JsonSerializer.Deserialize(plain, type, options);
         }
     }
 

@@ -21,6 +21,8 @@ public sealed partial class TaskInfo
 
     internal bool HasNeededTasks => Request.Dependencies.Count > 0 || Request.RetryOf.Count > 0;
 
+    internal TaskEnded ToEnded() => new() { State = State, Result = Result, Problem = Problem, AgentId = Attempts.LastOrDefault()?.AgentId ?? "" };
+
     internal TaskInfo ToInMemory() => new()
     {
         Request = new TaskRequest { Id = Request.Id }, Number = Number, State = TaskState.Assigned, AwaitedSignals = { AwaitedSignals },

@@ -61,7 +61,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     public void CheckAttempts(HashSet<string> members, HashSet<string> unreachable)
     {
         tasks.NoticePause();
-        foreach (var unconfirmed in tasks.CheckAttempts(members, unreachable)) AfterWrite(() => Send(unconfirmed));
+        foreach (var unconfirmed in tasks.CheckAttempts(members, unreachable)) AfterWrite(() => Send(unconfirmed, isFirst: false));
     }
 
     /// <summary>Sends something once all that was decided before it is written.</summary>
@@ -97,7 +97,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         (IsWriting, _writtenTurn) = (false, write.Turns[^1].Sequence);
         foreach (var turn in write.Turns)
             foreach (var happened in turn.Events)
-                if (happened.Assigned is not null) Send(new AttemptId { TaskId = happened.TaskId, Token = happened.Token });
+                if (happened.Assigned is not null) Send(new AttemptId { TaskId = happened.TaskId, Token = happened.Token }, isFirst: true);
         foreach (var send in write.Answers) send();
         write.Snapshot?.UnstoredTasks.Add(unstored.ToSnapshot());
     }
@@ -236,10 +236,14 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         return turns;
     }
 
-    private void Send(AttemptId attempt)
+    private void Send(AttemptId attempt, bool isFirst)
     {
         if (tasks.Find(attempt) is not { Attempt.AgentId: var agentId } task) return;
 
-        sendToAgent(new RunAttempt { AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = task.Request, HasBudget = task.HasBudget, Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory });
+        sendToAgent(new RunAttempt
+        {
+            AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = task.Request, HasBudget = task.HasBudget,
+            Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory, IsFirstSend = isFirst,
+        });
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AgentNet.History;
 
 namespace AgentNet.Agents;
 
@@ -22,6 +23,17 @@ public sealed class AgentRunner(
 
     private readonly PayloadStore _payloads = payloads.Patient;
 
+    // The constructor is public, and cannot take this service.
+    private TaskHistories Histories
+    {
+        get
+        {
+            if (field is not null) return field;
+            using var scope = scopes.CreateScope();
+            return field = scope.ServiceProvider.GetRequiredService<TaskHistories>();
+        }
+    }
+
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
     {
@@ -29,22 +41,26 @@ public sealed class AgentRunner(
         var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now() };
         var timeout = run.Task.Timeout > 0 ? TimeSpan.FromMilliseconds(run.Task.Timeout) : options.Tasks.Timeout;
         using var time = new AttemptTimeout(run.Task.Id, timeout, tasks, cancellationToken);
-        var sleep = new TaskSleep(TimeProvider.System);
+        TaskHistory? taskHistory = null;
         var span = Tracing.StartAttempt(run.Task, run.AgentId, options.Name, run.Number);
         using var scope = BeginScope(logger, run.Task.Id, run.AgentId);
         var started = Stopwatch.GetTimestamp();
         metrics.AttemptStarted();
         try
         {
+            var capability = catalog.Find(run.AgentId)?.Find(run.Task.Capability)
+                ?? throw new PermanentTaskException("unknown-capability", $"{run.AgentId} does not offer '{run.Task.Capability}'.");
+            if (capability.TakesContext) taskHistory = await Histories.OpenAsync(run, capability.BuildHash, time.End);
+
             // An agent that ignores the token goes on, but its attempt ends in time.
-            var output = InvokeAsync(run, history, attempts, sleep, time.End);
+            var output = InvokeAsync(run, capability, history, attempts, taskHistory, time.End);
             result.Output = output.IsCompleted ? await output : await output.AsTask().WaitAsync(time.End);
             result.Outcome = TaskState.Completed;
         }
-        catch (Exception) when (sleep.Until is { } until)
+        catch (Exception) when (taskHistory?.Pause is { } pause)
         {
-            (result.Sleeps, result.RetryAfter) = (true, Math.Max(1, (long)(until - DateTimeOffset.UtcNow).TotalMilliseconds));
-            result.AwaitedSignals.Add(sleep.Signals);
+            result.MergeFrom(pause.Result);
+            result.RetryAfter = Math.Max(1, (long)(pause.Until - Histories.Clock.GetUtcNow()).TotalMilliseconds);
         }
         catch (Exception error)
         {
@@ -64,7 +80,7 @@ public sealed class AgentRunner(
         }
 
         result.EndedAt = Now();
-        var outcome = result.Sleeps ? "sleeps"
+        var outcome = result.Sleeps ? result.Problem?.Code ?? "sleeps"
             : result.Declined || result.RetryAfter > 0 ? result.Problem.Code
             : AgentNetMetrics.NameOf(cancellationToken.IsCancellationRequested ? TaskState.Cancelled : result.Outcome);
         metrics.AttemptEnded(run, outcome, Stopwatch.GetElapsedTime(started));
@@ -72,26 +88,34 @@ public sealed class AgentRunner(
         return result;
     }
 
-    private async ValueTask<Payload> InvokeAsync(
-        RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, TaskSleep sleep, CancellationToken cancellationToken)
-    {
-        var capability = catalog.Find(run.AgentId)?.Find(run.Task.Capability)
-            ?? throw new PermanentTaskException("unknown-capability", $"{run.AgentId} does not offer '{run.Task.Capability}'.");
+    /// <summary>Hands over the attempts that wait for a person or a sleeping sub-task, since this node is stopping.</summary>
+    internal void BeginLeaving() => Histories.BeginLeaving();
 
+    private async ValueTask<Payload> InvokeAsync(
+        RunAttempt run, CapabilityMethod capability, IReadOnlyList<ConversationTurn> history, IActorRef attempts, TaskHistory? taskHistory, CancellationToken cancellationToken)
+    {
         // An earlier attempt has answered this turn, and its node died before it could report the result.
         if (history.FirstOrDefault(turn => turn.TaskId == run.Task.Id) is { } answered) return answered.Output;
 
         var memory = new AgentMemory(run.AgentId, regions, _payloads);
-        var context = new TaskContext(run, history, attempts, tasks, _payloads, memory, messages, state, audit, sleep, cancellationToken) { Signals = signals };
+        var context = new TaskContext(run, history, attempts, tasks, _payloads, memory, messages, state, audit, cancellationToken)
+        {
+            Signals = signals, TaskHistory = taskHistory!, Method = capability,
+        };
         TaskContext.Current = context;
         if (history.LastOrDefault()?.Session is { } session) context.Session = JsonElement.Parse((await _payloads.ReadAsync(session, cancellationToken)).Span);
 
         await using var scope = scopes.CreateAsyncScope();
-        var input = await tasks.ReadInputAsync(run.Task, cancellationToken);
-        var output = await sleep.EndAsync(capability.InvokeAsync(scope.ServiceProvider, input, context, cancellationToken));
+        var input = taskHistory?.Round?.Input.Memory ?? await tasks.ReadInputAsync(run.Task, cancellationToken);
+        if (taskHistory is { IsFirstAttempt: false } or { Run.Task.RetryOf.Count: > 0 } && capability.FindInputProblem(input) is { } problem)
+            await taskHistory.HoldIfBegunAsync(problem);
+
+        var output = await (taskHistory?.RunMethodAsync(RunMethodAsync) ?? RunMethodAsync());
         return AgentId.IsConversation(run.AgentId)
             ? await RememberAsync(run, context, input, output, cancellationToken)
             : await _payloads.SaveAsync(run.Task.Id, output, cancellationToken: cancellationToken);
+
+        Task<byte[]> RunMethodAsync() => capability.InvokeAsync(scope.ServiceProvider, input, context, cancellationToken);
     }
 
     /// <summary>Adds the turn to the conversation's memory, on whatever node that is now, and returns the stored answer.</summary>

@@ -211,6 +211,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     {
         _log.Info("Taking no new work. {0} attempts have not ended yet.", _attempts.Count);
         _waitingForEnd.Add(Sender);
+        _runner.BeginLeaving();
         RenewLeases();
         TellWhenFinished();
     }

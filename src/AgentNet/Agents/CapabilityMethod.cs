@@ -33,6 +33,8 @@ public sealed class CapabilityMethod
             throw new ArgumentException($"{method.DeclaringType?.Name}.{method.Name} takes {inputs.Count} inputs. Put them into one record.");
         _input = inputs.SingleOrDefault();
         _resultType = ResultOf(method.ReturnType);
+        TakesContext = method.GetParameters().Any(parameter => parameter.ParameterType == contextType);
+        BuildHash = (uint)method.Module.ModuleVersionId.GetHashCode();
         InputSchema = _input is null ? PayloadSchema.Any : SchemaOf(_input.ParameterType, _input, method);
         OutputSchema = _resultType is null ? PayloadSchema.Any : SchemaOf(_resultType, method.ReturnParameter, method);
 
@@ -65,6 +67,11 @@ public sealed class CapabilityMethod
 
     internal IReadOnlyList<ResourceAmount> Needs { get; init; } = [];
 
+    internal bool TakesContext { get; }
+
+    /// <summary>Changes with the assembly that contains the method.</summary>
+    internal uint BuildHash { get; }
+
     public Capability Describe() => new()
     {
         Name = Name, Description = Description, InputSchema = InputSchema.Text, OutputSchema = OutputSchema.Text, Needs = { Needs.Select(need => need.ToString()) },
@@ -83,6 +90,20 @@ public sealed class CapabilityMethod
         var output = _resultType is null ? "null"u8.ToArray() : Write(result, _resultType);
         Check(OutputSchema, output, "result");
         return output;
+    }
+
+    /// <summary>Returns why the method does not accept an input, with the name of the field, or null if it does.</summary>
+    internal string? FindInputProblem(ReadOnlyMemory<byte> input)
+    {
+        try
+        {
+            if (_input is not null) Read(input, _input);
+            return null;
+        }
+        catch (PermanentTaskException wrong)
+        {
+            return wrong.InnerException?.Message ?? InputSchema.FindViolation(input);
+        }
     }
 
     private object? Read(ReadOnlyMemory<byte> input, ParameterInfo parameter)

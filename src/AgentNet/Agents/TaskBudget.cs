@@ -1,3 +1,5 @@
+using AgentNet.History;
+
 namespace AgentNet;
 
 /// <summary>The budget that a task shares with its sub-tasks. Agents of Microsoft Agent Framework apply it automatically.</summary>
@@ -26,7 +28,10 @@ public sealed class TaskBudget
             var request = new ReserveBudget { Attempt = _run.Attempt, Step = step, OutputPrice = outputPrice, AnyLength = hasAnyLength };
             var answer = await AskAsync<BudgetReserved>(request);
             if (answer.OutputTokens > 0 || !answer.Budget.AsksPerson) return answer;
-            if (!await _context.ApproveAsync($"Task {answer.TaskId} has used up its budget of {answer.Budget.Describe()}. May it go on, and use as much again as it had at first?")) return answer;
+
+            // A replay finds the step that follows, and does not get here.
+            var question = $"Task {answer.TaskId} has used up its budget of {answer.Budget.Describe()}. May it go on, and use as much again as it had at first?";
+            if (!await TaskHistory.OutsideOfOrderAsync(() => _context.ApproveAsync(question))) return answer;
 
             await AskAsync<BudgetExtended>(new ExtendBudget { TaskId = answer.TaskId, Extensions = answer.Extensions + 1 });
         }

@@ -1,16 +1,10 @@
-using System.Diagnostics;
-using System.Text;
+using AgentNet.History;
 
 namespace AgentNet;
 
 /// <summary>What a running task can use of the network. Belongs to one attempt: reports after its end are ignored.</summary>
 public sealed partial class TaskContext : AgentContext
 {
-    private const string Yes = "yes";
-
-    // Shorter waits are not worth a new attempt.
-    private static readonly TimeSpan LongestWaitInPlace = TimeSpan.FromSeconds(10);
-
     private static readonly AsyncLocal<TaskContext?> CurrentContext = new();
 
     private readonly RunAttempt _run;
@@ -18,11 +12,8 @@ public sealed partial class TaskContext : AgentContext
     private readonly TaskClient _tasks;
     private readonly PayloadStore _payloads;
     private readonly AuditLog _audit;
-    private readonly TaskSleep _sleep;
     private readonly Lock _lock = new();
-    private Dictionary<string, int>? _calls;
     private HashSet<string>? _refused;
-    private int _delays;
 
     internal TaskContext(
         RunAttempt run,
@@ -34,10 +25,9 @@ public sealed partial class TaskContext : AgentContext
         MessageClient messages,
         SharedState state,
         AuditLog audit,
-        TaskSleep sleep,
         CancellationToken cancellationToken)
         : base(run.AgentId, memory, state, messages, cancellationToken) =>
-        (_run, History, _attempts, _tasks, _payloads, _audit, _sleep) = (run, history, attempts, tasks, payloads, audit, sleep);
+        (_run, History, _attempts, _tasks, _payloads, _audit) = (run, history, attempts, tasks, payloads, audit);
 
     /// <summary>The context of the task to which the running code belongs, for code that does not get it as a parameter.</summary>
     internal static TaskContext? Current
@@ -66,10 +56,18 @@ public sealed partial class TaskContext : AgentContext
     public JsonElement? Session { get; set; }
 
     /// <summary>Steps that run once, although the task may have several attempts.</summary>
-    public TaskSteps Steps => field ??= new TaskSteps(TaskId, _payloads, CancellationToken);
+    public TaskSteps Steps => field ??= new TaskSteps(TaskId, _payloads, CancellationToken) { History = TaskHistory };
 
     /// <summary>The budget of the task, for agents that call language models directly.</summary>
     public TaskBudget Budget => field ??= new TaskBudget(_run, _tasks, this);
+
+    internal TaskRequest Request => _run.Task;
+
+    /// <summary>Null if the method of the task does not take this context, and so has no calls, steps or waits.</summary>
+    internal TaskHistory TaskHistory { get; init; } = null!;
+
+    /// <summary>The method that does the task.</summary>
+    internal CapabilityMethod Method { get; init; } = null!;
 
     /// <summary>Whether another task has submitted this one.</summary>
     internal bool IsSubTask => _run.Task.ParentId != "";
@@ -92,73 +90,6 @@ public sealed partial class TaskContext : AgentContext
     {
         var content = JsonSerializer.SerializeToUtf8Bytes(part, AgentJson.Options);
         _attempts.Tell(new Attempts.PartMade(_run.Attempt.TaskId, await _payloads.SaveAsync(TaskId, content, cancellationToken: CancellationToken)));
-    }
-
-    /// <summary>Gives a sub-task to another agent and waits for its result. When a later attempt repeats the call, it gets the result of the first one.</summary>
-    /// <exception cref="SubTaskException">The sub-task was not completed.</exception>
-    public async Task<TResult> CallAsync<TResult>(string capability, object? input, Action<TaskRequest>? configure = null)
-    {
-        var content = JsonSerializer.SerializeToUtf8Bytes(input, AgentJson.Options);
-        var id = NextCallId(capability, content);
-        var request = new TaskRequest
-        {
-            Id = id,
-            Capability = capability,
-            Input = PayloadStore.ToInline(content),
-            ParentId = TaskId,
-            TraceParent = Activity.Current?.Id ?? _run.Task.TraceParent,
-        };
-        configure?.Invoke(request);
-        await CheckAsync(request.Capability);
-        Limit(request);
-
-        var task = await _sleep.StayAwakeAsync(() => Retry.WhileUnavailableAsync(() => _tasks.RunAsync(request, CancellationToken), CancellationToken));
-        return task.State == TaskState.Completed
-            ? (await ReadAsync<TResult>(task.Result))!
-            : throw new SubTaskException(id, capability, task);
-    }
-
-    /// <summary>Asks a person, see `agentnet inbox`, and waits for the answer without a limit, also over restarts. The time does not count for the timeout of the task.</summary>
-    /// <param name="choices">The possible answers; without any, the person can write anything.</param>
-    public Task<Answer> AskPersonAsync(string question, params string[] choices) =>
-        CallAsync<Answer>(Question.Capability, new Question(question, choices.Length == 0 ? null : choices));
-
-    /// <summary>Asks a person for approval, as <see cref="AskPersonAsync"/> does.</summary>
-    public async Task<bool> ApproveAsync(string what) => (await AskPersonAsync(what, Yes, "no")).Text == Yes;
-
-    /// <summary>Waits for the result of another task, such as one that this task depends on.</summary>
-    public async Task<TResult?> ResultOfAsync<TResult>(string taskId) =>
-        await ReadAsync<TResult>((await _sleep.StayAwakeAsync(() => _tasks.WaitAsync(taskId, CancellationToken))).Result);
-
-    /// <summary>
-    /// Waits for any time, also over restarts. For more than 10 s, the task sleeps: it needs no agent, and then this method runs again from its
-    /// beginning, where calls, steps and earlier delays return at once what they returned before. See docs/waiting.md.
-    /// </summary>
-    /// <exception cref="TaskSleepsException">The task sleeps. Do not catch this exception, except to clean up.</exception>
-    public Task DelayAsync(TimeSpan time) => SleepAsync($"delay {Interlocked.Increment(ref _delays)}", DateTimeOffset.UtcNow + time);
-
-    /// <summary>Waits until a time, or for a signal. The task sleeps meanwhile, and its method runs again afterwards.</summary>
-    /// <param name="step">The name of this wait in the task. The first attempt stores the time under it, and later attempts wait for the same time.</param>
-    /// <param name="until">This method returns then. It never returns earlier: after a signal, the method that calls it must find the signal first.</param>
-    /// <param name="topics">The signals that wake the task earlier, each as NAME/KEY, with the tenant in front.</param>
-    /// <exception cref="TaskSleepsException">The task sleeps.</exception>
-    internal async Task SleepAsync(string step, DateTimeOffset until, params string[] topics)
-    {
-        until = await _sleep.StayAwakeAsync(() => Steps.OnceAsync(step, () => Task.FromResult(until)));
-        while (until - DateTimeOffset.UtcNow is { Ticks: > 0 } left)
-        {
-            if ((left > LongestWaitInPlace || topics.Length > 0) && _tasks.CanSleep)
-            {
-                await _sleep.WaitAsync(until, topics, CancellationToken);
-                return;
-            }
-
-            await _sleep.StayAwakeAsync(async () =>
-            {
-                await Task.Delay(left < LongestWaitInPlace ? left : LongestWaitInPlace, CancellationToken);
-                return true;
-            });
-        }
     }
 
     /// <summary>Reads the content of a payload, such as a turn of the <see cref="History"/>.</summary>
@@ -188,21 +119,5 @@ public sealed partial class TaskContext : AgentContext
 
         var allowed = _run.Task.Only is { Names.Count: > 0 } only ? $"only {string.Join(", ", only.Names)}" : "no capabilities";
         return new AgentNetException(Problem.NotAllowed, $"This task may not use '{name}'. It may use {allowed}. If it needs more, submit it again with a longer list.");
-    }
-
-    private string NextCallId(string capability, byte[] input)
-    {
-        var call = TaskIds.Hash([.. Encoding.UTF8.GetBytes(capability), 0, .. input]);
-        return TaskIds.OfCall(TaskId, call, Count(call));
-    }
-
-    /// <summary>Returns 1 for the first of several equal calls or waits, 2 for the second, and so on.</summary>
-    private int Count(string call)
-    {
-        lock (_lock)
-        {
-            _calls ??= [];
-            return _calls[call] = _calls.GetValueOrDefault(call) + 1;
-        }
     }
 }

@@ -81,6 +81,10 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
             throw new AgentNetException("unknown-signal", $"No signal '{id}' is kept. A task may have taken it. `agentnet signals` lists the others.");
     }
 
+    /// <summary>Returns when the signal was sent that a task would get now, or null if there is none.</summary>
+    internal async Task<DateTimeOffset?> PeekAsync(string topic, string taskId, DateTimeOffset since, CancellationToken cancellationToken) =>
+        await store.PeekAsync(Tenant.Current.Enter(topic), taskId, since, cancellationToken) is { } row ? TimeOf(row.SentAt) : null;
+
     /// <summary>Returns the signal that a task gets in one of its waits, or JSON's null after the time of the wait. Returns null as long as neither is known.</summary>
     /// <param name="topics">The signals that it waits for, of which it gets one.</param>
     /// <param name="step">The name of the wait. All attempts of the task get the same result under it.</param>

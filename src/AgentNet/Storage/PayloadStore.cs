@@ -72,8 +72,12 @@ public sealed class PayloadStore(Database database, PayloadSeal? seal)
             () => database.ReadAsync(db => db.ExecuteAsync<byte[]?>(
                 "SELECT content FROM payloads WHERE owner = @owner AND hash = @name", cancellationToken, new DataParameter("owner", owner), new DataParameter("name", name))),
             cancellationToken);
-        return SealKey.IsSealed(content) ? SealKey.TryOpenPayload(owner, content) ?? throw NewSealedException(owner, content) : content;
+        return Open(owner, content);
     }
+
+    /// <summary>Decrypts the content of a row, if it is encrypted.</summary>
+    internal static byte[]? Open(string owner, byte[]? content) =>
+        SealKey.IsSealed(content) ? SealKey.TryOpenPayload(owner, content) ?? throw NewSealedException(owner, content) : content;
 
     /// <summary>Stores content under a name, unless that name exists already. Returns the stored content.</summary>
     public async Task<byte[]> AddAsync(string owner, string name, byte[] content, CancellationToken cancellationToken = default)
@@ -145,19 +149,17 @@ public sealed class PayloadStore(Database database, PayloadSeal? seal)
         return $"INSERT INTO payloads(owner, hash, content) VALUES ({owner}, {name}, {content}) ON CONFLICT DO NOTHING";
     }
 
+    /// <summary>Comes first in each write of payloads. Their owner may be refused, or deleted at this moment: the PayloadCleaner checks later whether it exists.</summary>
+    internal static Statement NoteWrite(string owner) =>
+        $"""
+        INSERT INTO payload_owners(owner, written_at, writes) VALUES ({owner}, {DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}, 1)
+        ON CONFLICT (owner) DO UPDATE SET written_at = excluded.written_at, writes = payload_owners.writes + 1
+        """;
+
     private Task InsertAsync(string owner, string name, byte[] content, CancellationToken cancellationToken)
     {
         var insert = Insert(owner, name, content);
-
-        // The owner may be refused, or deleted at this moment. The PayloadCleaner checks later whether it exists.
-        return UseAsync(
-            () => database.WriteAsync(
-                [
-                    $"INSERT INTO payload_owners(owner, written_at, writes) VALUES ({owner}, {DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}, 1) ON CONFLICT (owner) DO UPDATE SET written_at = excluded.written_at, writes = payload_owners.writes + 1",
-                    insert,
-                ],
-                cancellationToken),
-            cancellationToken);
+        return UseAsync(() => database.WriteAsync([NoteWrite(owner), insert], cancellationToken), cancellationToken);
     }
 
     private static AgentNetException NewSealedException(string owner, ReadOnlySpan<byte> content) => new(

@@ -41,6 +41,16 @@ public sealed class SignalStore(Database database, PayloadStore payloads)
     /// <param name="since">The time at which the task began to wait.</param>
     internal async Task<(SignalRow Signal, byte[] Content)?> FindAsync(string topic, string taskId, DateTimeOffset since, CancellationToken cancellationToken)
     {
+        if (await PeekAsync(topic, taskId, since, cancellationToken) is not { } signal) return null;
+
+        // Another task may take it at this moment.
+        var content = await payloads.FindAsync(OwnerOf(signal.Id), Content, cancellationToken);
+        return content is null ? await FindAsync(topic, taskId, since, cancellationToken) : (signal, content);
+    }
+
+    /// <summary>Does the same as <see cref="FindAsync"/>, without the content.</summary>
+    internal async Task<SignalRow?> PeekAsync(string topic, string taskId, DateTimeOffset since, CancellationToken cancellationToken)
+    {
         var found = await database.ReadAsync(db => db.QueryToListAsync<SignalRow>(
             """
             SELECT * FROM signals
@@ -48,11 +58,7 @@ public sealed class SignalStore(Database database, PayloadStore payloads)
             ORDER BY sent_at, id LIMIT 1
             """,
             cancellationToken, new DataParameter("topic", topic), new DataParameter("since", since.ToUnixTimeMilliseconds()), new DataParameter("task", taskId)));
-        if (found is not [var signal]) return null;
-
-        // Another task may take it at this moment.
-        var content = await payloads.FindAsync(OwnerOf(signal.Id), Content, cancellationToken);
-        return content is null ? await FindAsync(topic, taskId, since, cancellationToken) : (signal, content);
+        return found.FirstOrDefault();
     }
 
     /// <summary>Gives a signal to a task, and stores it as a step of the task, so that all attempts get the same one.</summary>

@@ -81,7 +81,8 @@ public sealed partial class TaskClient(
     /// <summary>Waits until a task has ended, and returns immediately if it ended earlier.</summary>
     public Task<TaskEnded> WaitAsync(string taskId, CancellationToken cancellationToken = default) => WaitAsync(taskId, isOpen: false, cancellationToken);
 
-    private async Task<TaskEnded> WaitAsync(string taskId, bool isOpen, CancellationToken cancellationToken)
+    /// <param name="isOpen">Whether the task was accepted a moment ago, so that this node cannot have missed its end.</param>
+    internal async Task<TaskEnded> WaitAsync(string taskId, bool isOpen, CancellationToken cancellationToken)
     {
         // This node learns of all tasks that end from now on. If it does not know the result soon, the task may have ended before.
         var tenant = Tenant.Current;
@@ -95,13 +96,7 @@ public sealed partial class TaskClient(
     private async Task<TaskEnded?> FindEndAsync(string taskId, CancellationToken cancellationToken)
     {
         var task = await Retry.WhileUnavailableAsync(() => GetAsync(taskId, cancellationToken), cancellationToken);
-        return task.EndedAt == 0 ? null : new TaskEnded
-        {
-            State = task.State,
-            Result = task.Result,
-            Problem = task.Problem,
-            AgentId = task.Attempts.LastOrDefault()?.AgentId ?? "",
-        };
+        return task.EndedAt == 0 ? null : task.ToEnded();
     }
 
     /// <summary>Reads the content of a payload, such as the result of a task.</summary>

@@ -21,7 +21,7 @@ internal sealed class StageWaits(TaskContext context)
             var end = definition.FindEnd(begin, values);
 
             // Stored, so that a later attempt does not wait from the beginning.
-            var times = await context.Steps.OnceAsync($"wait {stage.Stage.Id}", () => Task.FromResult(new[] { begin, end }));
+            var times = await context.Steps.FindOrRunAsync($"wait {stage.Stage.Id}", () => Task.FromResult(new[] { begin, end }));
             _open.Add(new Wait(stage, signal, times[0], times[1], Template.Fill(definition.Otherwise, values)));
             stage.BeginWait(definition.Time is null ? null : times[1], signal);
         }
@@ -62,7 +62,7 @@ internal sealed class StageWaits(TaskContext context)
     public Task SleepAsync()
     {
         var next = _open.Min(wait => wait.End);
-        return context.SleepAsync($"sleep until {next:O}", next, [.. _open.Select(wait => wait.Signal).OfType<string>().Distinct()]);
+        return context.TaskHistory.SleepAsync(next, [.. _open.Select(wait => wait.Signal).OfType<string>().Distinct()]);
     }
 
     /// <exception cref="AgentNetException">This is not the name and key of a signal.</exception>

@@ -199,7 +199,7 @@ public sealed class TaskClientTests : IAsyncLifetime
         {
             try
             {
-                await context.SleepAsync("nap", DateTimeOffset.UtcNow + Nap, "bell/1");
+                await context.TaskHistory.SleepAsync(context.GetUtcNow() + Nap, ["bell/1"]);
             }
             catch (Exception)
             {

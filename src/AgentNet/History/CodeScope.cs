@@ -1,0 +1,35 @@
+using AgentNet.History.Operations;
+
+namespace AgentNet.History;
+
+/// <summary>The code that is running: the method of a task, one of its steps, or one branch of a race.</summary>
+/// <param name="stop">Cancelled when the outcomes of its operations are no longer needed.</param>
+internal sealed class CodeScope(TaskHistory history, StepOperation? step, CancellationToken stop)
+{
+    // The handler reports when a thread leaves the code of a task. Unlike a SynchronizationContext, this cannot deadlock code that blocks.
+    private static readonly AsyncLocal<CodeScope?> Local = new(change =>
+    {
+        if (change.ThreadContextChanged && change.PreviousValue?.History is { } left && left != change.CurrentValue?.History) left.LeaveCode();
+    });
+
+    public static CodeScope? Current
+    {
+        get => Local.Value;
+        set => Local.Value = value;
+    }
+
+    public TaskHistory History => history;
+
+    public StepOperation? Step => step;
+
+    public CancellationToken Stop => stop;
+
+    /// <summary>The number of steps around this code.</summary>
+    public int Depth { get; } = step is null ? 0 : step.Scope.Depth + 1;
+
+    /// <summary>The number of operations that this code has begun and that have not ended.</summary>
+    public int OpenCount { get; set; }
+
+    /// <summary>Whether this code belongs to a branch that has lost its race.</summary>
+    public bool IsWithdrawn => step?.Record is { } outer && (outer.IsDecided || outer.IsWithdrawn);
+}

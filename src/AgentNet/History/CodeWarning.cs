@@ -1,0 +1,5 @@
+namespace AgentNet.History;
+
+/// <summary>A mistake in the code of a task. See <see cref="CodeWarnings"/>.</summary>
+/// <param name="Subject">The capability or step that it is about.</param>
+internal sealed record CodeWarning(string Code, string Subject, string Message);

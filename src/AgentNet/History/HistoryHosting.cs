@@ -1,0 +1,12 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace AgentNet.History;
+
+internal static class HistoryHosting
+{
+    public static IServiceCollection AddHistory(this IServiceCollection services)
+    {
+        services.TryAddSingleton(new HistoryTimes());
+        return services.AddSingleton<HistoryStore>().AddSingleton<TaskHistories>();
+    }
+}

@@ -1,0 +1,26 @@
+namespace AgentNet.History;
+
+/// <summary>The times by which a history judges its code. Only tests change them.</summary>
+internal sealed record HistoryTimes
+{
+    /// <summary>Shorter delays are not worth a new attempt.</summary>
+    public TimeSpan LongestWaitInPlace { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Operations that the code begins together begin within this time.</summary>
+    public TimeSpan QuietAfterBegin { get; init; } = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>After an outcome that nothing has followed, the code may be awaiting something that the history cannot see.</summary>
+    public TimeSpan QuietAfterOutcome { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a replay waits for an operation that the code had begun before, in addition to twice the time that it took then.</summary>
+    public TimeSpan ReplayTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a call that seems to have changed waits before its task is held. A slower branch may still make the earlier call.</summary>
+    public TimeSpan HoldDelay { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>Entries on which nothing depends are written after this time, unless the task ends before.</summary>
+    public TimeSpan WriteDelay { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>How often a task that is awake looks for its signals.</summary>
+    public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+}

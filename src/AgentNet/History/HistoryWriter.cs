@@ -1,0 +1,90 @@
+namespace AgentNet.History;
+
+/// <summary>
+/// Stores the entries of an attempt in their order. All that are ready share one commit. Rows are numbered without gaps, so of two attempts that run at
+/// the same time only one can go on.
+/// </summary>
+internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextRow, CancellationToken cancellationToken)
+{
+    private const int MaxRowBytes = 1 << 20;
+
+    private readonly Lock _lock = new();
+    private readonly Queue<Item> _unwritten = [];
+    private Task<bool> _last = Task.FromResult(true);
+    private bool _isQueued;
+    private bool _isStopped;
+    private int _nextRow = nextRow;
+
+    /// <summary>The number of entries that were added.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>The number of entries that are stored.</summary>
+    public int Written { get; private set; }
+
+    /// <summary>Returns the new <see cref="Count"/>.</summary>
+    /// <param name="input">The input of a call that begins. Its fields are hashed only if the entry is ever written.</param>
+    public int Add(HistoryEntry entry, NamedValue? value = null, byte[]? input = null)
+    {
+        lock (_lock)
+        {
+            _unwritten.Enqueue(new Item(entry, value, input));
+            return ++Count;
+        }
+    }
+
+    /// <summary>Stores all entries that were added so far. Returns false if another attempt is ahead of this one, which must end then.</summary>
+    public Task<bool> WriteAsync()
+    {
+        lock (_lock)
+        {
+            if (_isQueued || _unwritten.Count == 0) return _last;
+
+            _isQueued = true;
+            return _last = WriteAfterAsync(_last);
+        }
+    }
+
+    /// <summary>Writes nothing more, as if the process had died.</summary>
+    public void Stop()
+    {
+        lock (_lock) _isStopped = true;
+    }
+
+    private async Task<bool> WriteAfterAsync(Task<bool> before)
+    {
+        if (!await before.ConfigureAwait(ConfigureAwaitOptions.ForceYielding)) return false;
+
+        Queue<Item> items;
+        lock (_lock)
+        {
+            items = new(_unwritten);
+            _unwritten.Clear();
+            _isQueued = false;
+        }
+
+        while (items.Count > 0)
+        {
+            var (row, values) = TakeRow(items);
+            if (_isStopped || !await store.AppendAsync(taskId, _nextRow++, row, values, cancellationToken)) return false;
+            Written += row.Entries.Count;
+        }
+
+        return true;
+    }
+
+    private static (HistoryRow Row, List<NamedValue> Values) TakeRow(Queue<Item> items)
+    {
+        var (row, values) = (new HistoryRow { Writer = (ulong)Random.Shared.NextInt64() }, new List<NamedValue>());
+        for (var bytes = 0; bytes < MaxRowBytes && items.TryDequeue(out var item);)
+        {
+            if (item.Input is { } input) item.Entry.Begun.Fields.Add(JsonFields.Hash(input));
+            if (item.Value is { } value) values.Add(value);
+            row.Entries.Add(item.Entry);
+            bytes += item.Entry.CalculateSize() + (item.Value?.Content.Length ?? 0);
+        }
+
+        return (row, values);
+    }
+
+    private readonly record struct Item(HistoryEntry Entry, NamedValue? Value, byte[]? Input);
+}

@@ -1,0 +1,133 @@
+namespace AgentNet.History.Operations;
+
+/// <summary>A sub-task. Its id follows from the call, so an attempt that lacks the entry finds the same sub-task.</summary>
+internal sealed class CallOperation : Operation
+{
+    private const string What = "result of the call";
+
+    private readonly TaskRequest _request;
+    private readonly string _hash;
+    private readonly string? _ownId;
+    private readonly Type _resultType;
+    private bool _canSleep;
+
+    /// <param name="hash">Equal for calls with the same capability and input, or the same key.</param>
+    /// <param name="hasOwnId">Whether the code has chosen the id of the sub-task.</param>
+    public CallOperation(TaskRequest request, string hash, bool hasKey, bool hasOwnId, Type resultType)
+        : base(OperationKind.Call, request.Capability, hasKey || (!hasOwnId && request.Agent == "") ? hash : $"{hash} {request.Agent} {(hasOwnId ? request.Id : "")}")
+    {
+        (_request, _hash, _resultType) = (request, hash, resultType);
+        _ownId = hasOwnId ? request.Id : null;
+        Begun.HasKey = hasKey;
+    }
+
+    /// <summary>The id of the sub-task, once it exists.</summary>
+    public string? SubTaskId { get; private set; }
+
+    /// <summary>Whether it is not known yet if the sub-task ended before this attempt. Waits do not end meanwhile, since it may have been earlier.</summary>
+    public bool IsLooking { get; set; }
+
+    /// <summary>An open question does not keep the task awake, if the program has chosen that.</summary>
+    public override bool IsWorking => !_canSleep || Outcome is not null;
+
+    public override bool IsRepeatable => Outcome?.Error is null;
+
+    public override bool HasFixedSlot => _ownId is not null;
+
+    public static string SlotOf(string hash, int count) => count == 1 ? hash : TaskIds.Below(hash, count);
+
+    public override string SlotOf(int count) => _ownId ?? SlotOf(_hash, count);
+
+    public override async Task<Outcome?> WorkAsync()
+    {
+        _request.Id = IdOf(History.TaskId, History.Run.Task.RetryOf.Count);
+        var existing = await FindInFailedTasksAsync() ?? await History.SubTasks.FindUnrecordedTwinAsync(this, _request.Id) ?? await SubmitAsync();
+        SubTaskId = existing?.Request.Id ?? _request.Id;
+        if (existing is { EndedAt: > 0 })
+        {
+            var found = await ReadAsync(existing.ToEnded(), wasRead: Record!.FailedAfter is null);
+            return found with { FoundAt = existing.EndedAt };
+        }
+
+        _canSleep = _request.Capability == Question.Capability && Services.Options.SleepOnQuestions && History.CanSleep && Services.Format.TryUse(Feature.History);
+        History.EndLooking(this, isNew: existing is null);
+        return await ReadAsync(await Services.Tasks.WaitAsync(SubTaskId, isOpen: existing is null, Scope.Stop), wasRead: false);
+    }
+
+    public override async Task<Outcome> RecallAsync(OperationEnded end)
+    {
+        if (!end.Result.IsEmpty) return Read(() => ResultJson.Read(end.Result.Span, _resultType), wasRead: true, What);
+
+        SubTaskId = end.TaskId;
+        return await Services.FindAsync(end.TaskId, History.CancellationToken) is { } task
+            ? await ReadAsync(task.ToEnded(), wasRead: true)
+            : throw new PermanentTaskException("payload-missing", $"The result of task '{end.TaskId}' was deleted together with its conversation.");
+    }
+
+    /// <summary>Cancels the sub-task of a branch that has lost its race, once the history has the winner.</summary>
+    public async Task CancelAsync()
+    {
+        await Running;
+        if (SubTaskId is null || !await History.WriteAsync()) return;
+
+        var cancel = new CancelTasks { TaskId = SubTaskId, Reason = "Another branch of its parent was faster." };
+        await Retry.WhileUnavailableAsync(() => Services.Tasks.CancelAsync(cancel, History.CancellationToken), History.CancellationToken);
+    }
+
+    /// <param name="retries">How many tasks the parent continues.</param>
+    private string IdOf(string parentId, int retries) => _ownId is null ? TaskIds.OfCall(parentId, Slot, 1) : retries == 0 ? _ownId : TaskIds.Below(_ownId, $"retry-{retries}");
+
+    /// <summary>Returns the same call of a task that the parent continues, if it was completed there. If it has failed, the new sub-task continues it.</summary>
+    private async Task<TaskInfo?> FindInFailedTasksAsync()
+    {
+        var failed = History.Run.Task.RetryOf;
+        if (failed.Count == 0) return null;
+
+        var ids = failed.Select((parentId, index) => Tenant.Current.Enter(IdOf(parentId, failed.Count - 1 - index))).ToList();
+        var found = await Services.FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, History.CancellationToken);
+        if (ids.Select(found.GetValueOrDefault).FirstOrDefault(task => task is not null) is not { } earlier) return null;
+        if (earlier.State == TaskState.Completed) return earlier;
+
+        _request.RetryOf.Add([earlier.Request.Id, .. earlier.Request.RetryOf]);
+        return null;
+    }
+
+    /// <summary>Returns the sub-task if it existed before, and null if it is new.</summary>
+    private async Task<TaskInfo?> SubmitAsync()
+    {
+        var token = History.CancellationToken;
+        try
+        {
+            var submitted = await Retry.WhileUnavailableAsync(() => Services.Tasks.SubmitAsync(_request, token), Scope.Stop);
+            return submitted.Existing ? await Services.FindAsync(_request.Id, token) : null;
+        }
+        catch (AgentNetException refused) when (!History.IsFirstAttempt)
+        {
+            // The request may differ from the first one, for example in its deadline, or no longer fit an updated agent.
+            var existing = await Services.FindAsync(_request.Id, token);
+            var isKnown = Begun.HasKey || !ReferenceEquals(Record!.Begun, Begun);
+            if (existing is not null && (isKnown || refused.Code != "duplicate-id" || (_ownId is null && existing.Request.Agent == _request.Agent))) return existing;
+            throw;
+        }
+    }
+
+    private async Task<Outcome> ReadAsync(TaskEnded ended, bool wasRead)
+    {
+        Outcome outcome;
+        if (ended.State != TaskState.Completed)
+        {
+            outcome = Outcome.OfFailure(new SubTaskException(SubTaskId!, _request.Capability, ended));
+        }
+        else
+        {
+            var content = await Services.Payloads.ReadAsync(ended.Result, History.CancellationToken);
+            outcome = Read(() => ResultJson.Read(content.Span, _resultType), wasRead, What);
+
+            // The answer of a conversation is not copied, so that it is gone when the conversation is deleted.
+            if (content.Length <= PayloadStore.MaxInlineSize && !AgentId.IsConversation(_request.Agent)) outcome.End.Result = UnsafeByteOperations.UnsafeWrap(content);
+        }
+
+        outcome.End.TaskId = SubTaskId;
+        return outcome;
+    }
+}

@@ -1,0 +1,16 @@
+namespace AgentNet.History.Operations;
+
+/// <summary>A wait for a time. It is recognized by its name, or else by its length.</summary>
+internal sealed class DelayOperation : WaitOperation
+{
+    public DelayOperation(TimeSpan time, string name, DateTimeOffset now)
+        : base(OperationKind.Delay, name, name == "" ? time.ToString("c") : "") => Begun.Until = (now + Limit(time)).ToUnixTimeMilliseconds();
+
+    public override string SlotOf(int count) => TaskSteps.SlotOf($"delay {count}");
+
+    public override string UntilSlotOf(string slot) => slot;
+
+    public override Task<Outcome> RecallAsync(OperationEnded end) => Task.FromResult(Outcome.Of(null));
+
+    public override Task<Outcome?> TakeAsync() => Task.FromResult<Outcome?>(Outcome.Of(null));
+}

@@ -1,0 +1,54 @@
+namespace AgentNet.History.Operations;
+
+/// <summary>Code of the task whose result is stored. The operations inside it are left out of a replay once it has ended.</summary>
+internal abstract class StepOperation(OperationKind kind, string name, Type resultType) : Operation(kind, name)
+{
+    private const string What = "result of the step";
+
+    /// <summary>The code inside it, once that runs. A race has several branches.</summary>
+    public CodeScope[] Branches { get; protected set; } = [];
+
+    /// <summary>An earlier use of the same name that is still running, and whose result this one gets.</summary>
+    public Task? Earlier { get; init; }
+
+    /// <summary>Code that only waits for its own operations does not keep the task awake.</summary>
+    public override bool IsWorking => Branches.Length == 0 || Array.Exists(Branches, branch => branch.OpenCount == 0);
+
+    public sealed override async Task<Outcome?> WorkAsync()
+    {
+        if (Earlier is not null) await Earlier;
+        if (await History.FindValueAsync(Slot) is { } known) return Read(() => ResultJson.Read(known, resultType), wasRead: true, What);
+
+        // Steps that are begun together run in parallel, also if they compute.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var value = await RunAsync();
+        try
+        {
+            var content = JsonSerializer.SerializeToUtf8Bytes(value, resultType, AgentJson.Options);
+            var warning = Check(value, content);
+            return new Outcome(new OperationEnded { IsLossy = warning is not null }, value) { SlotContent = content, Warning = warning };
+        }
+        catch (Exception wrong) when (wrong is JsonException or NotSupportedException or ArgumentException)
+        {
+            return Outcome.OfFailure(wrong) with { Warning = CodeWarnings.ResultUnreadable(Begun.Name, $"it cannot be stored. {wrong.Message}") };
+        }
+    }
+
+    public sealed override async Task<Outcome> RecallAsync(OperationEnded end)
+    {
+        var content = await History.ReadValueAsync(Slot);
+        var outcome = Read(() => ResultJson.Read(content, resultType), wasRead: true, What);
+        return end.IsLossy && !outcome.IsMismatch ? outcome with { Warning = Check(outcome.Value, content) } : outcome;
+    }
+
+    protected abstract Task<object?> RunAsync();
+
+    protected static async Task<object?> RunAsync<T>(CodeScope branch, Func<Task<T>> code)
+    {
+        CodeScope.Current = branch;
+        return await code();
+    }
+
+    private CodeWarning? Check(object? value, byte[] content) =>
+        ResultJson.FindLoss(value, content, resultType) is { } loss ? CodeWarnings.ResultUnreadable(Begun.Name, loss) : null;
+}

@@ -1,0 +1,79 @@
+using System.Globalization;
+
+namespace AgentNet.History;
+
+/// <summary>The history as people see it, and what a retry of the failed task keeps of it.</summary>
+internal sealed partial class StoredHistory
+{
+    /// <summary>Lists the calls, steps and waits in the order of their beginnings.</summary>
+    public IReadOnlyList<OperationSummary> Summarize() => Summarize(Operations);
+
+    /// <param name="from">The name or number of the operation from which the work is done again; empty to continue where the task failed.</param>
+    /// <exception cref="AgentNetException">The history has no such operation.</exception>
+    public RetryEffects PlanRetry(string from)
+    {
+        var amendment = AmendForRetry(from);
+        var (dropped, reopened) = (amendment.Dropped.ToHashSet(), amendment.Reopened.ToHashSet());
+        var finished = Operations.Where(operation => operation.IsCompleted).ToLookup(operation => dropped.Contains(operation.Number) || reopened.Contains(operation.Number));
+        var failedAfter = Operations.Where(operation => operation is { End: null, CaughtFailure: null, IsDropped: false }).Min(operation => operation.FailedAfter);
+        var afterFailure = finished[false].Where(operation => operation.Number > failedAfter && operation.Begun.Kind is OperationKind.Call or OperationKind.Step);
+        return new RetryEffects(Summarize(finished[false]), Summarize(finished[true]), Summarize(afterFailure));
+    }
+
+    /// <summary>Returns the history with which a retry of this task begins. It is not stored yet.</summary>
+    public StoredHistory Inherit(string from)
+    {
+        var amendment = AmendForRetry(from);
+        var values = new Dictionary<string, byte[]?>(Values);
+        var kept = Operations.Where(operation => operation is { IsCompleted: true, IsDropped: false }).ExceptBy(amendment.Dropped.Concat(amendment.Reopened), operation => operation.Number);
+        foreach (var slot in amendment.Dropped.Concat(amendment.Reopened).Select(number => At(number).Begun.Slot).Except(kept.Select(operation => operation.Begun.Slot)))
+            values.Remove(NameOf(slot));
+
+        // The attempts of the new task are counted from the beginning.
+        return new StoredHistory([.. _entries, new HistoryEntry { Amended = amendment }, new HistoryEntry { ClosedAttempt = 0 }], values, nextRow: 0);
+    }
+
+    /// <summary>All entries that count, for a copy of the history.</summary>
+    public IReadOnlyList<HistoryEntry> Entries => _entries;
+
+    private Amendment AmendForRetry(string from)
+    {
+        var amendment = new Amendment { Restored = { Operations.Where(operation => operation.CaughtFailure is not null).Select(operation => operation.Number) } };
+
+        // An attempt that timed out or was cancelled has not said which failure ended it. One that nothing has followed is tried again.
+        var last = Operations.FindLast(operation => operation.Begun.Kind != OperationKind.Value)?.Number ?? 0;
+        amendment.Reopened.Add(Operations.Where(operation => operation.End?.Failure is not null && operation.FailedAfter >= last).Select(operation => operation.Number));
+        if (from == "") return amendment;
+
+        var first = Find(from);
+        amendment.Dropped.Add(Operations.Skip(first.Number - 1).Select(operation => operation.Number));
+        for (var outer = first.Parent; outer is not null; outer = outer.Parent) amendment.Reopened.Add(outer.Number);
+        return amendment;
+    }
+
+    private RecordedOperation Find(string nameOrNumber)
+    {
+        var listed = Summarize();
+        var found = listed.FirstOrDefault(operation => operation.Name == nameOrNumber)
+            ?? listed.FirstOrDefault(operation => operation.Number.ToString(CultureInfo.InvariantCulture) == nameOrNumber);
+        if (found is not null) return At(found.Number);
+
+        var names = listed.Select(operation => operation.Name).Distinct().ToList();
+        throw new AgentNetException("unknown-step", names.Count == 0
+            ? $"The task has no step or call '{nameOrNumber}': its history is empty. Retry it without --from."
+            : $"The task has no step or call '{nameOrNumber}'{NearestName.Suggest(nameOrNumber, names)}");
+    }
+
+    private static List<OperationSummary> Summarize(IEnumerable<RecordedOperation> operations) =>
+    [
+        .. from operation in operations
+           where !operation.IsDropped && operation.Begun.Kind != OperationKind.Value
+           let begun = operation.Begun
+           select new OperationSummary(
+               operation.Number,
+               begun.Kind == OperationKind.Saved ? "step" : begun.Kind.ToString().ToLowerInvariant(),
+               begun is { Kind: OperationKind.Delay, Name: "" } ? begun.Identity : begun.Name,
+               operation.IsCompleted ? "completed" : operation.FailedAfter is null ? "open" : "failed",
+               operation.End?.TaskId is { Length: > 0 } id ? id : null),
+    ];
+}

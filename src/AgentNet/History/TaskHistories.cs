@@ -1,0 +1,103 @@
+namespace AgentNet.History;
+
+/// <summary>Opens the history of a task for each attempt, and has the services that histories use.</summary>
+internal sealed class TaskHistories(
+    HistoryStore store,
+    PayloadStore payloads,
+    TaskClient tasks,
+    SignalClient signals,
+    StoreFormat format,
+    AgentNetOptions options,
+    HistoryTimes times,
+    TimeProvider clock,
+    ILogger<TaskHistory> logger)
+{
+    private readonly CancellationTokenSource _leaving = new();
+
+    public HistoryStore Store => store;
+
+    public PayloadStore Payloads { get; } = payloads.Patient;
+
+    public TaskClient Tasks => tasks;
+
+    public SignalClient Signals => signals;
+
+    public StoreFormat Format => format;
+
+    public TaskOptions Options => options.Tasks;
+
+    public HistoryTimes Times => times;
+
+    public TimeProvider Clock => clock;
+
+    public ILogger Logger => logger;
+
+    /// <summary>Cancelled when this node takes no more work.</summary>
+    public CancellationToken Leaving => _leaving.Token;
+
+    public void BeginLeaving() => _ = _leaving.CancelAsync();
+
+    /// <param name="version">Changes with the code of the task.</param>
+    public async ValueTask<TaskHistory> OpenAsync(RunAttempt run, uint version, CancellationToken cancellationToken)
+    {
+        var stored = run is { IsFirstSend: true, Number: 1 } ? new StoredHistory([], [], nextRow: 0) : await ReadAsync(run.Task.Id, cancellationToken);
+
+        // A workflow knows better than its history what its stages have done.
+        if (stored.NextRow == 0 && run.Task is { RetryOf.Count: > 0, Capability: not WorkflowAgent.Capability })
+        {
+            await InheritAsync(run.Task, cancellationToken);
+            stored = await ReadAsync(run.Task.Id, cancellationToken);
+        }
+
+        return new TaskHistory(this, run, stored, version, cancellationToken);
+    }
+
+    /// <summary>Returns those of these tasks that exist, by their ids with the tenant. Waits while the coordinator or the database is unavailable.</summary>
+    public async Task<Dictionary<string, TaskInfo>> FindAsync(FindTasks query, CancellationToken cancellationToken)
+    {
+        var found = await Retry.WhileUnavailableAsync(() => tasks.FindAsync(query, cancellationToken), cancellationToken);
+        return found.ToDictionary(task => Tenant.Current.Enter(task.Request.Id));
+    }
+
+    /// <summary>Returns a task, or null if it does not exist.</summary>
+    public async Task<TaskInfo?> FindAsync(string taskId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Retry.WhileUnavailableAsync(() => tasks.GetAsync(taskId, cancellationToken), cancellationToken);
+        }
+        catch (AgentNetException unknown) when (unknown.Code == "unknown-task")
+        {
+            return null;
+        }
+    }
+
+    private Task<StoredHistory> ReadAsync(string taskId, CancellationToken cancellationToken) =>
+        Retry.WhileUnavailableAsync(() => store.ReadAsync(taskId, cancellationToken), cancellationToken);
+
+    /// <summary>Copies the history of the failed task to its retry. The entries come last, so a copy that was interrupted is made again.</summary>
+    private async Task InheritAsync(TaskRequest retry, CancellationToken cancellationToken)
+    {
+        var failedId = Tenant.Current.Enter(retry.RetryOf[0]);
+        var failed = await FindAsync(failedId, cancellationToken) ?? throw new PermanentTaskException(
+            "payload-missing", $"Task '{failedId}', which this one continues, was deleted. Submit a new task if all its work may be done again.");
+
+        // A retry may have ended before its first attempt.
+        var earlier = await ReadAsync(failedId, cancellationToken);
+        if (earlier.NextRow == 0 && failed.Request.RetryOf.Count > 0)
+        {
+            await InheritAsync(failed.Request, cancellationToken);
+            earlier = await ReadAsync(failedId, cancellationToken);
+        }
+
+        var (retryId, inherited) = (Tenant.Current.Enter(retry.Id), earlier.Inherit(retry.RetryFrom));
+        var small = new List<NamedValue>();
+        foreach (var (name, content) in inherited.Values)
+        {
+            if (content is not null) small.Add(new NamedValue(name, content, MustBeNew: false));
+            else if (await Payloads.FindAsync(failedId, name, cancellationToken) is { } large) await Payloads.AddAsync(retryId, name, large, cancellationToken);
+        }
+
+        await store.AppendAsync(retryId, 0, new HistoryRow { Entries = { inherited.Entries } }, small, cancellationToken);
+    }
+}

@@ -1,0 +1,234 @@
+using System.Runtime.ExceptionServices;
+using AgentNet.History.Operations;
+
+namespace AgentNet.History;
+
+/// <summary>Runs the method of the task, and ends the attempt: with its result, or because the task sleeps, is held or starts over.</summary>
+internal sealed partial class TaskHistory
+{
+    // Code that catches the sleep in a loop would otherwise never end.
+    private const int MaxThrows = 100;
+
+    private readonly CancellationTokenSource _closing = new();
+    private readonly TaskCompletionSource _left = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private CancellationTokenRegistration _cancellation;
+    private CancellationTokenRegistration _leaving;
+    private Exception? _error;
+    private bool _isWatching;
+    private bool _isClosed;
+    private bool _isDisposed;
+    private bool _hasThrown;
+    private bool _waitsForSteps;
+    private int _throws;
+
+    /// <summary>Set when the attempt has ended and the task goes on with another one.</summary>
+    public AttemptPause? Pause { get; private set; }
+
+    /// <summary>Returns the result of the method. If the task sleeps or is held, the result does not matter, and this throws.</summary>
+    /// <exception cref="TaskSleepsException">The attempt has ended with a <see cref="Pause"/>.</exception>
+    public async Task<T> RunMethodAsync<T>(Func<Task<T>> method)
+    {
+        CodeScope.Current = _method;
+        var running = _isClosed ? new TaskCompletionSource<T>().Task : method();
+        if (!running.IsCompleted) await Task.WhenAny(running, _left.Task);
+
+        var error = running is { IsCompleted: true, IsCompletedSuccessfully: false } ? FindError(running) : null;
+        bool mustWrite;
+        lock (_lock) mustWrite = Settle(error, hasEnded: running.IsCompleted);
+        if (_waitsForSteps) await _left.Task;
+        if (mustWrite) await WriteAsync();
+        Dispose();
+        await _reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        if (_error is not null) ExceptionDispatchInfo.Throw(_error);
+        return Pause is null ? await running : throw new TaskSleepsException();
+    }
+
+    /// <summary>Replaces the history by a new input. The method then runs again from its beginning.</summary>
+    /// <exception cref="TaskSleepsException">Always, unless the request is refused.</exception>
+    public Task StartOverAsync(byte[] input)
+    {
+        lock (_lock)
+        {
+            if (_hasThrown) throw new TaskSleepsException();
+            if (_isClosed) throw new OperationCanceledException("The attempt has ended.", CancellationToken);
+            if (_open.FirstOrDefault(operation => operation is not WaitOperation) is { } open)
+                throw new PermanentTaskException("invalid-request", $"The task cannot start over while '{open.Begun.Name}' has not ended. Await all calls and steps first.");
+
+            Append(new HistoryEntry { Round = new RoundBegun { Number = (Round?.Number ?? 0) + 1, Input = ByteString.CopyFrom(input), At = Now } });
+            Close(new AttemptPause(Clock.GetUtcNow(), new AttemptResult { Sleeps = true, StartsOver = true }), throws: true);
+        }
+
+        return Task.FromException(new TaskSleepsException());
+    }
+
+    /// <summary>Ends the attempt without storing anything more. The next one continues from what is in the store.</summary>
+    public void Abandon()
+    {
+        lock (_lock)
+        {
+            if (_isDisposed) return;
+
+            _writer.Stop();
+            Pause = Postpone("Another attempt has written the history of the task. The task continues from there.");
+            _waitsForSteps = false;
+            Close();
+            _left.TrySetResult();
+        }
+    }
+
+    private AttemptPause Postpone(string reason) => new(Clock.GetUtcNow(), new AttemptResult { Problem = new Problem(TaskPostponedException.Code, reason) });
+
+    /// <summary>Ends the attempt because the history itself cannot go on, or the attempt is cancelled.</summary>
+    private void Break(Exception error)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed) return;
+
+            (_error, Pause) = (_error ?? error, null);
+            _writer.Stop();
+            _waitsForSteps = false;
+            Close();
+            Abort();
+            _left.TrySetResult();
+        }
+    }
+
+    /// <summary>Looks at how the method has ended. Returns whether the history must be stored for a later attempt.</summary>
+    private bool Settle(Exception? error, bool hasEnded)
+    {
+        if (_hasThrown && hasEnded && (error is null || !CausesOf(error).Any(cause => cause is OperationCanceledException))) Warn(CodeWarnings.SleepSwallowed(Run.Task.Capability));
+        if (_isClosed) return _error is null;
+
+        if (error is not null && _stored.Operations.Count > 0)
+        {
+            ReopenFailures(error);
+            Append(new HistoryEntry { ClosedAttempt = Run.Number });
+        }
+
+        Close();
+        Abort();
+        return error is not null;
+    }
+
+    private static Exception? FindError(Task ended)
+    {
+        try
+        {
+            ended.GetAwaiter().GetResult();
+            return null;
+        }
+        catch (Exception error)
+        {
+            return error;
+        }
+    }
+
+    /// <param name="throws">Whether the code gets a <see cref="TaskSleepsException"/>. Otherwise it is left where it is.</param>
+    private void Close(AttemptPause pause, bool throws)
+    {
+        if (_isClosed) return;
+
+        (Pause, _hasThrown) = (pause, throws);
+        if (_stored.Operations.Count > 0 || pause.Result.StartsOver) Append(new HistoryEntry { ClosedAttempt = Run.Number });
+        Close();
+        _ = WriteAsync();
+        if (!throws) _left.TrySetResult();
+    }
+
+    private void Close()
+    {
+        _isClosed = true;
+        if (_isWatching) _ = _closing.CancelAsync();
+    }
+
+    /// <summary>Ends the operations of code that goes on after its attempt, so that no thread stays blocked.</summary>
+    private void Abort()
+    {
+        if (_open.Count == 0) return;
+
+        var token = CancellationToken.IsCancellationRequested ? CancellationToken : _closing.Token;
+        ThreadPool.UnsafeQueueUserWorkItem(open => open.ForEach(operation => operation.Done.TrySetCanceled(token)), _open.ToList(), preferLocal: false);
+        _open.Clear();
+    }
+
+    /// <summary>Answers an operation that the code begins after the attempt has ended.</summary>
+    private Task<object?> Refuse(Operation operation)
+    {
+        if (Pause is null) return Task.FromException<object?>(new OperationCanceledException("The attempt has ended.", CancellationToken));
+        if (_hasThrown && ++_throws <= MaxThrows) return Task.FromException<object?>(new TaskSleepsException());
+
+        if (_hasThrown)
+        {
+            Warn(CodeWarnings.SleepSwallowed(Run.Task.Capability));
+            _left.TrySetResult();
+        }
+
+        operation.Scope.OpenCount++;
+        Kick();
+        return operation.Done.Task;
+    }
+
+    /// <summary>Handles the outcome of a step that was still running when the attempt ended.</summary>
+    private async Task ArriveLateAsync(Operation operation, Outcome outcome)
+    {
+        if (operation is not StepOperation) return;
+
+        // The sleep of a wait inside the step passes through it. If the step has caught that, its result is made up.
+        if (_hasThrown)
+        {
+            if (outcome.Error is null || !CausesOf(outcome.Error).Any(cause => cause is OperationCanceledException)) Warn(CodeWarnings.SleepSwallowed(Run.Task.Capability));
+            operation.Done.TrySetException(new TaskSleepsException());
+        }
+        else if (outcome.SlotContent is { } content && !operation.Scope.IsWithdrawn && !CancellationToken.IsCancellationRequested)
+        {
+            await ((Task)Services.Payloads.AddAsync(TaskId, NameOf(operation.Record!.Begun.Slot), content, CancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private void LeaveWhenStepsHaveEnded()
+    {
+        if (_waitsForSteps && !_open.Any(operation => operation is StepOperation { Begun.Kind: OperationKind.Step, Outcome: null, Branches.Length: > 0, IsWorking: true }))
+            _left.TrySetResult();
+    }
+
+    /// <summary>Begins to watch for the end of the attempt and of the node. Most tasks have no operations, and save this.</summary>
+    private void Watch()
+    {
+        if (_isWatching) return;
+
+        _isWatching = true;
+        _cancellation = CancellationToken.UnsafeRegister(static (history, token) => ((TaskHistory)history!).Break(new OperationCanceledException(token)), this);
+        _leaving = Services.Leaving.UnsafeRegister(static history => ((TaskHistory)history!).InBackground(((TaskHistory)history).HandOverAsync), this);
+    }
+
+    /// <summary>A node that stops does not wait for a person or a sleeping sub-task. The task waits for them on another node.</summary>
+    private async Task HandOverAsync()
+    {
+        for (; !_isClosed; await Task.Delay(Times.PollInterval, Clock, CancellationToken))
+        {
+            if (!OnlyWaits() || await Services.FindAsync(TaskId, CancellationToken) is not ({ PausedSince: > 0 } or { AsksPersonSince: > 0 })) continue;
+
+            lock (_lock)
+                if (OnlyWaits()) Close(Postpone("Its node is stopping. The task continues on another node."), throws: false);
+        }
+
+        bool OnlyWaits()
+        {
+            lock (_lock) return _threads.IsEmpty && _ended.Count == 0 && _taking is null && !_open.Any(operation => operation is StepOperation { IsWorking: true });
+        }
+    }
+
+    private void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _waitsForSteps = false;
+            _timer?.Dispose();
+            _cancellation.Unregister();
+            _leaving.Unregister();
+        }
+    }
+}

@@ -1,0 +1,212 @@
+using AgentNet.History.Operations;
+
+namespace AgentNet.History;
+
+/// <summary>Recognizes the operations of earlier attempts, and goes on when the code departs from them.</summary>
+internal sealed partial class TaskHistory
+{
+    // Bounds the cost of comparing the calls of a large fan-out.
+    private const int MaxComparedTwins = 100;
+
+    // The difference between two computations of the same time, as in DelayAsync(end - DateTimeOffset.UtcNow), in milliseconds.
+    private const int SameTime = 1000;
+
+    private readonly Queue<Mark> _replay = [];
+    private readonly Dictionary<OperationKey, Queue<RecordedOperation>> _known = [];
+
+    // The calls and delays that the replay expects, by their names. Another input or length may stand for one that is left over.
+    private readonly Dictionary<(OperationKind Kind, string Name), Queue<RecordedOperation>> _expected = [];
+    private readonly HashSet<RecordedOperation> _excused = [];
+
+    // Unknown operations wait for the end of the replay, since a known one may still come first.
+    private readonly List<Operation> _parked = [];
+    private readonly List<int> _seen = [];
+    private int? _firstReopenedAfter;
+    private int _departures;
+    private bool _hasDeparted;
+
+    /// <summary>Whether a step was found whose inner calls the history does not know.</summary>
+    public bool HasSkippedUnrecordedStep { get; private set; }
+
+    private void BeginReplay()
+    {
+        if (_stored.Operations.Count == 0) return;
+
+        foreach (var record in _stored.Operations)
+        {
+            if (record.Begun.Kind is not (OperationKind.Saved or OperationKind.Value)) _slots.Add(record.Begun.Slot);
+            if (record is { IsDropped: false, IsInEndedStep: false }) Enqueue(_known, OperationKey.Of(record.Begun), record);
+        }
+
+        foreach (var mark in _stored.Order)
+        {
+            var record = mark.Operation;
+            _replay.Enqueue(mark);
+            if (mark.End is not null) record.IsEndQueued = true;
+            else if (record.Begun.Kind is OperationKind.Call or OperationKind.Delay) Enqueue(_expected, (record.Begun.Kind, record.Begun.Name), record);
+        }
+
+        _firstReopenedAfter = _stored.Operations.Where(record => record.End is null).Min(record => record.FailedAfter);
+    }
+
+    private static void Enqueue<TKey>(Dictionary<TKey, Queue<RecordedOperation>> queues, TKey key, RecordedOperation record)
+        where TKey : notnull
+    {
+        if (!queues.TryGetValue(key, out var queue)) queues[key] = queue = [];
+        queue.Enqueue(record);
+    }
+
+    /// <summary>Returns the records of a key that no operation of this attempt has matched yet, oldest first.</summary>
+    private static IEnumerable<RecordedOperation> FindUnmatched<TKey>(Dictionary<TKey, Queue<RecordedOperation>> queues, TKey key)
+        where TKey : notnull
+    {
+        if (!queues.TryGetValue(key, out var queue)) return [];
+
+        while (queue.TryPeek(out var first) && first.Live is not null) queue.Dequeue();
+        return queue.Where(record => record.Live is null && !record.IsWithdrawn);
+    }
+
+    private void Recognize(Operation operation)
+    {
+        if ((FindUnmatched(_known, OperationKey.Of(operation.Begun)).FirstOrDefault() ?? FindSameTime(operation)) is { } record) Match(operation, record);
+        else if (operation.Begun.IsUnordered) Start(operation);
+        else if (IsReplaying() || !TryStart(operation)) Park(operation);
+    }
+
+    private void Park(Operation operation)
+    {
+        operation.Unparked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _parked.Add(operation);
+    }
+
+    private void Match(Operation operation, RecordedOperation record)
+    {
+        if (record.CaughtFailure is not null) Report(CodeWarnings.FailureRetried(record.Begun.Name));
+        operation.IsAdded = record.Begun.IsUnordered;
+        Attach(operation, record);
+        if (record.End is null || record.IsEndQueued) return;
+
+        _outOfOrder.Enqueue(operation, record.EndPosition);
+        _hasDeparted |= !record.Begun.IsUnordered;
+    }
+
+    /// <summary>Finds the stored delay that ends at the same time as this one, whose length the code computes from the clock.</summary>
+    private RecordedOperation? FindSameTime(Operation operation) =>
+        operation.Begun is { Kind: OperationKind.Delay, Name: "" } && IsReplaying() && _replay.Peek() is { End: null, Operation: { Begun: var next } record }
+        && next is { Kind: OperationKind.Delay, Name: "" } && Math.Abs(next.Until - operation.Begun.Until) <= SameTime
+        && (Duration.TryParse(next.Identity, out var length) ? length.TotalMilliseconds : 0) > operation.Begun.Until - Now + (2 * SameTime)
+            ? record
+            : null;
+
+    private bool IsReplaying()
+    {
+        while (_replay.TryPeek(out var next) && (next.Operation.IsWithdrawn || (next.End is null && next.Operation.Live is not null))) _replay.Dequeue();
+        return _replay.Count > 0;
+    }
+
+    /// <summary>Starts an unknown operation, unless it stands for a known one that is left over. Returns false if it has to wait longer.</summary>
+    private bool TryStart(Operation operation)
+    {
+        if (_hasDeparted && operation.Begun is { Kind: OperationKind.Delay, Name: "" } && TryMatchOtherLength(operation)) return true;
+
+        if (_hasDeparted && FindTwin(operation) is var (twin, fields))
+        {
+            var decision = _stored.FindDecision(CodeWarnings.CallChangedCode, twin.Begun.Name);
+            if (decision == true)
+            {
+                Match(operation, twin);
+                return true;
+            }
+
+            if (Holds && decision is null && Times.HoldDelay - Clock.GetElapsedTime(operation.BegunAt) is { Ticks: > 0 } left)
+            {
+                WakeIn(left);
+                return false;
+            }
+
+            if (!Warn(CodeWarnings.CallChanged(twin.Begun.Name, fields))) return true;
+            _excused.Add(twin);
+        }
+
+        operation.IsAdded = IsReplaying();
+        Start(operation);
+        if (operation is DelayOperation { IsAdded: true } delay && delay.Until <= Now) Finish(delay, Outcome.Of(null));
+        return true;
+    }
+
+    /// <summary>
+    /// A delay of another length, such as a random one, is the next stored delay. After an update it may be a new one before that: it then ends at the
+    /// same time, and the stored one can still be recognized.
+    /// </summary>
+    private bool TryMatchOtherLength(Operation delay)
+    {
+        var stored = FindUnmatched(_expected, (OperationKind.Delay, "")).FirstOrDefault(record => record.Begun.Parent == delay.Begun.Parent && !_excused.Contains(record));
+        if (stored?.Begun.Version == _version)
+        {
+            Match(delay, stored);
+            return true;
+        }
+
+        if (stored is not null && IsReplaying() && _excused.Add(stored)) delay.Begun.Until = stored.Begun.Until;
+        return false;
+    }
+
+    /// <summary>Finds an earlier call that the code has not repeated, and that this one most likely repeats with another input.</summary>
+    private (RecordedOperation Twin, List<string> Fields)? FindTwin(Operation call)
+    {
+        if (call.Input is null) return null;
+
+        var twins = FindUnmatched(_expected, (OperationKind.Call, call.Begun.Name))
+            .Where(record => !_excused.Contains(record) && (record.FailedAfter is null || record.IsCompleted) && !(record.Begun.HasKey && call.Begun.HasKey))
+            .Take(MaxComparedTwins).ToList();
+        if (twins.Count == 0) return null;
+
+        var fields = JsonFields.Hash(call.Input);
+        return twins.Select(twin => (Twin: twin, Fields: JsonFields.FindDiffering(twin.Begun.Fields, fields))).MinBy(found => found.Fields.Count);
+    }
+
+    /// <summary>Returns whether any parked operation has started.</summary>
+    private bool StartParked()
+    {
+        var count = _parked.Count;
+        foreach (var operation in _parked.ToList())
+            if (!_isClosed && TryStart(operation)) operation.Unparked!.TrySetResult();
+        _parked.RemoveAll(operation => operation.Unparked!.Task.IsCompleted);
+        return _parked.Count < count;
+    }
+
+    /// <summary>Waits for an operation that the code had begun before. If it does not come, goes on without it. Returns whether anything has changed.</summary>
+    private bool TryDepart(RecordedOperation missing)
+    {
+        // Nothing waits for the replay: the code is busy with something else.
+        if (_parked.Count == 0 && (_open.Count == 0 || _open.Any(operation => operation is { IsAdded: true, IsWorking: true }))) return false;
+
+        // Each departure halves the time, so that code that has changed much is not slow.
+        var timeout = (Times.ReplayTimeout + TimeSpan.FromMilliseconds(2 * missing.Begun.Gap)) / Math.Pow(2, _departures);
+        if (timeout - Clock.GetElapsedTime(_lastEventAt) is { Ticks: > 0 } left)
+        {
+            WakeIn(left);
+            return false;
+        }
+
+        _hasDeparted = true;
+        if (_parked.Count == 0) SkipUnmatched();
+        else if (!StartParked()) return false;
+        _departures++;
+        _lastEventAt = Clock.GetTimestamp();
+        return true;
+    }
+
+    /// <summary>Leaves out the beginnings up to the next outcome for which the code waits. They can still be recognized later.</summary>
+    private void SkipUnmatched()
+    {
+        while (_replay.TryPeek(out var next) && (next.End is null || next.Operation.Live is null))
+        {
+            _replay.Dequeue();
+            if (next.End is not null) next.Operation.IsEndQueued = false;
+
+            // What a catch block did after a failure is not expected when the step is tried again.
+            if (next.Operation.Number > _firstReopenedAfter) _excused.Add(next.Operation);
+        }
+    }
+}

@@ -1,0 +1,225 @@
+using System.Net;
+using AgentNet.History;
+using AgentNet.Messages;
+using AgentNet.Storage;
+
+namespace AgentNet.Tests.History;
+
+/// <summary>Which failures stay and which are tried again, by the next attempt and by a retry of the failed task.</summary>
+public sealed class FailureTests(HistoryNode node) : IClassFixture<HistoryNode>
+{
+    [Fact]
+    public async Task A_caught_failure_is_the_same_after_a_sleep_and_after_a_later_failure()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            await PayAsync(context, task);
+            await context.Steps.OnceAsync("ship", () => task.Runs == 1 ? throw new IOException() : task.DoAsync("ship"));
+            await task.SleepAsync(context);
+            return null;
+        });
+        await task.WakeAsync();
+
+        await task.ShouldCompleteAsync("invoice", "ship");
+    }
+
+    [Fact]
+    public async Task The_failures_of_all_parallel_branches_are_tried_again_by_one_attempt()
+    {
+        var task = await node.StartAsync(
+            async (context, task) => (await Task.WhenAll(Enumerable.Range(0, 5).Select(async number =>
+            {
+                await context.Steps.OnceAsync($"load {number}", () => Task.FromResult(0));
+                return await context.Steps.OnceAsync($"send {number}", async () =>
+                {
+                    await Task.Delay(100);
+                    return task.Runs == 1 ? throw new IOException() : number;
+                });
+            }))).Sum());
+
+        (await task.ShouldCompleteAsync()).ShouldBe("10");
+    }
+
+    [Fact]
+    public async Task A_failure_that_passes_through_finally_is_tried_again()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            try
+            {
+                return await context.Steps.OnceAsync("pay", () => task.Runs == 1 ? throw new IOException() : task.DoAsync("pay"));
+            }
+            finally
+            {
+                await task.CallAsync(context, "unlock");
+            }
+        });
+
+        await task.ShouldCompleteAsync("unlock", "pay");
+    }
+
+    [Fact]
+    public async Task A_caught_failure_that_the_code_may_have_replaced_is_tried_again_with_a_warning()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            await PayAsync(context, task);
+            return task.Runs == 1 ? throw new FormatException() : null;
+        });
+
+        await task.ResultAsync();
+        task.Effects.ShouldBe(["invoice", "card"]);
+        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldStartWith("failure-retried: 'card'");
+    }
+
+    [Fact]
+    public async Task A_name_that_has_failed_may_be_used_again()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            for (var tries = 1; ; tries++)
+            {
+                try
+                {
+                    return await context.Steps.OnceAsync("pay", async () => await task.DoAsync("try") is not null && task.Effects.Count < 3 ? throw new IOException() : tries);
+                }
+                catch (IOException)
+                {
+                    await task.SleepAsync(context);
+                }
+            }
+        });
+        await task.WakeAsync();
+        await task.WakeAsync();
+
+        (await task.ShouldCompleteAsync("try", "try", "try")).ShouldBe("3");
+    }
+
+    [Fact]
+    public async Task A_call_that_has_failed_may_be_made_again_with_a_fresh_token()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            task.Worker = (what, _) => task.Runs == 1 ? throw new IOException() : Task.FromResult(what);
+            return await task.CallAsync(context, "fetch", Guid.NewGuid());
+        });
+
+        await task.ShouldCompleteAsync("fetch", "fetch");
+    }
+
+    [Fact]
+    public async Task A_retry_keeps_what_was_finished_and_caught_and_continues_a_failed_sub_task()
+    {
+        var task = await node.StartAsync(
+            async (context, task) =>
+            {
+                task.Worker = async (what, sub) => what != "ship" ? what
+                    : await sub.Steps.OnceAsync("label", () => task.DoAsync("label")) + (task.IsUpdated ? "" : throw new IOException());
+                await PayAsync(context, task);
+                await task.CallAsync(context, "charge", context.NewGuid());
+                await task.SleepAsync(context);
+                return await task.CallAsync(context, "ship");
+            },
+            request => request.MaxRetries = 0);
+        await task.WakeAsync();
+        await task.RetryAsync();
+
+        await task.ShouldCompleteAsync("invoice", "charge", "ship", "label", "ship");
+    }
+
+    [Fact]
+    public async Task A_retry_keeps_a_caught_failure_after_a_bug_of_the_code_itself()
+    {
+        var task = await node.StartAsync(
+            async (context, task) =>
+            {
+                await PayAsync(context, task);
+                return task.IsUpdated ? null : throw new FormatException();
+            },
+            request => request.MaxRetries = 0);
+        await task.RetryAsync();
+
+        await task.ShouldCompleteAsync("invoice");
+    }
+
+    [Fact]
+    public async Task A_retry_from_a_step_does_that_and_all_later_work_again_and_its_own_retry_does_not()
+    {
+        var task = await node.StartAsync(
+            async (context, task) =>
+            {
+                await task.CallAsync(context, "charge");
+                await context.Steps.OnceAsync("pack", () => task.DoAsync("pack"));
+                await task.CallAsync(context, "ship");
+                return task.Runs < 3 ? throw new FormatException() : null;
+            },
+            request => request.MaxRetries = 0);
+        await task.UntilAsync(info => info.State == TaskState.Failed);
+        var stored = await ReadAsync(task);
+
+        stored.PlanRetry("").Again.ShouldBeEmpty();
+        stored.PlanRetry("pack").Again.Select(operation => operation.Name).ShouldBe(["pack", "work"]);
+        Should.Throw<AgentNetException>(() => stored.PlanRetry("pakc")).Message.ShouldEndWith("did you mean 'pack'?");
+        await task.RetryAsync(from: "pack");
+        await task.RetryAsync();
+        await task.ShouldCompleteAsync("charge", "pack", "ship", "pack", "ship");
+    }
+
+    [Fact]
+    public async Task The_plan_of_a_retry_names_what_has_followed_the_failure()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            await task.CallAsync(context, "charge");
+            try
+            {
+                return await context.Steps.OnceAsync<string>("ship", () => throw new IOException());
+            }
+            catch (IOException)
+            {
+                await context.Steps.OnceAsync("refund", () => task.DoAsync("refund"));
+                throw;
+            }
+        });
+        await task.UntilAsync(info => info.State == TaskState.Failed);
+
+        (await ReadAsync(task)).PlanRetry("").AfterFailure.ShouldHaveSingleItem().Name.ShouldBe("refund");
+    }
+
+    [Fact]
+    public void A_stored_exception_has_its_type_message_and_fields()
+    {
+        var ended = new TaskEnded { State = TaskState.Failed, Problem = new Problem("declined", "No.") };
+        var error = new AggregateException("Both", new ArgumentException("Wrong", "amount", new SubTaskException("a", "work", ended)), new BankException(new Decline("funds")));
+
+        var copy = ExceptionCopy.TryRead(ExceptionCopy.Write(error)).ShouldBeOfType<AggregateException>();
+
+        copy.Message.ShouldBe(error.Message);
+        copy.InnerExceptions[0].ShouldBeOfType<ArgumentException>().ParamName.ShouldBe("amount");
+        copy.InnerExceptions[0].InnerException.ShouldBeOfType<SubTaskException>().Outcome.ShouldBe(ended);
+        copy.InnerExceptions[1].ShouldBeOfType<BankException>().Reason.ShouldBe(new Decline("funds"));
+        ExceptionCopy.TryRead(new StoredException { Type = "Shop.GoneException, Shop" }).ShouldBeNull();
+    }
+
+    /// <summary>The card is declined in the first run only.</summary>
+    internal static async Task PayAsync(TaskContext context, Scenario task)
+    {
+        try
+        {
+            await context.Steps.OnceAsync("card", () => task.Runs == 1 ? throw new HttpRequestException("declined", null, HttpStatusCode.PaymentRequired) : task.DoAsync("card"));
+        }
+        catch (HttpRequestException error) when (error is { StatusCode: HttpStatusCode.PaymentRequired, Message: "declined" })
+        {
+            await context.Steps.OnceAsync("invoice", () => task.DoAsync("invoice"));
+        }
+    }
+
+    private Task<StoredHistory> ReadAsync(Scenario task) => node.Network.Get<HistoryStore>().ReadAsync(task.TaskId, default);
+
+    private sealed record Decline(string Code);
+
+    private sealed class BankException(Decline reason) : Exception(reason.Code)
+    {
+        public Decline Reason => reason;
+    }
+}

@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using AgentNet.History;
+using AgentNet.Storage;
+using Xunit.Abstractions;
+
+namespace AgentNet.Tests.History;
+
+/// <summary>Runs random programs on a real node. AGENTNET_PROGRAMS=2000 runs more of them, and AGENTNET_SEED names the first one.</summary>
+public sealed class RandomProgramTests(ITestOutputHelper output) : IAsyncLifetime
+{
+    private const int ProgramsAtOnce = 30;
+
+    // A replay never waits for its timeout here, unless the machine is busy.
+    private readonly HistoryNode _node = new()
+    {
+        Times = new HistoryTimes { LongestWaitInPlace = TimeSpan.FromMilliseconds(200), QuietAfterOutcome = TimeSpan.FromMilliseconds(300), ReplayTimeout = TimeSpan.FromSeconds(10) },
+    };
+
+    public Task InitializeAsync() => _node.InitializeAsync();
+
+    public Task DisposeAsync() => _node.DisposeAsync();
+
+    [Fact]
+    public async Task No_effect_is_repeated_and_no_decision_changes() =>
+        (await RunAsync(Read("AGENTNET_SEED", 0), Read("AGENTNET_PROGRAMS", ProgramsAtOnce), forgetsHistory: false)).ShouldBeEmpty();
+
+    [Fact]
+    public async Task Without_the_history_they_do() => (await RunAsync(0, ProgramsAtOnce, forgetsHistory: true)).ShouldNotBeEmpty();
+
+    private static int Read(string variable, int otherwise) =>
+        Environment.GetEnvironmentVariable(variable) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : otherwise;
+
+    /// <summary>Returns the first fault of each program that has one.</summary>
+    private async Task<IReadOnlyCollection<string>> RunAsync(int firstSeed, int count, bool forgetsHistory)
+    {
+        var (faults, crashes, attempts) = (new ConcurrentBag<string>(), 0, 0);
+        await Parallel.ForAsync(firstSeed, firstSeed + count, new ParallelOptions { MaxDegreeOfParallelism = ProgramsAtOnce }, async (seed, stop) =>
+        {
+            var program = new RandomProgram(seed);
+            var task = await _node.StartAsync(forgetsHistory ? ForgetAfterAttemptAsync : program.RunAsync, request => (request.MaxRetries, request.MaxRetryDelay) = (100, 10));
+            if (forgetsHistory)
+            {
+                await task.UntilAsync(info => info.EndedAt > 0 || !faults.IsEmpty || !program.Faults.IsEmpty);
+            }
+            else
+            {
+                using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+                var ended = await _node.Tasks.WaitAsync(task.Id, limit.Token).ContinueWith(_ => task.GetAsync(), TaskScheduler.Default).Unwrap();
+                if (ended.State != AgentNet.Messages.TaskState.Completed) program.Faults.Enqueue($"the task is {ended}");
+                foreach (var warning in await task.GetWarningsAsync()) program.Faults.Enqueue(warning);
+            }
+
+            if (program.Faults.TryPeek(out var fault)) faults.Add($"seed {seed}: {fault}");
+            Interlocked.Add(ref crashes, program.Crashes);
+            Interlocked.Add(ref attempts, task.Runs);
+
+            // The next attempt then has only what versions without a history store: results of steps, signals and sub-tasks.
+            Task<object?> ForgetAfterAttemptAsync(TaskContext context, Scenario task)
+            {
+                if (context.TaskHistory.IsFirstAttempt || task.IsUpdated)
+                {
+                    task.IsUpdated = false;
+                    return program.RunAsync(context, task);
+                }
+
+                _node.Network.Get<Database>().Write([$"DELETE FROM payloads WHERE owner = {task.Id} AND hash LIKE 'history %'"]);
+                task.IsUpdated = true;
+                context.TaskHistory.Abandon();
+                return new TaskCompletionSource<object?>().Task;
+            }
+        });
+        output.WriteLine($"{count} programs, {attempts} attempts, {crashes} crashes");
+        return faults;
+    }
+}
