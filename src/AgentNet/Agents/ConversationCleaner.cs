@@ -67,7 +67,7 @@ internal sealed class ConversationCleaner(
             _left.UnionWith(idle);
             var ended = new List<string>();
             foreach (var id in idle)
-                if (!await conversations.IsOpenAsync(id, cancellationToken)) ended.Add(id);
+                if (!await conversations.IsOpenAsync(id, cancellationToken) && !await conversations.HasOpenCallerAsync(id, cancellationToken)) ended.Add(id);
 
             try
             {

@@ -4,6 +4,7 @@ namespace AgentNet.Agents;
 public sealed class ConversationClient(TaskClient tasks, AgentRegions regions, ConversationStore store)
 {
     private const int TasksAtOnce = 10_000;   // in one message
+    private const int CallersAtOnce = 500;
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MemoryTimeout = TimeSpan.FromSeconds(20);
 
@@ -55,6 +56,19 @@ public sealed class ConversationClient(TaskClient tasks, AgentRegions regions, C
     /// <summary>Whether the conversation has open tasks. An agent may wait for the answer of a person for months.</summary>
     internal async Task<bool> IsOpenAsync(string conversation, CancellationToken cancellationToken) =>
         (await FindOpenAsync(conversation, cancellationToken)).Count > 0;
+
+    /// <summary>Whether an open task has called the conversation. When its method runs again, it needs the answers that it got.</summary>
+    internal async Task<bool> HasOpenCallerAsync(string conversation, CancellationToken cancellationToken)
+    {
+        var calls = await store.FindCallsAsync(conversation, cancellationToken);
+        foreach (var ids in calls.Select(parent => parent.Key).Chunk(CallersAtOnce))
+        {
+            var callers = await tasks.FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Length }, cancellationToken);
+            if (callers.Any(caller => caller.EndedAt == 0 && calls[caller.Request.Id].Max() > caller.RoundAfterNumber)) return true;
+        }
+
+        return false;
+    }
 
     /// <summary>Cancels open tasks, and returns when all of them are in the store.</summary>
     private async Task EndTasksAsync(string conversation, CancellationToken cancellationToken)

@@ -131,6 +131,14 @@ public sealed class ConversationStore(Database database)
         return found;
     });
 
+    /// <summary>Returns the ended tasks of a conversation that other tasks have asked for: their numbers, by the ids of their parents.</summary>
+    internal async Task<ILookup<string, long>> FindCallsAsync(string agentId, CancellationToken cancellationToken)
+    {
+        var calls = await database.ReadAsync(db => db.QueryToListAsync<TaskRow>(
+            "SELECT number, parent_id FROM tasks WHERE agent = @agentId AND agent LIKE '%@%' AND parent_id <> ''", new { agentId }, cancellationToken));
+        return calls.ToLookup(row => row.ParentId, row => row.Number);
+    }
+
     /// <summary>Deletes the ended tasks of a conversation, with all their sub-tasks. Returns their ids.</summary>
     public async Task<List<string>> DeleteTasksAsync(string agentId, CancellationToken cancellationToken)
     {
