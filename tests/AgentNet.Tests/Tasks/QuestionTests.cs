@@ -110,12 +110,11 @@ public sealed class QuestionTests : TaskQueueTest
     {
         Sleep(AskTwice());
         Answer("1.a");
-        var woken = Journal.ToList().FindIndex(happened => happened.Woken is not null);
         Answer("1.b");
 
-        TakeOverWithout(woken..^1);
+        TakeOverWithout(Journal.ToList().FindIndex(happened => happened.Woken is not null)..^1);
 
-        Queue.FindOpen("1")!.Attempt.ShouldNotBeNull();
+        Queue.FindOpen("1")!.IsAsleep.ShouldBeFalse();
     }
 
     private AttemptId AskTwice()
