@@ -1,5 +1,6 @@
 using AgentNet.Gateway;
 using AgentNet.History;
+using AgentNet.Retries;
 using AgentNet.Storage.Replication;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -84,6 +85,7 @@ public static class AgentNetHosting
             .AddHostedService<SignalCleaner>()
             .AddHostedService<AuditKeeper>()
             .AddSingleton<InboxClient>()
+            .AddRetries()
             .AddSingleton<ScheduleClient>()
             .AddSingleton<ScheduleRights>()
             .AddSingleton<ScheduleRunner>()

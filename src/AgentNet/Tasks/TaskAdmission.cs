@@ -15,6 +15,7 @@ public sealed class TaskAdmission(
             throw new AgentNetException("invalid-request", $"The name of the conversation is too long. With that of its agent, it may have up to {journal.MaxAgentIdLength} characters.");
 
         if (TenantId.TenantOf(task.Id) != "") format.Require(Feature.Tenants);
+        if (task.RetryOf.Count > 0) format.Require(Feature.History);
         if (task.Budget is not null) format.Require(Feature.Budgets);
         if (task.Only is not null || task.May is not null) format.Require(Feature.Only);
         if (task.StartAt > 0 || WorkflowFile.HasWaits(task)) format.Require(Feature.Sleep);

@@ -97,6 +97,7 @@ public sealed partial class Tenant
     {
         (task.Id, task.BatchId, task.ParentId, task.Agent) = (change(task.Id), change(task.BatchId), change(task.ParentId), changeAgent(task.Agent));
         Change(task.Dependencies, change);
+        Change(task.RetryOf, change);
     }
 
     private static void Change(RepeatedField<string> ids, Func<string, string> change)

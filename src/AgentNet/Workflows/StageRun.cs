@@ -20,6 +20,9 @@ internal sealed class StageRun
 
     public Stage Stage { get; }
 
+    /// <summary>What failed runs have done in this stage, if this run is a retry.</summary>
+    public EarlierStage Earlier { get; init; } = new();
+
     public StageState State { get; private set; }
 
     public bool HasEnded => State >= StageState.Completed;
@@ -54,7 +57,7 @@ internal sealed class StageRun
            select new JsonObject
            {
                ["index"] = task.Index,
-               ["task"] = task.Item,
+               ["task"] = Earlier.StaysFailed && Earlier.Tasks.TryGetValue(task.Index, out var kept) ? kept.TaskId : task.Item,
                ["code"] = outcome.Problem?.Code,
                ["message"] = outcome.Problem?.Message,
            },
@@ -77,7 +80,7 @@ internal sealed class StageRun
 
     public void EndWait(TaskEnded outcome) => EndTask(TaskIdOf(0), outcome);
 
-    /// <summary>Returns the next tasks to submit. Tasks whose input refers to a missing value fail here and are left out.</summary>
+    /// <summary>Returns the next tasks to submit. Tasks that keep an earlier outcome, or whose input refers to a missing value, end here instead.</summary>
     public List<TaskRequest> TakeTasks()
     {
         var tasks = new List<TaskRequest>();
@@ -86,7 +89,8 @@ internal sealed class StageRun
             var index = _submitted++;
             try
             {
-                tasks.Add(MakeTask(index));
+                if (Earlier.FindOutcome(index) is { } kept) EndTask(TaskIdOf(index), kept);
+                else tasks.Add(MakeTask(index));
             }
             catch (FormatException missing)
             {
@@ -142,6 +146,7 @@ internal sealed class StageRun
         var task = Stage.Task.Clone();
         task.Id = TaskIdOf(index);
         task.ParentId = _runId;
+        if (Earlier.Tasks.TryGetValue(index, out var failed)) task.RetryOf.Add(failed.RetryOf.Prepend(failed.TaskId));
         task.Input = Payload.FromObject(Template.Fill(Stage.Input, _values));
         return task;
     }

@@ -19,6 +19,8 @@ internal sealed class StageWaits(TaskContext context)
             var signal = definition.Signal is null ? null : TopicOf(Template.FillText(definition.Signal, values));
             var begin = DateTimeOffset.UtcNow;
             var end = definition.FindEnd(begin, values);
+            if (stage.Earlier.Times is [var firstBegin, var firstEnd] && (signal is null || FindKeptSignal(stage) is not null))
+                (begin, end) = (firstBegin, firstEnd);
 
             // Stored, so that a later attempt does not wait from the beginning.
             var times = await context.Steps.FindOrRunAsync($"wait {stage.Stage.Id}", () => Task.FromResult(new[] { begin, end }));
@@ -68,11 +70,15 @@ internal sealed class StageWaits(TaskContext context)
     /// <exception cref="AgentNetException">This is not the name and key of a signal.</exception>
     private static string TopicOf(string signal) => signal.Split('/', 2) is [var name, var key] ? SignalRules.TopicOf(name, key) : SignalRules.TopicOf(signal, "");
 
+    /// <summary>Returns how the wait for a signal ended in a failed run. A retry waits anew only if the missing signal has failed the stage.</summary>
+    private static JsonElement? FindKeptSignal(StageRun stage) =>
+        stage.Earlier is { Signal.ValueKind: JsonValueKind.Null, StaysFailed: false } && !stage.Stage.Wait!.HasOtherwise ? null : stage.Earlier.Signal;
+
     private async Task<TaskEnded?> FindOutcomeAsync(Wait wait)
     {
         if (wait.Signal is null) return wait.End <= DateTimeOffset.UtcNow ? new TaskEnded { State = TaskState.Completed } : null;
 
-        var found = await Retry.WhileUnavailableAsync(
+        var found = FindKeptSignal(wait.Stage) ?? await Retry.WhileUnavailableAsync(
             () => context.Signals.TakeAsync([wait.Signal], context.TaskId, $"stage {wait.Stage.Stage.Id}", wait.Begin, wait.End, context.CancellationToken), context.CancellationToken);
         if (found is not { } outcome) return null;
         if (outcome.Deserialize<Signal>(AgentJson.Options) is { } signal) return new TaskEnded { State = TaskState.Completed, Result = Payload.FromObject(signal.Content) };

@@ -22,7 +22,10 @@ public sealed class WorkflowAgent(TaskClient tasks, PayloadStore payloads, Agent
             // A client that runs a workflow has chosen its stages. An agent that runs one may use only what its own task may use.
             if (context.IsSubTask)
                 foreach (var capability in workflow.Capabilities) await context.CheckAsync(capability);
-            return await new WorkflowRun(workflow, inputs, context, tasks, payloads, end.Token).RunAsync();
+
+            var earlier = await Retry.WhileUnavailableAsync(
+                () => new EarlierRuns(workflow, tasks, payloads).ReadAsync(context.Request.RetryOf, context.Request.RetryFrom, end.Token), end.Token);
+            return await new WorkflowRun(workflow, inputs, earlier, context, tasks, payloads, end.Token).RunAsync();
         }
         catch (AgentNetException wrong) when (wrong.Code is "invalid-workflow" or "invalid-input")
         {

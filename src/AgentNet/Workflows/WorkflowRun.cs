@@ -4,7 +4,8 @@ namespace AgentNet.Workflows;
 
 /// <summary>Runs the stages of a workflow. A new attempt submits the same sub-tasks again, learns which of them exist already, and continues from there.</summary>
 internal sealed class WorkflowRun(
-    WorkflowFile workflow, JsonObject inputs, TaskContext context, TaskClient tasks, PayloadStore payloads, CancellationToken cancellationToken)
+    WorkflowFile workflow, JsonObject inputs, EarlierRuns earlier, TaskContext context, TaskClient tasks, PayloadStore payloads,
+    CancellationToken cancellationToken)
 {
     // All tasks of one query come in one message, which must not exceed the frame size in node.conf.
     private const int QuerySize = 50;
@@ -12,7 +13,9 @@ internal sealed class WorkflowRun(
     // The progress is part of every message that carries the task.
     private const int MaxProgressBytes = 16_000;
 
-    private readonly Dictionary<string, StageRun> _stages = workflow.Stages.ToDictionary(stage => stage.Id, stage => new StageRun(context.TaskId, stage));
+    private readonly Dictionary<string, StageRun> _stages =
+        workflow.Stages.ToDictionary(stage => stage.Id, stage => new StageRun(context.TaskId, stage) { Earlier = earlier[stage.Id] });
+
     private readonly Dictionary<string, StageRun> _open = [];
     private readonly StageWaits _waits = new(context);
     private long _lastTurn;
@@ -124,7 +127,7 @@ internal sealed class WorkflowRun(
             {
                 var query = new FindTasks { Ids = { ids }, Limit = ids.Length };
                 foreach (var task in await Retry.WhileUnavailableAsync(() => tasks.FindAsync(query, cancellationToken), cancellationToken))
-                    EndTask(task.Request.Id, new TaskEnded { State = task.State, Result = task.Result, Problem = task.Problem });
+                    EndTask(Tenant.Current.Enter(task.Request.Id), new TaskEnded { State = task.State, Result = task.Result, Problem = task.Problem });
             }
         }
         catch (AgentNetException refused) when (refused.Code != "parent-ended")

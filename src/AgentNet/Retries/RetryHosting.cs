@@ -1,0 +1,14 @@
+namespace AgentNet.Retries;
+
+internal static class RetryHosting
+{
+    public static IServiceCollection AddRetries(this IServiceCollection services) => services
+        .AddSingleton<RetryPlanner>()
+        .AddSingleton(provider => new RetryClient(
+            provider.GetRequiredService<TaskClient>(),
+            provider.GetRequiredService<PayloadStore>(),
+            provider.GetRequiredService<HistoryStore>(),
+            provider.GetRequiredService<RetryPlanner>(),
+            provider.GetRequiredService<StoreFormat>(),
+            provider.GetRequiredService<TimeProvider>()));
+}
