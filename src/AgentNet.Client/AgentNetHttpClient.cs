@@ -128,15 +128,16 @@ public sealed partial class AgentNetHttpClient : IDisposable
     private static AgentNetHttpException FailureOf(string taskId, RemoteTaskProblem? problem) =>
         new(problem?.Code ?? "cancelled", problem?.Message ?? "The task was cancelled.") { TaskId = taskId, HasTaskFailed = true };
 
-    private T? Read<T>(JsonElement result)
+    private T? Read<T>(JsonElement content, string name = "result")
     {
         try
         {
-            return result.Deserialize(TypeOf<T>());
+            return content.Deserialize(TypeOf<T>());
         }
         catch (JsonException wrong)
         {
-            throw new AgentNetHttpException("result-mismatch", $"The result is not a {typeof(T).Name}: {wrong.Message} Ask for another type, such as JsonElement.", cause: wrong);
+            throw new AgentNetHttpException(
+                "result-mismatch", $"The {name} is not a {typeof(T).Name}: {wrong.Message} Ask for another type, such as JsonElement.", cause: wrong);
         }
     }
 

@@ -14,6 +14,22 @@ public sealed record RemoteTask(
     DateTimeOffset? SubmittedAt, DateTimeOffset? StartedAt, DateTimeOffset? FinishedAt, DateTimeOffset? AsksPersonSince,
     RemoteTaskProgress? Progress, JsonElement Result, RemoteTaskProblem? Problem, IReadOnlyDictionary<string, string>? Labels)
 {
+    /// <summary>Undefined for large inputs: <see cref="AgentNetHttpClient.GetInputAsync{T}"/> returns inputs of any size.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public JsonElement Input { get; init; }
+
+    /// <summary>Whether the task waits until its code is corrected or it is retried. Its state is pending, and its problem says why.</summary>
+    public bool IsHeld { get; init; }
+
+    /// <summary>A sub-task that is held, if there is one.</summary>
+    public string? HeldSubTask { get; init; }
+
+    /// <summary>The failed task that this one continues, then the one that that task has continued, and so on.</summary>
+    public IReadOnlyList<string>? RetryOf { get; init; }
+
+    /// <summary>The task that continues this failed one.</summary>
+    public string? RetriedAs { get; init; }
+
     [JsonIgnore]
     public bool HasEnded => FinishedAt is not null;
 

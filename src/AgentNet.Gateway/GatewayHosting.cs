@@ -78,6 +78,7 @@ public static class GatewayHosting
         var api = new ApiRoutes(limited).MapGroup("/v1").AddEndpointFilter<ProblemFilter>();
         api.RequireAccess();
         About("tasks", Permission.Use).ForTenants().MapTasks();
+        About("tasks", Permission.Use).ForTenants().MapRetries();
         About("batches", Permission.Use).ForTenants().MapBatches();
         About("workflows", Permission.Use).ForTenants().MapWorkflows();
         About("agents", Permission.Operate).MapAgents();

@@ -13,6 +13,9 @@ namespace AgentNet.Client;
 [JsonSerializable(typeof(AnswerToQuestion))]
 [JsonSerializable(typeof(Cancellation))]
 [JsonSerializable(typeof(CancelledTasks))]
+[JsonSerializable(typeof(RemoteRetryOptions))]
+[JsonSerializable(typeof(RemoteRetry))]
+[JsonSerializable(typeof(TaskHistory))]
 [JsonSerializable(typeof(Refusal))]
 [JsonSerializable(typeof(TalkingAgent))]
 internal sealed partial class ApiJson : JsonSerializerContext;
@@ -26,6 +29,8 @@ internal sealed record AnswerToQuestion(string Answer, string? By);
 internal sealed record Cancellation(string? Reason);
 
 internal sealed record CancelledTasks(int Cancelled);
+
+internal sealed record TaskHistory(IReadOnlyList<RemoteOperation> Operations);
 
 /// <summary>Problem details as nodes write them.</summary>
 internal sealed record Refusal(string? Code, string? Detail);

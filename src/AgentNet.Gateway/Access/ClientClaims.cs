@@ -15,12 +15,15 @@ internal static class ClientClaims
 
     public static bool HasLimitedCapabilities(this ClaimsPrincipal? client) => client?.HasClaim(claim => claim.Type == CapabilityType) == true;
 
+    public static bool MayUse(this ClaimsPrincipal? client, string capability) =>
+        !client.HasLimitedCapabilities() || client!.HasClaim(CapabilityType, capability);
+
     /// <summary>Refuses a capability that the client may neither use nor offer.</summary>
     public static void RequireCapability(this ClaimsPrincipal? client, string capability)
     {
-        if (!client.HasLimitedCapabilities() || client!.HasClaim(CapabilityType, capability)) return;
+        if (client.MayUse(capability)) return;
 
-        var (name, allowed) = (client.Identity?.Name, client.FindAll(CapabilityType).Select(claim => claim.Value));
+        var (name, allowed) = (client!.Identity?.Name, client.FindAll(CapabilityType).Select(claim => claim.Value));
         throw new AgentNetException("not-allowed", $"The client '{name}' may neither use nor offer '{capability}', only {string.Join(", ", allowed)}. Gateway:Clients:{name}:May lists what it may.");
     }
 

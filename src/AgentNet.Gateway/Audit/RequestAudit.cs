@@ -13,6 +13,7 @@ internal static partial class RequestAudit
 {
     private const string Token = "token";
     private const string Work = "work.";
+    private const string OnlyReads = "agentnet:only-reads";
 
     // Ended tasks are in the audit log anyway, with their clients. Messages change nothing.
     private static readonly string[] Unrecorded = ["tasks.post", "batches.post", "workflows.post", "messages.post", "groups.messages", "signals.post", "hooks.post", McpAudit.Action];
@@ -24,12 +25,15 @@ internal static partial class RequestAudit
     /// <param name="answer">The answer, which has the id of a new agent or group.</param>
     public static void Record(HttpContext http, string outcome, object? answer = null)
     {
-        var isChange = !HttpMethods.IsGet(http.Request.Method) && RequiredPermission.Of(http) is not Permission.Read;
+        var isChange = !HttpMethods.IsGet(http.Request.Method) && RequiredPermission.Of(http) is not Permission.Read && !http.Items.ContainsKey(OnlyReads);
         if (!isChange && !IsRefusal(outcome)) return;
 
         var action = ActionOf(http.Request.Method, (http.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText ?? "");
         http.RequestServices.GetRequiredService<AuditLog>().Record(http.User, action, TargetOf(http.Request.RouteValues, answer), outcome, $"{http.Connection.RemoteIpAddress}");
     }
+
+    /// <summary>Marks a request that changes nothing although it is a POST, such as a dry run.</summary>
+    public static void MarkAsRead(HttpContext http) => http.Items[OnlyReads] = null;
 
     /// <summary>Records what a client has done, unless it has only submitted tasks or reported on them.</summary>
     /// <param name="action">The path of the API without ids, such as "agents.pause". If it has no verb, the method follows: "state.put".</param>

@@ -77,8 +77,11 @@ internal static partial class ApiDescription
         // A repeated request is answered with 200.
         if (operation.Responses is not { } responses) return;
         if (responses.TryGetValue("201", out var created)) responses.TryAdd("200", created);
-        if (path.EndsWith("/result", StringComparison.Ordinal))
-            responses["200"] = new OpenApiResponse { Description = "The result", Content = new Dictionary<string, OpenApiMediaType> { [Json] = new() { Schema = new OpenApiSchema() } } };
+        if (path[(path.LastIndexOf('/') + 1)..] is ("result" or "input") and var content)
+        {
+            var anyJson = new Dictionary<string, OpenApiMediaType> { [Json] = new() { Schema = new OpenApiSchema() } };
+            responses["200"] = new OpenApiResponse { Description = $"The {content}", Content = anyJson };
+        }
     }
 
     /// <summary>Describes the answer to a submission: the state of the task, or the whole task with ?wait. Generated clients need one type for both.</summary>

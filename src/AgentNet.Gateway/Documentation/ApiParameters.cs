@@ -12,7 +12,7 @@ internal static class ApiParameters
     private static readonly Dictionary<string, string[]> ByOperation = new()
     {
         ["POST /v1/tasks"] = ["wait", "stream", "Idempotency-Key", "Last-Event-ID"],
-        ["GET /v1/tasks"] = ["state", "capability", "agent", "batch", "run", "parent", "label", "submittedAfter", "submittedBefore", .. Page],
+        ["GET /v1/tasks"] = ["state", "capability", "agent", "batch", "run", "parent", "label", "held", "submittedAfter", "submittedBefore", .. Page],
         ["GET /v1/tasks/{id}"] = ["wait"],
         ["POST /v1/batches"] = ["Idempotency-Key"],
         ["GET /v1/batches/{id}"] = ["wait", "for"],
@@ -54,6 +54,7 @@ internal static class ApiParameters
         ["wait"] = (JsonSchemaType.String, "The number of seconds to wait for the end before answering, or true for as long as possible."),
         ["stream"] = (JsonSchemaType.Boolean, "Answers with server-sent events, as GET /v1/events does."),
         ["watch"] = (JsonSchemaType.Boolean, "Answers with server-sent events: first the current state of each agent, then every change."),
+        ["held"] = (JsonSchemaType.Boolean, "Only tasks that are held until their code is corrected or they are retried. Their state is pending."),
         ["force"] = (JsonSchemaType.Boolean, "Ends the running tasks of the agent. They begin again within seconds, at no cost in retries."),
         ["for"] = (JsonSchemaType.String, "How many tasks to wait for: all, any or a number."),
         ["state"] = (JsonSchemaType.String, "One state or several, separated by commas."),

@@ -1,5 +1,6 @@
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Events;
+using AgentNet.Retries;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace AgentNet.Gateway.Tasks;
@@ -14,9 +15,10 @@ internal static class TaskEndpoints
             .Accepts<TaskBody>("application/json").Produces<SubmittedTask>(StatusCodes.Status201Created).Produces<TaskResource>().ProducesProblem(StatusCodes.Status422UnprocessableEntity);
         api.MapGet("/tasks", FindAsync)
             .WithSummary("Lists open and ended tasks, newest first.");
-        api.MapGet("/tasks/{id}", async (string id, HttpContext http, TaskClient tasks, GatewayOptions options) =>
-                TaskResource.Of(await WaitAsync(id, new Query(http, "wait").Wait(options), http, tasks)))
-            .WithSummary("Returns a task with its attempts. ?wait waits until it has ended.").ProducesProblem(StatusCodes.Status404NotFound);
+        api.MapGet("/tasks/{id}", GetAsync)
+            .WithSummary("Returns a task with its input and attempts. ?wait waits until it has ended.").ProducesProblem(StatusCodes.Status404NotFound);
+        api.MapGet("/tasks/{id}/input", GetInputAsync)
+            .WithSummary("Returns only the input, of any size and type, as it was submitted.");
         api.MapGet("/tasks/{id}/result", GetResultAsync)
             .WithSummary("Returns only the result, of any size and type.");
         api.MapPost("/tasks/{id}/priority", ChangePriorityAsync)
@@ -49,11 +51,43 @@ internal static class TaskEndpoints
     internal static IResult Answer(SubmittedTask submitted) =>
         GatewayJson.Answer(submitted, submitted.Existing ? StatusCodes.Status200OK : StatusCodes.Status201Created);
 
-    private static async Task<TaskPageResource> FindAsync(HttpContext http, TaskClient tasks)
+    private static async Task<TaskPageResource> FindAsync(HttpContext http, TaskClient tasks, RetryClient retries)
     {
-        var find = ReadFilters(new Query(http, "state", "capability", "agent", "batch", "run", "parent", "label", "submittedAfter", "submittedBefore", "pageSize", "pageToken"));
+        var find = ReadFilters(new Query(
+            http, "state", "capability", "agent", "batch", "run", "parent", "label", "held", "submittedAfter", "submittedBefore", "pageSize", "pageToken"));
         var found = await tasks.FindAsync(find, http.RequestAborted);
-        return new TaskPageResource([.. found.Select(TaskResource.Of)], found.Count < find.Limit ? null : $"{found[^1].Number}");
+        var retried = await retries.FindRetriesAsync(found, http.RequestAborted);
+        return new TaskPageResource(
+            [.. found.Select(task => TaskResource.Of(task) with { RetriedAs = retried.GetValueOrDefault(task.Request.Id)?.Request.Id })],
+            found.Count < find.Limit ? null : $"{found[^1].Number}");
+    }
+
+    private static async Task<TaskResource> GetAsync(string id, HttpContext http, TaskClient tasks, RetryClient retries, GatewayOptions options)
+    {
+        var task = await WaitAsync(id, new Query(http, "wait").Wait(options), http, tasks);
+        var input = http.User.MayUse(task.Request.Capability) ? task.Request.Input : null;
+        return TaskResource.Of(task) with
+        {
+            Input = RawJson.Of(input),
+            InputPath = input is null ? null : $"/v1/tasks/{Uri.EscapeDataString(task.Request.Id)}/input",
+            HeldSubTask = await FindHeldSubTaskAsync(task, tasks, http.RequestAborted),
+            RetriedAs = (await retries.FindRetriesAsync([task], http.RequestAborted)).GetValueOrDefault(task.Request.Id)?.Request.Id,
+        };
+    }
+
+    /// <summary>Looks only while the time of the task is paused, which a sub-task that sleeps does to it.</summary>
+    internal static async Task<string?> FindHeldSubTaskAsync(TaskInfo task, TaskClient tasks, CancellationToken cancellationToken) =>
+        task is { EndedAt: 0, PausedSince: > 0, IsHeld: false }
+        && await tasks.FindAsync(new FindTasks { BelowIds = { task.Request.Id }, Held = true, Limit = 1 }, cancellationToken) is [{ IsHeld: true } held]
+            ? held.Request.Id
+            : null;
+
+    /// <summary>A client with a list of capabilities, such as a worker, reads only the inputs of those.</summary>
+    private static async Task<IResult> GetInputAsync(string id, HttpContext http, TaskClient tasks, PayloadStore payloads)
+    {
+        var request = (await tasks.GetAsync(id, http.RequestAborted)).Request;
+        http.User.RequireCapability(request.Capability);
+        return Results.Bytes(await payloads.ReadAsync(request.Input, http.RequestAborted), request.Input?.ContentType.OrNull() ?? "application/json");
     }
 
     internal static FindTasks ReadFilters(Query query) => new()
@@ -64,6 +98,7 @@ internal static class TaskEndpoints
         BatchId = query.Text("batch"),
         ParentId = query.Text("run") + query.Text("parent"),
         Labels = { query.List("label").Select(ReadLabel) },
+        Held = query.Flag("held"),
         SubmittedAfter = query.Time("submittedAfter"),
         SubmittedBefore = query.Time("submittedBefore"),
         BeforeNumber = query.Number("pageToken", 0),

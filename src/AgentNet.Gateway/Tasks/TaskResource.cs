@@ -21,7 +21,7 @@ public sealed record TaskResource(
     /// <summary>The time before which the task does not start, if it has one.</summary>
     public DateTimeOffset? StartAt { get; init; }
 
-    /// <summary>Since when the task waits for a time or a signal, without an agent. It wakes at RetryAt at the latest.</summary>
+    /// <summary>Since when the task waits for a time or a signal, without an agent. It wakes at RetryAt at the latest, unless it is held.</summary>
     public DateTimeOffset? AsleepSince { get; init; }
 
     /// <summary>The signals that wake the task earlier, each as NAME/KEY.</summary>
@@ -33,13 +33,35 @@ public sealed record TaskResource(
     /// <summary>The limit or resource for which the task waits, and what would help. Lists of tasks do not have it.</summary>
     public string? WaitsFor { get; init; }
 
+    /// <summary>The input, if it is small JSON. Only GET /v1/tasks/{id} has it.</summary>
+    public RawJson? Input { get; init; }
+
+    /// <summary>The path that serves the input, of any size. Only GET /v1/tasks/{id} has it.</summary>
+    public string? InputPath { get; init; }
+
+    /// <summary>True while the task waits until its code is corrected or it is retried. Its state is pending, and its problem says why.</summary>
+    public bool? IsHeld { get; init; }
+
+    /// <summary>A sub-task that is held, if there is one. Only GET /v1/tasks/{id} has it.</summary>
+    public string? HeldSubTask { get; init; }
+
+    /// <summary>The failed task that this one continues, then the one that that task has continued, and so on.</summary>
+    public IReadOnlyList<string>? RetryOf { get; init; }
+
+    /// <summary>The step, call or stage of the failed task from which this one does the work again.</summary>
+    public string? RetryFrom { get; init; }
+
+    /// <summary>The task that continues this failed one.</summary>
+    public string? RetriedAs { get; init; }
+
     public static TaskResource Of(TaskInfo task)
     {
         var (request, last) = (task.Request, task.Attempts.LastOrDefault());
         return new TaskResource(
             request.Id, request.Name.OrNull(), request.Capability, task.State, task.HasPriority ? task.Priority : request.HasPriority ? request.Priority : DefaultPriority,
             last?.AgentId, last?.Node.OrNull(), task.AttemptCount, task.Failures, task.Crashes,
-            task.SubmittedAt.ToTime(), last?.StartedAt.ToTime(), task.EndedAt.ToTime(), task.RetryAt.ToTime(), task.AsksPersonSince.ToTime(),
+            task.SubmittedAt.ToTime(), last?.StartedAt.ToTime(), task.EndedAt.ToTime(),
+            task.IsHeld ? null : task.RetryAt.ToTime(), task.AsksPersonSince.ToTime(),
             ProgressResource.Of(task.Progress),
             RawJson.Of(task.Result),
             task.Result is null ? null : $"/v1/tasks/{Uri.EscapeDataString(request.Id)}/result",
@@ -60,6 +82,9 @@ public sealed record TaskResource(
             AsleepSince = task.AsleepSince.ToTime(),
             AwaitedSignals = task.AwaitedSignals.Count == 0 ? null : task.AwaitedSignals,
             WaitsFor = task.WaitsFor.OrNull(),
+            IsHeld = task.IsHeld ? true : null,
+            RetryOf = request.RetryOf.Count == 0 ? null : request.RetryOf,
+            RetryFrom = request.RetryFrom.OrNull(),
         };
     }
 

@@ -11,6 +11,12 @@ public sealed record RunResource(
     /// <summary>The time before which the run does not start, if it has one.</summary>
     public DateTimeOffset? StartAt { get; init; }
 
+    /// <summary>The run that continues this failed one. Lists of runs do not have it.</summary>
+    public string? RetriedAs { get; init; }
+
+    /// <summary>A task of the run that is held, if there is one. Lists of runs do not have it.</summary>
+    public string? HeldSubTask { get; init; }
+
     public static RunResource Of(TaskInfo run)
     {
         var task = TaskResource.Of(run);

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Tasks;
+using AgentNet.Retries;
 using AgentNet.Workflows;
 
 namespace AgentNet.Gateway.Workflows;
@@ -53,12 +54,17 @@ internal static class WorkflowEndpoints
         return new RunPageResource([.. found.Select(RunResource.Of)], found.Count < find.Limit ? null : $"{found[^1].Number}");
     }
 
-    private static async Task<RunResource> GetAsync(string id, HttpContext http, TaskClient tasks, GatewayOptions options)
+    private static async Task<RunResource> GetAsync(string id, HttpContext http, TaskClient tasks, RetryClient retries, GatewayOptions options)
     {
         var task = await TaskEndpoints.WaitAsync(id, new Query(http, "wait").Wait(options), http, tasks);
-        return task.Request.Capability == WorkflowAgent.Capability
-            ? RunResource.Of(task)
-            : throw new AgentNetException("unknown-task", $"'{id}' is not the run of a workflow. See it with `agentnet task {id}`.");
+        if (task.Request.Capability != WorkflowAgent.Capability)
+            throw new AgentNetException("unknown-task", $"'{id}' is not the run of a workflow. See it with `agentnet task {id}`.");
+
+        return RunResource.Of(task) with
+        {
+            RetriedAs = (await retries.FindRetriesAsync([task], http.RequestAborted)).GetValueOrDefault(task.Request.Id)?.Request.Id,
+            HeldSubTask = await TaskEndpoints.FindHeldSubTaskAsync(task, tasks, http.RequestAborted),
+        };
     }
 }
 

@@ -1,0 +1,9 @@
+namespace AgentNet;
+
+/// <summary>Something that a task has begun: an entry of its history, or a stage of a workflow.</summary>
+/// <param name="Number">Its number in the history of its task; 0 if it has none.</param>
+/// <param name="Kind">call, step, race, delay, signal, stage, or task for a task as a whole.</param>
+/// <param name="State">open, completed or failed.</param>
+/// <param name="TaskId">The sub-task that does it, or to which it belongs.</param>
+/// <param name="Note">More about it, for people.</param>
+public sealed record RemoteOperation(int Number, string Kind, string Name, string State, string? TaskId, string? Note);
