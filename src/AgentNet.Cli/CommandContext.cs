@@ -112,6 +112,15 @@ internal sealed class CommandContext(ParseResult typed, CancellationToken cancel
     /// <summary>Reads the next line of the input. Ctrl+C ends the wait, which the console itself would not do.</summary>
     public Task<string?> ReadLineAsync(TextReader input) => Task.Run(input.ReadLine).WaitAsync(cancellationToken);
 
+    /// <summary>Asks a question that is answered with yes or no. Without a terminal the answer is no.</summary>
+    public async Task<bool> ConfirmAsync(string question)
+    {
+        if (!IsWatched || Console.IsInputRedirected) return false;
+
+        Tell($"{question} [y/N]");
+        return (await ReadLineAsync(Console.In))?.Trim().ToLowerInvariant() is "y" or "yes";
+    }
+
     /// <summary>Prints a line that is not a result, to standard error.</summary>
     public void Tell(string line) => typed.InvocationConfiguration.Error.WriteLine(SafeText.Of(line));
 

@@ -7,6 +7,7 @@ using AgentNet.Cli.Commands.Agents;
 using AgentNet.Cli.Commands.Dev;
 using AgentNet.Cli.Commands.Doctor;
 using AgentNet.Cli.Commands.Mcp;
+using AgentNet.Cli.Commands.Retries;
 using AgentNet.Cli.Commands.Run;
 using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Output;
@@ -82,6 +83,7 @@ internal static class CommandLine
             SubmitCommand.Create(),
             TaskCommand.Create(),
             TasksCommand.Create(),
+            RetryCommand.Create(),
             ScheduleCommand.Create(),
             SendCommand.Create(),
             SignalCommand.Create(),

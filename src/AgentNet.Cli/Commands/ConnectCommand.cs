@@ -50,20 +50,13 @@ internal static class ConnectCommand
 
         // Models will read these descriptions, which come from strangers.
         foreach (var tool in tools) context.Tell($"{name}.{tool.Name}{(tool.IsApproved ? "" : "  (new or changed)")}\n  {Format.Visible(tool.Description.ReplaceLineEndings("\n  "))}\n");
-        if (!isApproved && !await ConfirmAsync(context))
+        if (!isApproved && !await context.ConfirmAsync("Models will read this. May agents use these tools?"))
             throw new CommandException(ExitCode.Refused, "approval-needed", $"Nothing has changed. Repeat the command with --yes when agents may use these tools of {name}.");
 
         tools = await PutAsync(new ConnectionBody(url, tools.ToDictionary(tool => tool.Name, tool => tool.Fingerprint)));
         context.Print(tools, $"Agents can use {tools.Count(tool => tool.IsApproved)} tools of {name}. See: agentnet agents {ConnectionClient.AgentOf(name)}");
 
         Task<List<ConnectedTool>> PutAsync(ConnectionBody body) => context.SendAsync<List<ConnectedTool>>(HttpMethod.Put, $"/v1/connections/{Uri.EscapeDataString(name)}", body);
-    }
-
-    private static async Task<bool> ConfirmAsync(CommandContext context)
-    {
-        if (!context.IsWatched || Console.IsInputRedirected) return false;
-        context.Tell("Models will read this. May agents use these tools? [y/N]");
-        return (await context.ReadLineAsync(Console.In))?.Trim().ToLowerInvariant() is "y" or "yes";
     }
 
     /// <summary>Derives a name from an address: "example" for https://mcp.example.com/mcp.</summary>

@@ -17,6 +17,7 @@ public sealed class CodeTests
     /// <summary>A page shows whole programs, methods of agents, and parts of a program.</summary>
     [Theory]
     [InlineData("README.md")]
+    [InlineData("docs/retrying.md")]
     [InlineData("docs/tutorial.md")]
     [InlineData("src/AgentNet/README.md")]
     [InlineData("src/AgentNet.Agents/README.md")]

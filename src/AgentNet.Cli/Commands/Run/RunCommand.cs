@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.Cli.Commands.Tasks;
+using AgentNet.Gateway.Tasks;
 using AgentNet.Gateway.Workflows;
 using AgentNet.Messages;
 using AgentNet.Workflows;
@@ -22,13 +23,21 @@ internal static class RunCommand
     private static readonly Option<string[]> Only = OnlyOption.Create();
     private static readonly StartOptions Start = new();
     private static readonly Option<bool> New = new("--new") { Description = "Start a new run, even if the same one was run before" };
+    private static readonly Option<bool> Retry = new("--retry") { Description = "Continue the run if it has failed; its finished stages are not done again" };
+    private static readonly Option<string?> From = new("--from") { HelpName = "STAGE", Description = "With --retry: repeat this stage and its dependants" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "With --retry: do not ask before finished stages are done again" };
 
     public static CliCommand Create()
     {
         var command = new CliCommand("run", "Runs a workflow; the same command again resumes it", "agentnet run corpus-report --input documents --out report.md")
         {
-            Workflow, Input, Output, Question, With, Only, New, Start.All,
+            Workflow, Input, Output, Question, With, Only, New, Retry, From, Yes, Start.All,
         };
+        command.Validators.Add(typed =>
+        {
+            if (typed.GetValue(Retry) && typed.GetValue(New)) typed.AddError("--retry continues the earlier run, and --new starts another. Use one of them.");
+            if (!typed.GetValue(Retry) && typed.GetResult(From) is not null) typed.AddError("--from is for a run that has failed. Add --retry.");
+        });
         command.SetAction(RunAsync);
         return command;
     }
@@ -43,18 +52,33 @@ internal static class RunCommand
         var start = Start.Read(context);
         var id = inputs.GetRunId($"{(context.Get(New) ? Guid.NewGuid() : null)}{(only is null ? null : $"only {string.Join(',', only)}")}", context.CancellationToken);
 
-        await using var node = new RunNode(context, workflow, inputs, id);
+        await using var node = new RunNode(context, workflow, inputs, id)
+        {
+            Retry = context.Get(Retry) ? new RetryBody(context.Get(From), Confirm: context.Get(Yes)) : null,
+        };
         try
         {
-            return await PrintEndAsync(context, await node.RunAsync(new WorkflowBody(definition is null ? name : null, definition, inputs.Values, id) { Only = only, StartAt = start }));
+            var run = await node.RunAsync(new WorkflowBody(definition is null ? name : null, definition, inputs.Values, id) { Only = only, StartAt = start });
+            var exitCode = await PrintEndAsync(context, run);
+            if (run.State != TaskState.Completed && !context.WantsJson && AdviseRetry(context, node, run) is { } advice) context.Tell(advice);
+            return exitCode;
         }
         catch (OperationCanceledException)
         {
             throw new CommandException(ExitCode.Interrupted, "interrupted", node.IsOwn
                 ? "The same command continues the run."
-                : $"The run continues on its node. Cancel it with: agentnet task {id} --cancel");
+                : $"The run continues on its node. Cancel it with: agentnet task {node.RunId} --cancel");
         }
     }
+
+    /// <summary>A temporary node ends with the command, so `agentnet retry` would find none. And with --new, the same command is another run.</summary>
+    private static string? AdviseRetry(CommandContext context, RunNode node, RunResource run) => (node.IsOwn, context.Get(New)) switch
+    {
+        (true, true) => null,
+        (true, false) => "The same command with --retry continues the run, and keeps its finished stages.",
+        (false, true) => $"Continue the run, and keep its finished stages, with: agentnet retry {run.Id}",
+        (false, false) => $"The same command with --retry continues the run, and keeps its finished stages. So does: agentnet retry {run.Id}",
+    };
 
     private static string ReadFile(string name) => File.Exists(name)
         ? File.ReadAllText(name)

@@ -1,6 +1,8 @@
+using AgentNet.Cli.Commands.Retries;
 using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Hosting;
 using AgentNet.Gateway.Agents;
+using AgentNet.Gateway.Tasks;
 using AgentNet.Gateway.Workflows;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -18,9 +20,16 @@ internal sealed class RunNode(CommandContext context, WorkflowFile workflow, Run
     /// <summary>Whether the run uses a temporary node.</summary>
     public bool IsOwn { get; private set; }
 
+    /// <summary>How a run that has failed before is retried; null if it is only shown.</summary>
+    public RetryBody? Retry { get; init; }
+
+    /// <summary>The id of the run, or of its newest retry.</summary>
+    public string RunId { get; private set; } = "";
+
     /// <summary>Waits for the end of the run. One that ended before is returned at once.</summary>
     public async Task<RunResource> RunAsync(WorkflowBody request)
     {
+        RunId = id;
         var folder = context.Options.DataFolder;
         if (!context.HasNode)
         {
@@ -82,7 +91,24 @@ internal sealed class RunNode(CommandContext context, WorkflowFile workflow, Run
             return await context.FollowAsync(id);
         }
 
-        if (submitted.Existing) context.Tell("This was run before. --new runs it again.");
-        return await context.GetAsync<RunResource>($"/v1/workflows/{id}");
+        var run = await context.GetAsync<RunResource>($"/v1/workflows/{id}");
+        while (run.RetriedAs is { } retry) run = await context.GetAsync<RunResource>($"/v1/workflows/{retry}");
+        RunId = run.Id;
+        if (run.FinishedAt is null)
+        {
+            context.Tell($"Resuming the run, which was retried as {run.Id}.");
+            return await context.FollowAsync(RunId);
+        }
+
+        if (run.State != TaskState.Completed && Retry is not null)
+        {
+            var plan = await context.RetryAsync(run.Id, Retry);
+            context.Tell(RetryOutput.Describe(plan, isDryRun: false));
+            RunId = plan.RetryId;
+            return await context.FollowAsync(RunId);
+        }
+
+        if (submitted.Existing) context.Tell($"This was run before{(run.Id == id ? "" : $", and retried as {run.Id}")}. --new runs it again.");
+        return run;
     }
 }

@@ -41,10 +41,12 @@ internal static class RunProgress
 
     private static async Task<RunResource> WatchAsync(CommandContext context, string id, Action<RunResource> show)
     {
-        while (true)
+        for (string? held = null; ;)
         {
             var run = await context.GetAsync<RunResource>($"/v1/workflows/{id}?wait=1");
             show(run);
+            if (run.HeldSubTask is { } task && task != held) context.Error.WriteLine(TaskOutput.ExplainHeldSubTask(task));
+            held = run.HeldSubTask;
             if (run.FinishedAt is not null) return run;
         }
     }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using AgentNet.Gateway.Tasks;
 
 namespace AgentNet.Cli.Commands.Tasks;
@@ -19,7 +18,7 @@ internal sealed class TaskArguments
     private readonly Option<double?> _timeout = new("--timeout") { HelpName = "SECONDS", Description = "The time limit for each attempt", CustomParser = Number.Between(0.001, MaxSeconds) };
     private readonly Option<int?> _retries = new("--retries") { HelpName = "N", Description = "How often the task is retried after a failure", CustomParser = Number.Between(0, MaxRetries) };
     private readonly Option<string?> _strategy = new("--strategy") { HelpName = "NAME", Description = "How an agent is chosen: least-loaded, round-robin, weighted-round-robin, weighted-random or capability-score" };
-    private readonly Option<string[]> _budget = new("--budget") { HelpName = "LIMIT", Description = "A limit for the task and its sub-tasks: tokens=20000, cost=0.5, minutes=10, depth=2; may be repeated. With ask-person a person is asked for more" };
+    private readonly Option<string[]> _budget = BudgetOption.Create("A limit for the task and its sub-tasks");
     private readonly Option<string[]> _needs = new("--needs") { HelpName = "AMOUNT", Description = "A resource that the task needs on its node, such as gpu=1 or memory=4Gi; may be repeated" };
     private readonly Option<string[]> _only = OnlyOption.Create();
     private readonly StartOptions _start = new();
@@ -50,18 +49,12 @@ internal sealed class TaskArguments
             Dependencies: context.Get(_after),
             TimeoutMs: (long?)(context.Get(_timeout) * 1000),
             MaxRetries: context.Get(_retries),
-            Budget: ReadBudget(context.Get(_budget) ?? [])) { Strategy = context.Get(_strategy), Only = only, StartAt = start, Needs = context.Get(_needs)?.SelectMany(needs => needs.Split(',')).ToList() };
-    }
-
-    private static BudgetBody? ReadBudget(string[] limits) => limits.Length == 0 ? null : limits
-        .SelectMany(limit => limit.Split(','))
-        .Aggregate(new BudgetBody(), (budget, limit) => (limit.Split('='), JsonInput.ReadValue(limit[(limit.IndexOf('=') + 1)..])) switch
+            Budget: BudgetOption.Read(context.Get(_budget)))
         {
-            (["ask-person"], _) => budget with { AskPerson = true },
-            (["tokens", _], JsonValue value) when value.TryGetValue<long>(out var tokens) => budget with { Tokens = tokens },
-            (["depth", _], JsonValue value) when value.TryGetValue<int>(out var depth) => budget with { Depth = depth },
-            (["cost", _], JsonValue value) when value.TryGetValue<double>(out var cost) => budget with { Cost = cost },
-            (["minutes", _], JsonValue value) when value.TryGetValue<double>(out var minutes) => budget with { TimeMs = (long)(minutes * 60_000) },
-            _ => throw new AgentNetException("invalid-input", $"'{limit}' is not a limit. Write one like tokens=20000, cost=0.5, minutes=10, depth=2 or ask-person."),
-        });
+            Strategy = context.Get(_strategy),
+            Only = only,
+            StartAt = start,
+            Needs = context.Get(_needs)?.SelectMany(needs => needs.Split(',')).ToList(),
+        };
+    }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using AgentNet.Cli.Output;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Gateway.Tasks;
@@ -8,6 +9,8 @@ namespace AgentNet.Cli.Commands.Tasks;
 
 internal static class TaskCommand
 {
+    private const int MaxInputLength = 500;
+
     public static CliCommand Create()
     {
         var id = new Argument<string?>("ID") { Description = "The task's id; by default the newest task that is not a sub-task", Arity = ArgumentArity.ZeroOrOne };
@@ -17,7 +20,18 @@ internal static class TaskCommand
         var priority = new Option<int?>("--priority") { HelpName = "N", Description = "Change its priority while it waits: 0 to 10, larger first", CustomParser = Number.Between(0, 10) };
         var start = new Option<bool>("--start") { Description = "Start it now, although it was to start later" };
         var timeline = new Option<bool>("--timeline") { Description = "Show everything that happened to the task: when, where and why" };
-        var command = new CliCommand("task", "Shows a task, waits for it, or cancels it", "agentnet task answer --wait") { id, wait, cancel, reason, priority, start, timeline };
+        var history = new Option<bool>("--history") { Description = "List its calls, steps and waits, or its stages, with their numbers" };
+        var input = new Option<bool>("--input") { Description = "Print only its input, of any size" };
+        var command = new CliCommand("task", "Shows a task, waits for it, or cancels it", "agentnet task answer --wait")
+        {
+            id, wait, cancel, reason, priority, start, timeline, history, input,
+        };
+        command.Validators.Add(typed =>
+        {
+            Option[] actions = [wait, cancel, priority, start, timeline, history, input];
+            var given = actions.Where(option => typed.GetResult(option) is { Implicit: false }).ToList();
+            if (given is [var other, .., var last] && (last == history || last == input)) typed.AddError($"Use {last.Name} without {other.Name}.");
+        });
         command.SetAction(RunAsync);
         return command;
 
@@ -29,6 +43,13 @@ internal static class TaskCommand
             {
                 var cancelled = await context.PostAsync<CancelledResource>($"{path}/cancel", new CancelBody(context.Get(reason)));
                 context.Print(cancelled, cancelled.Cancelled == 0 ? "The task had already ended." : "Cancelled.");
+                return ExitCode.Done;
+            }
+
+            if (context.Get(history)) return await PrintHistoryAsync(context, path);
+            if (context.Get(input))
+            {
+                context.Out.WriteLine(Encoding.UTF8.GetString(await context.GetContentAsync($"{path}/input")));
                 return ExitCode.Done;
             }
 
@@ -48,6 +69,15 @@ internal static class TaskCommand
         }
     }
 
+    private static async Task<int> PrintHistoryAsync(CommandContext context, string path)
+    {
+        var history = await context.GetAsync<TaskHistoryResource>($"{path}/history");
+        context.Print(history, () => context.PrintTable(
+            ["NUMBER", "KIND", "NAME", "STATE", "NOTE"],
+            history.Operations.Select(one => new[] { one.Number > 0 ? $"{one.Number}" : "", one.Kind, one.Name, one.State, one.Note ?? one.TaskId })));
+        return ExitCode.Done;
+    }
+
     /// <summary>Returns the newest task that is not a sub-task. To change a task, its id is required.</summary>
     private static async Task<string> FindNewestAsync(CommandContext context, bool changes) =>
         changes ? throw new AgentNetException("invalid-request", "Say which task: agentnet task ID --cancel")
@@ -59,7 +89,8 @@ internal static class TaskCommand
         ("id", task.Id),
         ("name", task.Name),
         ("capability", task.Capability),
-        ("state", waits is null ? Format.Word(task.State) : $"{Format.Word(task.State)}: {waits}"),
+        ("state", waits is null ? TaskOutput.StateOf(task) : $"{TaskOutput.StateOf(task)}: {waits}"),
+        ("input", InputOf(task)),
         ("progress", task is { FinishedAt: null, Progress: { } progress } ? $"{progress.Fraction:P0} {progress.Message}" : null),
         ("question", task.AsksPersonSince is { } asked ? $"waits for an answer since {Format.Time(asked)}: agentnet inbox" : null),
         ("submitted by", task.Client),
@@ -68,17 +99,33 @@ internal static class TaskCommand
         ("used", task.Usage is null ? null : UsageOf(task.Usage, task.Budget)),
         ("may use", task.Only is null ? null : task.Only.Count == 0 ? "nothing" : $"only {string.Join(", ", task.Only)}"),
         ("refused", RefusalsOf(task)),
+        .. WarningsOf(task).Select(step => ("warning", (string?)$"{step.What} ({TaskStep.FindWarningCode(step.Name)})")).Distinct(),
         ("attempts", task.Attempt > 1 ? $"{task.Attempt}, of which {task.Failures} failed and {task.Crashes} died with their process" : null),
         ("next attempt", task.RetryAt is null || task.AsleepSince is not null ? null : Format.Time(task.RetryAt)),
         ("submitted", Format.Time(task.SubmittedAt)),
         ("finished", task.FinishedAt is null ? null : $"{Format.Time(task.FinishedAt)}, after {Format.Duration((task.FinishedAt - task.SubmittedAt)!.Value.TotalMilliseconds)}"),
         ("asked for by", task.ParentId),
+        ("retry of", task.RetryOf is [var failed, ..] ? $"{failed}{(task.RetryFrom is { } step ? $", from {step}" : "")}" : null),
+        ("retried as", task.RetriedAs),
         ("waits for", task.Dependencies is null ? null : string.Join(", ", task.Dependencies)),
         ("labels", task.Labels is null ? null : string.Join(", ", task.Labels.Select(label => $"{label.Key}={label.Value}"))),
         ("problem", task.Problem is null ? null : $"{task.Problem.Message} ({task.Problem.Code})"),
         ("result", task.Result is null ? task.ResultPath is null ? null : $"agentnet task {task.Id} --wait" : Format.Result(task.Result.Utf8.Span)),
         ("", Authorship.Of(task) is { } author ? $"({author})" : null),
+        ("next", task switch
+        {
+            { IsHeld: true } => $"update the program, or: agentnet retry {task.Id}, with --reuse or --again if a call has changed",
+            { ParentId: null, RetriedAs: null } when TaskOutput.HasFailed(task) => $"agentnet retry {task.Id}",
+            _ => null,
+        }),
     ];
+
+    private static string? InputOf(TaskResource task) =>
+        task.Input is { Utf8.Length: <= MaxInputLength } input ? Encoding.UTF8.GetString(input.Utf8.Span)
+        : task.InputPath is null ? null
+        : $"agentnet task {task.Id} --input";
+
+    private static IEnumerable<StepResource> WarningsOf(TaskResource task) => (task.Steps ?? []).Where(step => TaskStep.FindWarningCode(step.Name) is not null);
 
     /// <summary>Returns what the task tried to use although it may not.</summary>
     private static string? RefusalsOf(TaskResource task) =>
@@ -94,7 +141,7 @@ internal static class TaskCommand
 
     private static string OutcomeOf(AttemptResource attempt) => attempt switch
     {
-        { Problem.Code: TaskDeclinedException.Code or TaskPostponedException.Code } => attempt.Problem.Code,
+        { Problem.Code: TaskDeclinedException.Code or TaskPostponedException.Code or "held" } => attempt.Problem.Code,
         { IsLate: not true, Outcome: { } outcome } => Format.Word(outcome),
 
         // All others have a reason.
@@ -120,6 +167,7 @@ internal static class TaskCommand
             var attempt = task.Attempts.LastOrDefault(attempt => attempt.AssignedAt <= step.StartedAt);
             var took = step.EndedAt is { } end ? Format.Duration((end - step.StartedAt!.Value).TotalMilliseconds) : "not ended";
             if (TaskStep.IsRefusal(step.Name)) events.Add((step.StartedAt!.Value, step.Name, attempt, "the task may not use this"));
+            else if (TaskStep.FindWarningCode(step.Name) is { } warning) events.Add((step.StartedAt!.Value, "warning", attempt, $"{step.What} ({warning})"));
             else events.Add((step.StartedAt!.Value, step.Usage is null ? $"used {step.What}" : $"asked {step.What}", attempt, step.Usage is null ? took : $"{took}, {UsageOf(step.Usage)}"));
         }
 

@@ -12,6 +12,7 @@ internal static class TaskOutput
     public static async Task<TaskResource> WaitForEndAsync(this CommandContext context, TaskResource task)
     {
         var hasTold = false;
+        string? toldHold = null;
         try
         {
             if (task.FinishedAt is null && context.IsWatched)
@@ -31,13 +32,18 @@ internal static class TaskOutput
 
         void TellOnce()
         {
-            if (task.State != TaskState.Pending || task.RetryAt is not null || hasTold) return;
+            var hold = ExplainHold(task);
+            if (hold is not null && hold != toldHold) context.Tell(hold);
+            toldHold = hold;
+            if (task.State != TaskState.Pending || task.RetryAt is not null || hold is not null || hasTold) return;
+
             hasTold = true;
             context.Tell($"No agent has taken {task.Capability} yet. See why with: agentnet task {task.Id}");
         }
 
         async Task WaitAsync(string time, Action show)
         {
+            if (task.IsHeld == true) show();
             while (task.FinishedAt is null)
             {
                 task = await context.GetAsync<TaskResource>($"/v1/tasks/{task.Id}?wait={time}");
@@ -58,7 +64,27 @@ internal static class TaskOutput
         return task.State == TaskState.Completed ? ExitCode.Done : ExitCode.Failed;
     }
 
-    private static string ProgressOf(TaskResource task) => Markup.Escape(SafeText.OfLine(task switch
+    public static bool HasFailed(TaskResource task) => task.State > TaskState.Completed;
+
+    /// <summary>Returns the state for people. For programs a held task is pending.</summary>
+    public static string StateOf(TaskResource task) => task.IsHeld == true ? "held" : Format.Word(task.State);
+
+    /// <summary>Returns the command that continues a failed task, or null.</summary>
+    public static string? SuggestRetry(TaskResource task) => !HasFailed(task) || task.ParentId is not null ? null
+        : task.RetriedAs is { } retry ? $"See its retry with: agentnet task {retry}"
+        : $"Continue it with: agentnet retry {task.Id}";
+
+    /// <summary>Returns why a task or one of its sub-tasks is held, or null.</summary>
+    public static string? ExplainHold(TaskResource task) => task switch
+    {
+        { IsHeld: true } => $"The task is held: {task.Problem?.Message} See what to do with: agentnet task {task.Id}",
+        { HeldSubTask: { } held } => ExplainHeldSubTask(held),
+        _ => null,
+    };
+
+    public static string ExplainHeldSubTask(string id) => $"A sub-task is held. See why with: agentnet task {id}";
+
+    private static string ProgressOf(TaskResource task) => Markup.Escape(SafeText.OfLine(ExplainHold(task) ?? task switch
     {
         { AsksPersonSince: not null } => $"{task.Capability} waits for a person: agentnet inbox",
         { AsleepSince: not null } => $"{task.Capability} {WaitingReason.OfSleep(task)}",

@@ -10,27 +10,24 @@ internal static class TasksCommand
 
     public static CliCommand Create()
     {
-        var state = new Option<string?>("--state") { HelpName = "STATES", Description = "Only tasks in these states, such as pending,failed" };
-        var capability = new Option<string?>("--capability") { HelpName = "NAME", Description = "Only tasks for this capability" };
-        var label = new Option<string?>("--label") { HelpName = "NAME=VALUE", Description = "Only tasks with this label, such as schedule=morning-report" };
-        var run = new Option<string?>("--run") { HelpName = "ID", Description = "Only tasks of this workflow run" };
+        var filters = new TaskFilters("pending,failed");
         var limit = new Option<int?>("--limit") { HelpName = "N", Description = "How many to show, up to 1000", DefaultValueFactory = _ => 20, CustomParser = Number.Between(1, 1000) };
         var watch = new Option<bool>("--watch") { Description = "Print each event of a task, until Ctrl+C; may be combined with --run" };
-        var command = new CliCommand("tasks", "Lists tasks, the newest first", "agentnet tasks --state failed,timed-out") { state, capability, label, run, limit, watch };
+        var command = new CliCommand("tasks", "Lists tasks, the newest first", "agentnet tasks --state failed,timed-out") { filters.All, limit, watch };
         command.Validators.Add(typed =>
         {
-            if (typed.GetValue(watch) && (typed.GetValue(state) ?? typed.GetValue(capability) ?? typed.GetValue(label)) is not null) typed.AddError("--watch shows the events of all tasks. Use it alone, or with --run.");
+            if (typed.GetValue(watch) && filters.All.Any(filter => filter != filters.Run && typed.GetResult(filter) is { Implicit: false }))
+                typed.AddError("--watch shows the events of all tasks. Use it alone, or with --run.");
         });
         command.SetAction(async context =>
         {
             if (context.Get(watch))
             {
-                await TaskWatch.RunAsync(context, context.Get(run));
+                await TaskWatch.RunAsync(context, context.Get(filters.Run));
                 return;
             }
 
-            var page = await context.GetAsync<TaskPageResource>(
-                "/v1/tasks", ("pageSize", $"{context.Get(limit)}"), ("state", context.Get(state)), ("capability", context.Get(capability)), ("label", context.Get(label)), ("run", context.Get(run)));
+            var page = await context.GetAsync<TaskPageResource>("/v1/tasks", [("pageSize", $"{context.Get(limit)}"), .. filters.Read(context)]);
             context.Print(page, () => context.PrintTable(["ID", "STATE", "CAPABILITY", Column.Optional("SUBMITTED"), "NOTE"], page.Tasks.Select(ToRow)));
         });
         return command;
@@ -39,6 +36,8 @@ internal static class TasksCommand
     private static string?[] ToRow(TaskResource task)
     {
         var note = task.Problem?.Message ?? WaitingReason.OfSleep(task) ?? (task.FinishedAt is null ? task.Progress?.Message : null) ?? "";
-        return [task.Id, Format.Word(task.State), task.Capability, Format.Time(task.SubmittedAt), note.Length > MaxNoteLength ? note[..MaxNoteLength] + "..." : note];
+        if (task.RetriedAs is { } retry) note = $"retried as {retry}. {note}";
+        if (note.Length > MaxNoteLength) note = note[..MaxNoteLength] + "...";
+        return [task.Id, TaskOutput.StateOf(task), task.Capability, Format.Time(task.SubmittedAt), note];
     }
 }
