@@ -27,6 +27,8 @@ internal sealed class CodeScope(TaskHistory history, StepOperation? step, Cancel
     /// <summary>The number of steps around this code.</summary>
     public int Depth { get; } = step is null ? 0 : step.Scope.Depth + 1;
 
+    public bool IsInRace { get; } = step is { Begun.Kind: OperationKind.Race } or { Scope.IsInRace: true };
+
     /// <summary>The number of operations that this code has begun and that have not ended.</summary>
     public int OpenCount { get; set; }
 

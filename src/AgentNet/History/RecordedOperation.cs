@@ -23,6 +23,9 @@ internal sealed class RecordedOperation(int number, OperationBegun begun, Record
     /// <summary>The failure that the code had caught, if the operation runs again all the same.</summary>
     public OperationEnded? CaughtFailure { get; set; }
 
+    /// <summary>Whether it is a step whose result is stored. A step that ends after its attempt stores only that, and no entry.</summary>
+    public bool HasResult { get; set; }
+
     /// <summary>Whether a retry does it again as a new operation.</summary>
     public bool IsDropped { get; set; }
 
@@ -39,7 +42,7 @@ internal sealed class RecordedOperation(int number, OperationBegun begun, Record
     public bool IsWithdrawn => parent is { } outer && (outer.IsDecided || outer.IsWithdrawn);
 
     /// <summary>Whether a step around it has ended, so that a replay does not get here.</summary>
-    public bool IsInEndedStep => parent is { } outer && (outer.End is not null || outer.IsInEndedStep);
+    public bool IsInEndedStep => parent is { } outer && (outer.End is not null || outer.HasResult || outer.IsInEndedStep);
 
     public bool IsCompleted => End is { Failure: null } || begun.Kind == OperationKind.Saved;
 }

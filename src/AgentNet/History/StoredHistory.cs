@@ -14,6 +14,8 @@ internal sealed partial class StoredHistory
         (_entries, Values, NextRow) = ([.. entries], values, nextRow);
         _entries.RemoveRange(0, Math.Max(0, _entries.FindLastIndex(entry => entry.Round is not null)));
         foreach (var entry in _entries) Apply(entry);
+        foreach (var operation in Operations)
+            operation.HasResult = operation.Begun.Kind is OperationKind.Step or OperationKind.Race && values.ContainsKey(NameOf(operation.Begun.Slot));
     }
 
     /// <summary>All operations by their numbers, which begin with 1.</summary>

@@ -174,14 +174,13 @@ internal sealed partial class TaskHistory
         if (operation is StepOperation { HasFixedSlot: true } step && IsSecondUse(step) && !Warn(CodeWarnings.StepNameReused(begun.Name))) return;
 
         begun.Slot = UseSlot(operation);
-        if (operation is StepOperation && HasValue(begun.Slot)) HasSkippedUnrecordedStep = true;
 
         // With another operation open, the code may have seen a race.
         if (_open.Count > operation.Scope.Depth + 1) _decisiveEntries = Math.Max(_decisiveEntries, _deliveredEntries);
         var entries = Record(begun, operation.Scope, out var record, operation is WaitOperation wait ? ShareEnd(wait) : null, operation.Input);
 
-        // A task that must never repeat a call has to know each one, also after a crash.
-        if (Holds && begun.Kind == OperationKind.Call) _decisiveEntries = entries;
+        // A task that must never repeat a call has to know each one, also after a crash. So has a race, to cancel the calls of its losers.
+        if (begun.Kind == OperationKind.Call && (Holds || operation.Scope.IsInRace)) _decisiveEntries = entries;
         if (begun.Kind == OperationKind.Delay) _ = WriteAsync();
         operation.IsAdded |= begun.IsUnordered;
         Attach(operation, record);
@@ -216,6 +215,7 @@ internal sealed partial class TaskHistory
         if (record.End is null)
         {
             operation.NeedsEntries = _decisiveEntries;
+            HasSkippedUnrecordedStep |= operation is StepOperation && HasValue(record.Begun.Slot);
             if (operation is WaitOperation wait) AddWait(wait);
             else if (operation is CallOperation call && _isCatchingUp) BeginLooking(call);
         }
