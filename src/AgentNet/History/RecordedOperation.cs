@@ -44,5 +44,5 @@ internal sealed class RecordedOperation(int number, OperationBegun begun, Record
     /// <summary>Whether a step around it has ended, so that a replay does not get here.</summary>
     public bool IsInEndedStep => parent is { } outer && (outer.End is not null || outer.HasResult || outer.IsInEndedStep);
 
-    public bool IsCompleted => End is { Failure: null } || begun.Kind == OperationKind.Saved;
+    public bool IsCompleted => End is { Failure: null } || (End is null && HasResult) || begun.Kind == OperationKind.Saved;
 }

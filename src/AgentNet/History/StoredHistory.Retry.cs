@@ -12,12 +12,10 @@ internal sealed partial class StoredHistory
     /// <exception cref="AgentNetException">The history has no such operation.</exception>
     public RetryEffects PlanRetry(string from)
     {
-        var amendment = AmendForRetry(from);
-        var (dropped, reopened) = (amendment.Dropped.ToHashSet(), amendment.Reopened.ToHashSet());
-        var finished = Operations.Where(operation => operation.IsCompleted).ToLookup(operation => dropped.Contains(operation.Number) || reopened.Contains(operation.Number));
+        var (kept, again) = SplitFinished(AmendForRetry(from));
         var failedAfter = Operations.Where(operation => operation is { End: null, CaughtFailure: null, IsDropped: false }).Min(operation => operation.FailedAfter);
-        var afterFailure = finished[false].Where(operation => operation.Number > failedAfter && operation.Begun.Kind is OperationKind.Call or OperationKind.Step);
-        return new RetryEffects(Summarize(finished[false]), Summarize(finished[true]), Summarize(afterFailure));
+        var afterFailure = kept.Where(operation => operation.Number > failedAfter && operation.Begun.Kind is OperationKind.Call or OperationKind.Step);
+        return new RetryEffects(Summarize(kept), Summarize(again), Summarize(afterFailure));
     }
 
     /// <summary>Returns the history with which a retry of this task begins. It is not stored yet.</summary>
@@ -25,9 +23,10 @@ internal sealed partial class StoredHistory
     {
         var amendment = AmendForRetry(from);
         var values = new Dictionary<string, byte[]?>(Values);
-        var kept = Operations.Where(operation => operation is { IsCompleted: true, IsDropped: false }).ExceptBy(amendment.Dropped.Concat(amendment.Reopened), operation => operation.Number);
-        foreach (var slot in amendment.Dropped.Concat(amendment.Reopened).Select(number => At(number).Begun.Slot).Except(kept.Select(operation => operation.Begun.Slot)))
-            values.Remove(NameOf(slot));
+
+        // The second use of a step's name shares the slot of the first, which may be kept.
+        var (kept, again) = SplitFinished(amendment);
+        foreach (var slot in again.Select(operation => operation.Begun.Slot).Except(kept.Select(operation => operation.Begun.Slot))) values.Remove(NameOf(slot));
 
         // The attempts of the new task are counted from the beginning.
         return new StoredHistory([.. _entries, new HistoryEntry { Amended = amendment }, new HistoryEntry { ClosedAttempt = 0 }], values, nextRow: 0);
@@ -49,6 +48,13 @@ internal sealed partial class StoredHistory
         amendment.Dropped.Add(Operations.Skip(first.Number - 1).Select(operation => operation.Number));
         for (var outer = first.Parent; outer is not null; outer = outer.Parent) amendment.Reopened.Add(outer.Number);
         return amendment;
+    }
+
+    private (IEnumerable<RecordedOperation> Kept, IEnumerable<RecordedOperation> Again) SplitFinished(Amendment amendment)
+    {
+        HashSet<int> again = [.. amendment.Dropped, .. amendment.Reopened];
+        var finished = Operations.Where(operation => operation is { IsCompleted: true, IsDropped: false }).ToLookup(operation => again.Contains(operation.Number));
+        return (finished[false], finished[true]);
     }
 
     private RecordedOperation Find(string nameOrNumber)

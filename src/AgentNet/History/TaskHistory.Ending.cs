@@ -86,12 +86,13 @@ internal sealed partial class TaskHistory
         {
             if (_isDisposed) return;
 
+            // Code that was not left unwinds by itself, and needs its services until then.
+            if (Pause is not null) _left.TrySetResult();
             (_error, Pause) = (_error ?? error, null);
             _writer.Stop();
             _waitsForSteps = false;
             Close();
             Abort();
-            _left.TrySetResult();
         }
     }
 
@@ -143,19 +144,20 @@ internal sealed partial class TaskHistory
         if (_isWatching) _ = _closing.CancelAsync();
     }
 
-    /// <summary>Ends the operations of code that goes on after its attempt, so that no thread stays blocked.</summary>
+    /// <summary>Ends the operations of code that goes on after its attempt, so that no thread stays blocked. Running steps end by themselves.</summary>
     private void Abort()
     {
         if (_open.Count == 0) return;
 
-        var token = CancellationToken.IsCancellationRequested ? CancellationToken : _closing.Token;
-        ThreadPool.UnsafeQueueUserWorkItem(open => open.ForEach(operation => operation.Done.TrySetCanceled(token)), _open.ToList(), preferLocal: false);
+        var waiting = _open.Where(operation => operation is not StepOperation { IsRunning: true }).ToList();
+        ThreadPool.UnsafeQueueUserWorkItem(_ => waiting.ForEach(operation => operation.Done.TrySetCanceled(CancellationToken)), null);
         _open.Clear();
     }
 
     /// <summary>Answers an operation that the code begins after the attempt has ended.</summary>
     private Task<object?> Refuse(Operation operation)
     {
+        operation.Scope.OpenCount++;
         if (Pause is null) return Task.FromException<object?>(new OperationCanceledException("The attempt has ended.", CancellationToken));
         if (_hasThrown && ++_throws <= MaxThrows) return Task.FromException<object?>(new TaskSleepsException());
 
@@ -165,7 +167,6 @@ internal sealed partial class TaskHistory
             _left.TrySetResult();
         }
 
-        operation.Scope.OpenCount++;
         Kick();
         return operation.Done.Task;
     }
@@ -173,30 +174,36 @@ internal sealed partial class TaskHistory
     /// <summary>Handles the outcome of a step that was still running when the attempt ended.</summary>
     private async Task ArriveLateAsync(Operation operation, Outcome outcome)
     {
-        if (operation is not StepOperation) return;
+        if (operation is not StepOperation step) return;
 
         // The sleep of a wait inside the step passes through it. If the step has caught that, its result is made up.
         if (_hasThrown)
         {
             if (outcome.Error is null || !CausesOf(outcome.Error).Any(cause => cause is OperationCanceledException)) Warn(CodeWarnings.SleepSwallowed(Run.Task.Capability));
             operation.Done.TrySetException(new TaskSleepsException());
+            return;
         }
-        else if (outcome.SlotContent is { } content && !operation.Scope.IsWithdrawn && !CancellationToken.IsCancellationRequested)
+
+        // The step may have caught the cancellation of one of its own operations.
+        if (outcome.SlotContent is { } content && Array.TrueForAll(step.Branches, branch => branch.OpenCount == 0) && !operation.Scope.IsWithdrawn)
         {
-            await ((Task)Services.Payloads.AddAsync(TaskId, NameOf(operation.Record!.Begun.Slot), content, CancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Task saving = Services.Payloads.AddAsync(TaskId, NameOf(operation.Record!.Begun.Slot), content, CancellationToken);
+            await saving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        if (Pause is null) operation.Done.TrySetCanceled(CancellationToken);
     }
 
     private void LeaveWhenStepsHaveEnded()
     {
-        if (_waitsForSteps && !_open.Any(operation => operation is StepOperation { Begun.Kind: OperationKind.Step, Outcome: null, Branches.Length: > 0, IsWorking: true }))
+        if (_waitsForSteps && !_open.Any(operation => operation is StepOperation { Begun.Kind: OperationKind.Step, IsRunning: true, IsWorking: true }))
             _left.TrySetResult();
     }
 
     /// <summary>Begins to watch for the end of the attempt and of the node. Most tasks have no operations, and save this.</summary>
     private void Watch()
     {
-        if (_isWatching) return;
+        if (_isWatching || _isClosed) return;
 
         _isWatching = true;
         _cancellation = CancellationToken.UnsafeRegister(static (history, token) => ((TaskHistory)history!).Break(new OperationCanceledException(token)), this);

@@ -39,7 +39,7 @@ internal sealed partial class TaskHistory
         }
 
         if (isLate) await ArriveLateAsync(operation, outcome);
-        else Pump();
+        else if (!operation.Scope.IsWithdrawn) Pump();
     }
 
     private void Accept(Operation operation, Outcome outcome, bool isRecalled)

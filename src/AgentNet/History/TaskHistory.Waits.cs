@@ -134,7 +134,7 @@ internal sealed partial class TaskHistory
         {
             Sleeps = true,
             AwaitedSignals = { signalWaits.Select(wait => wait.Topic).Distinct() },
-            AwaitedQuestions = { questions.Select(question => TenantId.Add(TenantId.TenantOf(TaskId), question.SubTaskId!)) },
+            AwaitedQuestions = { questions.Select(question => question.SubTaskId!) },
         };
         if (_stored.Operations.Count >= LongHistory) Report(CodeWarnings.HistoryLong(Run.Task.Capability, _stored.Operations.Count));
         if (_hasDeparted) Append(new HistoryEntry { Order = new OperationOrder { Marks = { _seen } } });

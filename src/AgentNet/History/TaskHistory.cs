@@ -81,6 +81,7 @@ internal sealed partial class TaskHistory
         lock (_lock)
         {
             Interlocked.Decrement(ref _enteringThreads);
+            Watch();
             operation.Scope = CurrentScope;
             if (operation.Scope.IsWithdrawn) return operation.Done.Task;
             if (_isClosed) return Refuse(operation);
@@ -148,7 +149,6 @@ internal sealed partial class TaskHistory
 
     private void Begin(Operation operation)
     {
-        Watch();
         var begun = operation.Begun;
         operation.BegunAt = Clock.GetTimestamp();
         operation.Group = _deliveries;

@@ -234,7 +234,8 @@ public sealed class WaitTests(HistoryNode node) : IClassFixture<HistoryNode>
         var task = await node.StartAsync(
             async (context, task) =>
             {
-                await Assert.ThrowsAnyAsync<OperationCanceledException>(() => context.Steps.OnceAsync("stuck", () => new TaskCompletionSource<int>().Task));
+                task.Worker = (_, sub) => new TaskCompletionSource<string>().Task.WaitAsync(sub.CancellationToken);
+                await Assert.ThrowsAnyAsync<OperationCanceledException>(() => context.Steps.OnceAsync("slow", () => task.CallAsync(context, "slow")));
                 await task.DoAsync("cancelled");
                 throw new OperationCanceledException();
             },

@@ -42,7 +42,7 @@ internal sealed class CallOperation : Operation
     {
         _request.Id = IdOf(History.TaskId, History.Run.Task.RetryOf.Count);
         var existing = await FindInFailedTasksAsync() ?? await History.SubTasks.FindUnrecordedTwinAsync(this, _request.Id) ?? await SubmitAsync();
-        SubTaskId = existing?.Request.Id ?? _request.Id;
+        SubTaskId = Tenant.Current.Enter(existing?.Request.Id ?? _request.Id);
         if (existing is { EndedAt: > 0 })
         {
             var found = await ReadAsync(existing.ToEnded(), wasRead: Record!.FailedAfter is null);

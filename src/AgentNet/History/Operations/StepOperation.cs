@@ -11,6 +11,9 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     /// <summary>An earlier use of the same name that is still running, and whose result this one gets.</summary>
     public Task? Earlier { get; init; }
 
+    /// <summary>Whether its code has begun and not ended.</summary>
+    public bool IsRunning => Branches.Length > 0 && Outcome is null;
+
     /// <summary>Code that only waits for its own operations does not keep the task awake.</summary>
     public override bool IsWorking => Branches.Length == 0 || Array.Exists(Branches, branch => branch.OpenCount == 0);
 
