@@ -93,6 +93,9 @@ public sealed class A2AStreamTests(GatewayNode node)
     {
         await Task.Yield();
         yield return new TaskEvent { TaskId = id, Started = new AttemptStarted() };
+
+        // The task falls asleep, or its node stops.
+        yield return new TaskEvent { TaskId = id, AttemptEnded = new AttemptEnded() };
     }
 
     private static JsonNode Count() => Call("count", 3);

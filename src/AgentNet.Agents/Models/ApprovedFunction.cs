@@ -16,7 +16,9 @@ internal sealed class ApprovedFunction(ApprovalRequiredAIFunction function, Task
     protected override async ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)
     {
         var call = $"{Name} {JsonSerializer.Serialize(new Dictionary<string, object?>(arguments), AgentJson.Options)}";
-        return await context.ApproveAsync($"{context.AgentId} wants to call {call}. May it?")
+
+        // Another agent of the pool may continue the task, and must find the same question.
+        return await context.ApproveAsync($"{context.TaskHistory.GetValue("agent", context.AgentId)} wants to call {call}. May it?")
             ? await function.InvokeAsync(arguments, cancellationToken)
             : "A person has refused this call.";
     }

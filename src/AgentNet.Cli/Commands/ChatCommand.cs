@@ -65,8 +65,8 @@ internal static class ChatCommand
         {
             await foreach (var part in context.Node.StreamTextAsync(capability.Name, input, task, answer => Format.Result(JsonMarshal.GetRawUtf8Value(answer)), context.CancellationToken))
             {
-                // If the answer starts over without text, an attempt has failed. If it comes with text, that replaces the parts received so far.
-                if (part is { StartsOver: true, Text: "" }) context.Tell("\nThat attempt has failed. The answer begins again:");
+                // If the answer starts over without text, the task has failed or slept. If it comes with text, that replaces the parts received so far.
+                if (part is { StartsOver: true, Text: "" }) context.Tell("\nThe answer begins again, with a new attempt:");
                 else if (part.StartsOver) context.Out.WriteLine();
 
                 isBegun = part.Text != "";

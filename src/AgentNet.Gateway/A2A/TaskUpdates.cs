@@ -43,8 +43,8 @@ internal sealed class TaskUpdates(TaskClient tasks, TaskView view)
             // A client that has all parts already has the result.
             if (isOwn && happened.Ended?.Result is { } result && nextPart <= 0) updates.Add(await ResultAsync(result, isContinued: false));
 
-            // What an agent reports while it runs can arrive later than its question.
-            var isLateReport = (happened.Started ?? (object?)happened.Progressed) is not null && IsAsking();
+            // What an agent reports while it runs can arrive later than its question, and the question stays open when its attempt ends.
+            var isLateReport = (happened.Started ?? (object?)happened.Progressed ?? happened.AttemptEnded) is not null && IsAsking();
             var next = !isOwn ? await AskAsync(happened) : isLateReport ? null : StatusAfter(happened, request);
             if (next is not null && StreamPosition.StatusOf(next) != status)
             {

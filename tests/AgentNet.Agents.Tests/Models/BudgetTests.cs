@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.ReadyAgents.Tests.Models;
@@ -69,6 +70,35 @@ public sealed class BudgetTests(ModelNode node) : IClassFixture<ModelNode>
 
         (await running).ShouldBe("Sorry.");
         node.Model.LastRequest.Last().ShouldBe("tool: A person has refused this call.");
+    }
+
+    [Fact]
+    public async Task A_task_that_sleeps_on_approvals_and_its_budget_repeats_no_request_and_no_question()
+    {
+        var options = node.Services.GetRequiredService<AgentNetOptions>().Tasks;
+        (options.SleepOnQuestions, options.ChangedCalls) = (true, ChangedCalls.Hold);
+        try
+        {
+            node.Model.Answer(ModelServer.Call("bet", new { amount = 5 }), ModelServer.Call("bet", new { amount = 6 }), ModelServer.Say("Lost."));
+            var request = new TaskRequest { Id = "bets", Capability = "player", Input = Payload.FromObject("Bet!"), Budget = new Budget { Tokens = 800, AsksPerson = true } };
+            var running = node.Tasks.RunAsync(request);
+            foreach (var expected in (string[])["{\"amount\":5}", "{\"amount\":6}", "used up its budget"])
+            {
+                var question = await WaitForQuestionAsync();
+                question.Text.ShouldContain(expected);
+                using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+                while ((await node.Tasks.GetAsync("bets")).AsleepSince == 0) await Task.Delay(20, limit.Token);
+                await Inbox.AnswerAsync(question.Id, "yes");
+            }
+
+            (await running.WaitAsync(TimeSpan.FromMinutes(1))).Result.ShouldBe(Payload.FromObject("Lost."));
+            node.Model.RequestCount.ShouldBe(3);
+            node.Model.LastRequest.Last().ShouldBe("tool: 6 lost");
+        }
+        finally
+        {
+            (options.SleepOnQuestions, options.ChangedCalls) = (false, ChangedCalls.Warn);
+        }
     }
 
     private async Task<OpenQuestion> WaitForQuestionAsync()
