@@ -18,6 +18,7 @@ public sealed class CodeTests
     [Theory]
     [InlineData("README.md")]
     [InlineData("docs/retrying.md")]
+    [InlineData("docs/durable-code.md")]
     [InlineData("docs/tutorial.md")]
     [InlineData("src/AgentNet/README.md")]
     [InlineData("src/AgentNet.Agents/README.md")]
