@@ -11,13 +11,14 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
 {
     private const int MistakesToShow = 10;
     private static readonly TimeSpan TimeForLastStory = TimeSpan.FromSeconds(30);
+    private static readonly Dictionary<Setup, EarlierBuild> EarlierBuilds =
+        new() { [Setup.Earlier] = EarlierBuild.Oldest, [Setup.WithoutHistory] = EarlierBuild.WithoutHistory };
 
     private readonly DateTime _startedAt = DateTime.UtcNow;
 
     // Built while other stories run, since these leave a part of the machine idle.
-    private readonly Task<string?> _earlierBuild = stories.Any(story => story.Setup == Setup.Earlier)
-        ? EarlierBuild.MakeAsync(Path.Combine(folder, "earlier-build"))
-        : Task.FromResult<string?>(null);
+    private readonly Dictionary<Setup, Task<string?>> _earlierBuilds = EarlierBuilds.Where(earlier => stories.Any(story => story.Setup == earlier.Key))
+        .ToDictionary(earlier => earlier.Key, earlier => earlier.Value.MakeAsync(Path.Combine(folder, $"build-{earlier.Value.Commit[..8]}")));
 
     private readonly Lock _reporting = new();
     private int _passed;
@@ -35,12 +36,12 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
             if (postgres is not null)
             {
                 await RunAsync(Setup.Postgres, postgres, stop);
-                await RunAsync(Setup.Earlier, postgres, stop);
+                foreach (var setup in EarlierBuilds.Keys) await RunAsync(setup, postgres, stop);
             }
             else
             {
                 Console.WriteLine("PostgreSQL is not installed: its stories count as failed.");
-                _failed += stories.Count(story => story.Setup is Setup.Postgres or Setup.Earlier);
+                _failed += stories.Count(story => story.Setup == Setup.Postgres || EarlierBuilds.ContainsKey(story.Setup));
             }
         }
 
@@ -57,7 +58,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         var isReplicated = setup is Setup.Replicated or Setup.FiveReplicas;
         var database = isReplicated ? TestCluster.Replicated : postgres is null ? null : await postgres.CreateDatabaseAsync($"{name}_nodes");
         using var cluster = new TestCluster(Path.Combine(folder, name), database, hasCertificate: isReplicated || setup == Setup.Postgres, size: setup == Setup.FiveReplicas ? 5 : 3);
-        if (setup == Setup.Earlier && !await UseEarlierBuildAsync(cluster)) return;
+        if (EarlierBuilds.ContainsKey(setup) && !await UseEarlierBuildAsync(cluster, setup)) return;
 
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var history = new History { Streams = [new EventStream("The first reader"), new EventStream("The second reader")] };
@@ -117,17 +118,18 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
     }
 
     /// <summary>Returns false if there is no earlier build, so the story must be skipped.</summary>
-    private async Task<bool> UseEarlierBuildAsync(TestCluster cluster)
+    private async Task<bool> UseEarlierBuildAsync(TestCluster cluster, Setup setup)
     {
         try
         {
-            if (await _earlierBuild is not { } build)
+            if (await _earlierBuilds[setup] is not { } build)
             {
-                Console.WriteLine($"This copy of the repository has no commit {EarlierBuild.Commit}, so its nodes were not updated. Get it with: git fetch --unshallow");
+                var commit = EarlierBuilds[setup].Commit;
+                Console.WriteLine($"This copy of the repository has no commit {commit}, so its nodes were not updated. Get it with: git fetch --unshallow");
                 return false;
             }
 
-            foreach (var node in cluster.Nodes) (node.Build, node.Program) = (build, EarlierBuild.Program);
+            foreach (var node in cluster.Nodes) (node.Build, node.Program) = (build, ["--Agents", EarlierBuilds[setup].Agents]);
             return true;
         }
         catch (StoryFailedException failure)
@@ -154,7 +156,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         var isRight = stage.Mistakes.Count == 0;
         if (isRight) _passed++;
         else _failed++;
-        Console.WriteLine($"{(isRight ? "passed" : "FAILED")}  {setup,-10}  {story,-16}  {took.TotalSeconds,3:0} s  {string.Join(", ", stage.Facts)}");
+        Console.WriteLine($"{(isRight ? "passed" : "FAILED")}  {setup,-14}  {story,-16}  {took.TotalSeconds,3:0} s  {string.Join(", ", stage.Facts)}");
         foreach (var mistake in stage.Mistakes.Take(MistakesToShow)) Console.WriteLine($"        {mistake}");
         if (stage.Mistakes.Count > MistakesToShow) Console.WriteLine($"        and {stage.Mistakes.Count - MistakesToShow} more");
     }

@@ -70,6 +70,18 @@ internal sealed class Client(TestCluster cluster, History history) : IDisposable
         return await WaitAsync(task.Id);
     }
 
+    /// <summary>Sends a request that can be repeated. The oracle does not learn of it.</summary>
+    public Task PostAsync(string path, object body) => RepeatAsync<object>(TimeSpan.FromSeconds(15), (http, stop) => http.PostAsJsonAsync(path, body, stop));
+
+    public Task SignalAsync(string name, string key) => PostAsync($"/v1/signals/{name}/{key}?id={name}-{key}", true);
+
+    /// <param name="filter">Such as "capability=echo".</param>
+    public async Task<int> CountTasksAsync(string filter) => (await ListAsync<SeenTask>($"/v1/tasks?{filter}&")).Count;
+
+    /// <summary>Returns the ids of the tasks that sleep until a signal of this name arrives, with their id as its key.</summary>
+    public async Task<List<string>> FindWaitingAsync(string signal) =>
+        [.. (await ListAsync<WaitingTask>("/v1/signals/waiting?")).Where(task => task.Signals.Contains($"{signal}/{task.TaskId}")).Select(task => task.TaskId)];
+
     /// <summary>Asks every node for every task that was accepted.</summary>
     public Task LookAtAllAsync() => Task.WhenAll(cluster.Nodes.Select(LookAtAllAsync));
 
@@ -83,13 +95,28 @@ internal sealed class Client(TestCluster cluster, History history) : IDisposable
         for (string? next = ""; next is not null && ends.Count < _accepted.Count;)
         {
             var path = $"/v1/tasks?pageSize={PageSize}{(next == "" ? "" : $"&pageToken={next}")}";
-            var (_, page) = await RepeatAsync<TaskPage>(TimeSpan.FromSeconds(30), (http, stop) => http.GetAsync(path, stop), node);
+            var (_, page) = await RepeatAsync<Page<SeenTask>>(TimeSpan.FromSeconds(30), (http, stop) => http.GetAsync(path, stop), node);
             var ours = page.Tasks.Where(task => _accepted.ContainsKey(task.Id)).ToList();
             foreach (var (task, end) in ours.Zip(await Task.WhenAll(ours.Select(task => GetEndAsync(task, node))))) ends.Add(task.Id, end);
             next = page.NextPageToken;
         }
 
         foreach (var id in _accepted.Keys) history.Looks.Enqueue(new Look(id, node.Name, ends.GetValueOrDefault(id, "unknown")));
+    }
+
+    /// <param name="path">Ends with '?' or '&amp;'.</param>
+    private async Task<List<T>> ListAsync<T>(string path)
+    {
+        var all = new List<T>();
+        for (string? next = ""; next is not null;)
+        {
+            var query = $"pageSize={PageSize}{(next == "" ? "" : $"&pageToken={Uri.EscapeDataString(next)}")}";
+            var (_, page) = await RepeatAsync<Page<T>>(TimeSpan.FromSeconds(30), (http, stop) => http.GetAsync(path + query, stop));
+            all.AddRange(page.Tasks);
+            next = page.NextPageToken;
+        }
+
+        return all;
     }
 
     private static object BodyOf(TestTask task) => new { task.Id, task.Capability, task.Input, task.Agent, task.Dependencies };
@@ -138,5 +165,7 @@ internal sealed class Client(TestCluster cluster, History history) : IDisposable
 
     private sealed record Submitted(bool Existing);
 
-    private sealed record TaskPage(IReadOnlyList<SeenTask> Tasks, string? NextPageToken);
+    private sealed record WaitingTask(string TaskId, IReadOnlyList<string> Signals);
+
+    private sealed record Page<T>(IReadOnlyList<T> Tasks, string? NextPageToken);
 }

@@ -1,21 +1,29 @@
 namespace ClusterTests.Nodes;
 
 /// <summary>Builds the nodes of an earlier version of this repository.</summary>
-internal static class EarlierBuild
+/// <param name="Agents">The agents that both releases have. The version of the program stays the same, so it must not get new ones.</param>
+/// <param name="Change">A shell command that changes the folder tests/Cluster of that version. $OURS is the same folder of this one.</param>
+internal sealed record EarlierBuild(string Commit, string Agents, string Change = "true")
 {
-    /// <summary>The agents that both releases have. The version of the program stays the same, so it must not get new ones.</summary>
-    public static readonly string[] Program = ["--Agents", "echo,sleep,block,fail,remember,greeter"];
-
     /// <summary>The oldest version whose nodes can run beside those of this one, see docs/upgrading.md.</summary>
-    public const string Commit = "f8bfa302a2e7bf9aca0fd7ce37fb441ac3df7899";
+    public static EarlierBuild Oldest { get; } = new("f8bfa302a2e7bf9aca0fd7ce37fb441ac3df7899", "echo,sleep,block,fail,remember,greeter");
+
+    /// <summary>The last version whose tasks have no history. Its nodes get the agents of the <see cref="Shop"/>.</summary>
+    public static EarlierBuild WithoutHistory { get; } = new(
+        "df7b34964500df9b1a8874402d745f899db84364",
+        "echo,shop",
+        """cp "$OURS/Nodes/Shop.cs" Nodes && sed -i 's/"press" =>/"shop" => Shop.Add(net), &/' Nodes/NodeProgram.cs""");
 
     /// <summary>Returns the assembly that nodes run; null if this copy of the repository has no history.</summary>
-    public static async Task<string?> MakeAsync(string folder)
+    public async Task<string?> MakeAsync(string folder)
     {
         var (source, log) = (Directory.CreateDirectory(Path.Combine(folder, "source")).FullName, Path.Combine(folder, "build.log"));
-        const string Take = $"cd $(git rev-parse --show-toplevel) && git archive --format tar {Commit}";
-        if (!await RunAsync($"{Take} > {source}.tar || (git fetch --depth 1 origin {Commit} && {Take} > {source}.tar)")) return null;
-        if (!await RunAsync($"tar -xf {source}.tar -C {source} && nice -n 19 dotnet build {source}/tests/Cluster --nologo -p:RunAnalyzers=false")) throw new StoryFailedException($"the build of {Commit} failed, see {log}");
+        var take = $"cd $(git rev-parse --show-toplevel) && git archive --format tar {Commit}";
+        if (!await RunAsync($"{take} > {source}.tar || (git fetch --depth 1 origin {Commit} && {take} > {source}.tar)")) return null;
+
+        var unpack = $"tar -xf {source}.tar -C {source} && OURS=$(git rev-parse --show-toplevel)/tests/Cluster && (cd {source}/tests/Cluster && {Change})";
+        if (!await RunAsync($"{unpack} && nice -n 19 dotnet build {source}/tests/Cluster --nologo -p:RunAnalyzers=false"))
+            throw new StoryFailedException($"the build of {Commit} failed, see {log}");
         return Path.Combine(source, ".artifacts", "bin", "Cluster", "debug", "Cluster.dll");
 
         async Task<bool> RunAsync(string command)

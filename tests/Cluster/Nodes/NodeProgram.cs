@@ -69,6 +69,8 @@ internal static class NodeProgram
         }),
 
         "work" => net.AddAgent(name, name, (int milliseconds, TaskContext task) => WorkAsync(milliseconds, net.Configuration, task)),
+        "shop" => Shop.Add(net),
+        "order" => net.AddAgent<OrderAgent>(),
         "press" => net.AddAgent<Press>(),
         "draw" => net.AddAgent<Painter>(),
 

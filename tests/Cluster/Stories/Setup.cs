@@ -17,4 +17,7 @@ internal enum Setup
 
     /// <summary>A PostgreSQL database, and an earlier version of their program.</summary>
     Earlier,
+
+    /// <summary>The same with the last version whose tasks have no history.</summary>
+    WithoutHistory,
 }

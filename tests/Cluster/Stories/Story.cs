@@ -15,10 +15,12 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("full-disk", FullDiskStory.RunAsync, Setup.Sqlite),
         new("hosted-workers", HostedWorkersStory.RunAsync, Setup.Sqlite),
         new("uplink", UplinkStory.RunAsync, Setup.Sqlite),
+        new("orders", OrdersStory.RunAsync, Setup.Sqlite),
         new("replicas", ReplicasStory.RunAsync, Setup.Replicated),
         new("power-failure", PowerFailureStory.RunAsync, Setup.Replicated),
         new("full-disk", FullDiskStory.RunAsync, Setup.Replicated, IsLong: true),
         new("history", HistoryStory.RunAsync, Setup.Replicated, IsLong: true),
+        new("orders", OrdersStory.RunAsync, Setup.Replicated, IsLong: true),
         new("five-replicas", FiveReplicasStory.RunAsync, Setup.FiveReplicas, IsLong: true),
         new("load", LoadStory.RunAsync, IsLong: true),
         new("stored-texts", StoredTextsStory.RunAsync),
@@ -42,6 +44,8 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("backup", BackupStory.RunAsync),
         new("bootstrap", BootstrapStory.RunAsync),
         new("wear", WearStory.RunAsync, IsLong: true),
+        new("orders", OrdersStory.RunAsync, IsLong: true),
         new("upgrade", UpgradeStory.RunAsync, Setup.Earlier),
+        new("sleepers", SleepersStory.RunAsync, Setup.WithoutHistory),
     ];
 }

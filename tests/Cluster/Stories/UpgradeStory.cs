@@ -26,7 +26,7 @@ internal static class UpgradeStory
         await ReplaceAsync(stage, first, NodeProcess.ThisBuild);
     }
 
-    private static async Task ReplaceAsync(Stage stage, NodeProcess node, string build)
+    public static async Task ReplaceAsync(Stage stage, NodeProcess node, string build)
     {
         node.Stop();
         await stage.ExpectEndAsync(node, exitCode: 0);
