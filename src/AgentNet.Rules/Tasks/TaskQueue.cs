@@ -72,7 +72,8 @@ public sealed partial class TaskQueue(
         }
 
         // A coordinator of an earlier version ends a question without waking the task that has asked.
-        foreach (var task in _open.Values.Where(task => task.Info.AwaitsQuestion && !task.SubTasks.Any(subTask => subTask.IsQuestion)).ToList()) WakeForQuestion(task);
+        var answered = _open.Values.Where(task => task.Info.AwaitsQuestion && !task.SubTasks.Any(subTask => subTask.IsQuestion)).ToList();
+        answered.ForEach(WakeForQuestion);
     }
 
     /// <summary>

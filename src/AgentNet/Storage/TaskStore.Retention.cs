@@ -35,20 +35,23 @@ public sealed partial class TaskStore
     /// a coordinator whose clock is wrong by a month must not delete the history.
     /// </summary>
     /// <param name="interval">The time since the last call.</param>
-    public Task DeleteExpiredAsync(TimeSpan retention, DateTimeOffset now, TimeSpan interval) => DeleteExpiredAsync(retention, now, interval, WithoutCoordinator);
+    public Task DeleteExpiredAsync(TimeSpan retention, DateTimeOffset now, TimeSpan interval) =>
+        DeleteExpiredAsync(retention, now, interval, WithoutCoordinator);
 
     /// <inheritdoc cref="DeleteExpiredAsync(TimeSpan, DateTimeOffset, TimeSpan)"/>
     internal async Task DeleteExpiredAsync(TimeSpan retention, DateTimeOffset now, TimeSpan interval, FindInUse findInUse)
     {
-        var last = await GetExpiryTimeAsync() ?? DateTimeOffset.FromUnixTimeMilliseconds(
-            await database.ReadAsync(db => db.GetTable<TaskRow>().Where(row => row.WakeAt == 0).OrderByDescending(row => row.Number).Select(row => row.EndedAt).FirstOrDefaultAsync()));
+        var last = await GetExpiryTimeAsync() ?? DateTimeOffset.FromUnixTimeMilliseconds(await database.ReadAsync(db =>
+            db.GetTable<TaskRow>().Where(row => row.WakeAt == 0).OrderByDescending(row => row.Number).Select(row => row.EndedAt).FirstOrDefaultAsync()));
         var latest = last + (FastestExpiry * interval);
         var time = now < latest ? now : latest;
         await database.WriteAsync([Tables.SaveSetting(ExpiryTime, time.ToUnixTimeMilliseconds().ToString())]);
         await DeleteAsync(time - retention, findInUse);
     }
 
-    /// <summary>Returns the time by which the coordinator deletes old tasks. It is correct to the minute even if clocks are wrong; null before the first deletion.</summary>
+    /// <summary>
+    /// Returns the time by which the coordinator deletes old tasks. It is correct to the minute even if clocks are wrong; null before the first deletion.
+    /// </summary>
     internal async Task<DateTimeOffset?> GetExpiryTimeAsync(CancellationToken cancellationToken = default) =>
         await database.ReadAsync(db => db.FindSettingAsync(ExpiryTime, cancellationToken)) is { } time
             ? DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(time))

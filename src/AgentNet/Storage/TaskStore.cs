@@ -91,7 +91,11 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     private static Statement Insert(TaskRow[] rows) =>
         $"""
         INSERT INTO tasks(number, id, state, capability, agent, batch_id, parent_id, labels, submitted_at, ended_at, info, tenant, wake_at, is_held)
-        VALUES {rows.Select(object[] (row) => [row.Number, row.Id, row.State, row.Capability, row.Agent, row.BatchId, row.ParentId, row.Labels, row.SubmittedAt, row.EndedAt, row.Info, row.Tenant, row.WakeAt, row.IsHeld])}
+        VALUES {rows.Select(object[] (row) =>
+        [
+            row.Number, row.Id, row.State, row.Capability, row.Agent, row.BatchId, row.ParentId, row.Labels, row.SubmittedAt, row.EndedAt, row.Info,
+            row.Tenant, row.WakeAt, row.IsHeld,
+        ])}
         """;
 
     /// <summary>Stores the rows that the database accepts. It finds the others by halving the rows until one is left.</summary>

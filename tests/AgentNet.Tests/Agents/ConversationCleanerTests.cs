@@ -25,7 +25,8 @@ public sealed class ConversationCleanerTests
         await network.StartNodeAsync("", ("AgentNet:ForgetConversationsAfter", "1s"));
         var (tasks, conversations) = (network.Get<TaskClient>(), network.Get<ConversationClient>());
         await tasks.RunAsync(Write("writer@asleep", days: 0));
-        await tasks.SubmitAsync([new(Write("writer@asleep", days: 90)) { Id = "turn" }, new() { Id = "edit", Capability = "edit", Input = Payload.FromObject("writer@called") }]);
+        await tasks.SubmitAsync(new TaskRequest(Write("writer@asleep", days: 90)) { Id = "turn" });
+        await tasks.SubmitAsync(new TaskRequest { Id = "edit", Capability = "edit", Input = Payload.FromObject("writer@called") });
         await TestNetwork.UntilAsync(async () => (await tasks.GetAsync("turn")).AsleepSince > 0 && (await tasks.GetAsync("edit")).AsleepSince > 0);
         await tasks.RunAsync(Write("writer@idle", days: 0));
         await TestNetwork.UntilAsync(async () => (await conversations.FindAsync()).Count == 3 && (await tasks.GetStatisticsAsync()).Unstored == 0);

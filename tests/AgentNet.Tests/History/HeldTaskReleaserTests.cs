@@ -27,7 +27,8 @@ public sealed class HeldTaskReleaserTests : IAsyncLifetime
     [Fact]
     public async Task Held_tasks_of_a_program_try_again_once_when_it_starts_and_when_its_nodes_change()
     {
-        var orders = Enumerable.Range(0, Orders).Select(number => new TaskRequest { Id = $"{(number == 0 ? "acme~" : "")}order-{number}", Capability = "order" });
+        var orders = Enumerable.Range(0, Orders)
+            .Select(number => new TaskRequest { Id = $"{(number == 0 ? "acme~" : "")}order-{number}", Capability = "order" });
         await Tasks.SubmitAsync([new TaskRequest { Id = "refund", Capability = "refund" }, .. orders]);
         await TestNetwork.UntilAsync(async () => await Tasks.CountAsync(new FindTasks { Held = true }) == Orders + 1);
 
@@ -50,8 +51,8 @@ public sealed class HeldTaskReleaserTests : IAsyncLifetime
     private async Task<IReadOnlyList<TaskInfo>> WaitUntilHeldAsync(long time)
     {
         IReadOnlyList<TaskInfo> held = [];
-        await TestNetwork.UntilAsync(async () =>
-            (held = await Tasks.FindAsync(new FindTasks { Held = true, Capability = "order", Limit = Orders })).Count(task => task.AsleepSince > time) == Orders);
+        var query = new FindTasks { Held = true, Capability = "order", Limit = Orders };
+        await TestNetwork.UntilAsync(async () => (held = await Tasks.FindAsync(query)).Count(task => task.AsleepSince > time) == Orders);
         return held;
     }
 

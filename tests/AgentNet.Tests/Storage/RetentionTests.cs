@@ -212,7 +212,8 @@ public sealed class RetentionTests : IDisposable
     private TaskInfo Create(string id)
     {
         _numbers.TryAdd(id, _numbers.Count + 1);
-        return new TaskInfo { Request = new TaskRequest { Id = id, Capability = "work", ParentId = id[..Math.Max(0, id.LastIndexOf('.'))] }, Number = _numbers[id] };
+        var request = new TaskRequest { Id = id, Capability = "work", ParentId = id[..Math.Max(0, id.LastIndexOf('.'))] };
+        return new TaskInfo { Request = request, Number = _numbers[id] };
     }
 
     private async Task SaveAsync(params TaskInfo[] tasks) => _turn = await _store.SaveAsync(tasks, _turn, _turn + 1);
