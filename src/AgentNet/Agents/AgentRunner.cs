@@ -92,7 +92,12 @@ public sealed class AgentRunner(
     internal void BeginLeaving() => Histories.BeginLeaving();
 
     private async ValueTask<Payload> InvokeAsync(
-        RunAttempt run, CapabilityMethod capability, IReadOnlyList<ConversationTurn> history, IActorRef attempts, TaskHistory? taskHistory, CancellationToken cancellationToken)
+        RunAttempt run,
+        CapabilityMethod capability,
+        IReadOnlyList<ConversationTurn> history,
+        IActorRef attempts,
+        TaskHistory? taskHistory,
+        CancellationToken cancellationToken)
     {
         // An earlier attempt has answered this turn, and its node died before it could report the result.
         if (history.FirstOrDefault(turn => turn.TaskId == run.Task.Id) is { } answered) return answered.Output;
@@ -107,8 +112,7 @@ public sealed class AgentRunner(
 
         await using var scope = scopes.CreateAsyncScope();
         var input = taskHistory?.Round?.Input.Memory ?? await tasks.ReadInputAsync(run.Task, cancellationToken);
-        if (taskHistory is { IsFirstAttempt: false } or { Run.Task.RetryOf.Count: > 0 } && capability.FindInputProblem(input) is { } problem)
-            await taskHistory.HoldIfBegunAsync(problem);
+        if (taskHistory is { MayHaveRunBefore: true } && capability.FindInputProblem(input) is { } problem) await taskHistory.HoldIfBegunAsync(problem);
 
         var output = await (taskHistory?.RunMethodAsync(RunMethodAsync) ?? RunMethodAsync());
         return AgentId.IsConversation(run.AgentId)

@@ -40,8 +40,10 @@ public sealed partial class TaskContext
     public async Task<TResult?> ResultOfAsync<TResult>(string taskId)
     {
         var name = $"result of {taskId}";
-        var request = new RequestOperation(name, HashOf(name, []), typeof(TResult), async (_, stop) => await _payloads.ReadAsync((await _tasks.WaitAsync(taskId, stop)).Result, stop));
-        return (TResult?)await TaskHistory.RunAsync(request);
+        return (TResult?)await TaskHistory.RunAsync(new RequestOperation(name, HashOf(name, []), typeof(TResult), ReadResultAsync));
+
+        async Task<ReadOnlyMemory<byte>> ReadResultAsync(string slot, CancellationToken stop) =>
+            await _payloads.ReadAsync((await _tasks.WaitAsync(taskId, stop)).Result, stop);
     }
 
     private async Task<TResult> RunCallAsync<TResult>(string capability, object? input, string? key, Action<TaskRequest>? configure)
@@ -63,8 +65,8 @@ public sealed partial class TaskContext
         await CheckAsync(request.Capability);
         Limit(request);
 
-        var call = new CallOperation(request, hash, hasKey: key is not null, hasOwnId: request.Id != id && request.Id != "", typeof(TResult)) { Input = content };
-        return (TResult)(await TaskHistory.RunAsync(call))!;
+        var hasOwnId = request.Id != id && request.Id != "";
+        return (TResult)(await TaskHistory.RunAsync(new CallOperation(request, hash, hasKey: key is not null, hasOwnId, typeof(TResult)) { Input = content }))!;
     }
 
     /// <summary>Each round of a task that starts over has its own sub-tasks.</summary>

@@ -22,6 +22,9 @@ internal sealed class CodeScope(TaskHistory history, StepOperation? step, Cancel
 
     public StepOperation? Step => step;
 
+    /// <summary>The number of that step in the history; 0 for the method.</summary>
+    public int StepNumber => step?.Record!.Number ?? 0;
+
     public CancellationToken Stop => stop;
 
     /// <summary>The number of steps around this code.</summary>

@@ -18,7 +18,8 @@ internal static class ExceptionCopy
         var inner = causes.Take(MaxInner).Select(Write).ToList();
         for (var type = error.GetType(); ; type = type.BaseType!)
         {
-            var stored = new StoredException { Type = $"{type.FullName}, {type.Assembly.GetName().Name}", Message = error.Message, HResult = error.HResult, Inner = { inner } };
+            var name = $"{type.FullName}, {type.Assembly.GetName().Name}";
+            var stored = new StoredException { Type = name, Message = error.Message, HResult = error.HResult, Inner = { inner } };
             foreach (var field in FieldsOf(type))
                 if (TryWrite(field, field.GetValue(error)) is { } json) stored.Fields[field.Name] = json;
             if (type == typeof(Exception) || TryRead(stored) is not null) return stored;

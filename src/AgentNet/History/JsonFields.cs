@@ -21,7 +21,8 @@ internal static class JsonFields
 
         void Add(JsonElement value, string path, int depth)
         {
-            if (value.ValueKind == JsonValueKind.Object && depth < MaxDepth && value.GetPropertyCount() is > 0 and var count && hashes.Count + count <= MaxFields)
+            var count = value.ValueKind == JsonValueKind.Object && depth < MaxDepth ? value.GetPropertyCount() : 0;
+            if (count > 0 && hashes.Count + count <= MaxFields)
                 foreach (var field in value.EnumerateObject()) Add(field.Value, $"{path}.{field.Name}", depth + 1);
             else
                 hashes[path] = BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(JsonMarshal.GetRawUtf8Value(value)));

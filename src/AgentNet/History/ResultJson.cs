@@ -52,7 +52,7 @@ internal static class ResultJson
         foreach (var property in type.Properties)
             if (property is { Get: not null, Set: null, AttributeProvider: PropertyInfo { SetMethod: not null } member }) property.Set = member.SetValue;
 
-        if (type is { CreateObject: null, ConstructorAttributeProvider: null, Type.IsAbstract: false } && type.Type.GetConstructor(AnyInstance, []) is { } hidden)
-            type.CreateObject = () => hidden.Invoke(null);
+        var lacksConstructor = type is { CreateObject: null, ConstructorAttributeProvider: null, Type.IsAbstract: false };
+        if (lacksConstructor && type.Type.GetConstructor(AnyInstance, []) is { } hidden) type.CreateObject = () => hidden.Invoke(null);
     }
 }

@@ -13,7 +13,8 @@ internal sealed partial class StoredHistory
     public RetryEffects PlanRetry(string from)
     {
         var (kept, again) = SplitFinished(AmendForRetry(from));
-        var failedAfter = Operations.Where(operation => operation is { End: null, CaughtFailure: null, IsDropped: false }).Min(operation => operation.FailedAfter);
+        var reopened = Operations.Where(operation => operation is { End: null, CaughtFailure: null, IsDropped: false });
+        var failedAfter = reopened.Min(operation => operation.FailedAfter);
         var afterFailure = kept.Where(operation => operation.Number > failedAfter && operation.Begun.Kind is OperationKind.Call or OperationKind.Step);
         return new RetryEffects(Summarize(kept), Summarize(again), Summarize(afterFailure));
     }
@@ -26,34 +27,35 @@ internal sealed partial class StoredHistory
 
         // The second use of a step's name shares the slot of the first, which may be kept.
         var (kept, again) = SplitFinished(amendment);
-        foreach (var slot in again.Select(operation => operation.Begun.Slot).Except(kept.Select(operation => operation.Begun.Slot))) values.Remove(NameOf(slot));
+        foreach (var slot in again.Select(operation => operation.Begun.Slot).Except(kept.Select(operation => operation.Begun.Slot)))
+            values.Remove(NameOf(slot));
 
         // The attempts of the new task are counted from the beginning.
         return new StoredHistory([.. _entries, new HistoryEntry { Amended = amendment }, new HistoryEntry { ClosedAttempt = 0 }], values, nextRow: 0);
     }
 
-    /// <summary>All entries that count, for a copy of the history.</summary>
-    public IReadOnlyList<HistoryEntry> Entries => _entries;
-
     private Amendment AmendForRetry(string from)
     {
-        var amendment = new Amendment { Restored = { Operations.Where(operation => operation.CaughtFailure is not null).Select(operation => operation.Number) } };
+        var amendment = new Amendment { Restored = { NumbersOf(operation => operation.CaughtFailure is not null) } };
 
         // An attempt that timed out or was cancelled has not said which failure ended it. One that nothing has followed is tried again.
         var last = Operations.FindLast(operation => operation.Begun.Kind != OperationKind.Value)?.Number ?? 0;
-        amendment.Reopened.Add(Operations.Where(operation => operation.End?.Failure is not null && operation.FailedAfter >= last).Select(operation => operation.Number));
+        amendment.Reopened.Add(NumbersOf(operation => operation.End?.Failure is not null && operation.FailedAfter >= last));
         if (from == "") return amendment;
 
         var first = Find(from);
-        amendment.Dropped.Add(Operations.Skip(first.Number - 1).Select(operation => operation.Number));
+        amendment.Dropped.Add(NumbersOf(operation => operation.Number >= first.Number));
         for (var outer = first.Parent; outer is not null; outer = outer.Parent) amendment.Reopened.Add(outer.Number);
         return amendment;
     }
 
+    private IEnumerable<int> NumbersOf(Func<RecordedOperation, bool> isChosen) => Operations.Where(isChosen).Select(operation => operation.Number);
+
     private (IEnumerable<RecordedOperation> Kept, IEnumerable<RecordedOperation> Again) SplitFinished(Amendment amendment)
     {
         HashSet<int> again = [.. amendment.Dropped, .. amendment.Reopened];
-        var finished = Operations.Where(operation => operation is { IsCompleted: true, IsDropped: false }).ToLookup(operation => again.Contains(operation.Number));
+        var finished = Operations.Where(operation => operation is { IsCompleted: true, IsDropped: false })
+            .ToLookup(operation => again.Contains(operation.Number));
         return (finished[false], finished[true]);
     }
 

@@ -21,6 +21,9 @@ internal sealed partial class StoredHistory
     /// <summary>All operations by their numbers, which begin with 1.</summary>
     public List<RecordedOperation> Operations { get; } = [];
 
+    /// <summary>The entries of the current round.</summary>
+    public IReadOnlyList<HistoryEntry> Entries => _entries;
+
     public Dictionary<string, byte[]?> Values { get; }
 
     public int NextRow { get; }
@@ -38,7 +41,8 @@ internal sealed partial class StoredHistory
 
     /// <summary>The beginnings and outcomes that a replay is expected to repeat.</summary>
     public IEnumerable<Mark> Order => _marks.Where(mark =>
-        mark.Operation is { IsDropped: false, IsInEndedStep: false, Begun.IsUnordered: false } && (mark.End is null || ReferenceEquals(mark.End, mark.Operation.End)));
+        mark.Operation is { IsDropped: false, IsInEndedStep: false, Begun.IsUnordered: false }
+        && (mark.End is null || ReferenceEquals(mark.End, mark.Operation.End)));
 
     /// <summary>Returns the name of the payload for a slot. Each round has its own, so that a late attempt of an earlier round cannot fill them.</summary>
     public string NameOf(string slot) => Round is null ? slot : $"round {Round.Number} {slot}";

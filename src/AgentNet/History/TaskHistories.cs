@@ -35,12 +35,15 @@ internal sealed class TaskHistories(
     /// <summary>Cancelled when this node takes no more work.</summary>
     public CancellationToken Leaving => _leaving.Token;
 
+    /// <summary>An attempt that is sent again keeps its number, and may have begun on another node.</summary>
+    public static bool IsFirstRun(RunAttempt run) => run is { IsFirstSend: true, Number: 1, Task.RetryOf.Count: 0 };
+
     public void BeginLeaving() => _ = _leaving.CancelAsync();
 
     /// <param name="version">Changes with the code of the task.</param>
     public async ValueTask<TaskHistory> OpenAsync(RunAttempt run, uint version, CancellationToken cancellationToken)
     {
-        var stored = run is { IsFirstSend: true, Number: 1 } ? new StoredHistory([], [], nextRow: 0) : await ReadAsync(run.Task.Id, cancellationToken);
+        var stored = IsFirstRun(run) ? new StoredHistory([], [], nextRow: 0) : await ReadAsync(run.Task.Id, cancellationToken);
 
         // A workflow knows better than its history what its stages have done.
         if (stored.NextRow == 0 && run.Task is { RetryOf.Count: > 0, Capability: not WorkflowAgent.Capability })

@@ -99,7 +99,7 @@ internal sealed partial class TaskHistory
     /// <summary>Looks at how the method has ended. Returns whether the history must be stored for a later attempt.</summary>
     private bool Settle(Exception? error, bool hasEnded)
     {
-        if (_hasThrown && hasEnded && (error is null || !CausesOf(error).Any(cause => cause is OperationCanceledException))) Warn(CodeWarnings.SleepSwallowed(Run.Task.Capability));
+        if (_hasThrown && hasEnded) CheckSleepHasPassed(error);
         if (_isClosed) return _error is null;
 
         if (error is not null && _stored.Operations.Count > 0)
@@ -111,6 +111,13 @@ internal sealed partial class TaskHistory
         Close();
         Abort();
         return error is not null;
+    }
+
+    /// <param name="error">What the code has thrown after the task fell asleep; null if it has returned.</param>
+    private void CheckSleepHasPassed(Exception? error)
+    {
+        // Task.WhenAll and others turn the exception into another cancellation.
+        if (error is null || !CausesOf(error).Any(cause => cause is OperationCanceledException)) Warn(CodeWarnings.SleepSwallowed(Run.Task.Capability));
     }
 
     private static Exception? FindError(Task ended)
@@ -179,7 +186,7 @@ internal sealed partial class TaskHistory
         // The sleep of a wait inside the step passes through it. If the step has caught that, its result is made up.
         if (_hasThrown)
         {
-            if (outcome.Error is null || !CausesOf(outcome.Error).Any(cause => cause is OperationCanceledException)) Warn(CodeWarnings.SleepSwallowed(Run.Task.Capability));
+            CheckSleepHasPassed(outcome.Error);
             operation.Done.TrySetException(new TaskSleepsException());
             return;
         }
@@ -206,8 +213,8 @@ internal sealed partial class TaskHistory
         if (_isWatching || _isClosed) return;
 
         _isWatching = true;
-        _cancellation = CancellationToken.UnsafeRegister(static (history, token) => ((TaskHistory)history!).Break(new OperationCanceledException(token)), this);
-        _leaving = Services.Leaving.UnsafeRegister(static history => ((TaskHistory)history!).InBackground(((TaskHistory)history).HandOverAsync), this);
+        _cancellation = CancellationToken.UnsafeRegister((_, token) => Break(new OperationCanceledException(token)), null);
+        _leaving = Services.Leaving.UnsafeRegister(_ => InBackground(HandOverAsync), null);
     }
 
     /// <summary>A node that stops does not wait for a person or a sleeping sub-task. The task waits for them on another node.</summary>
@@ -223,7 +230,8 @@ internal sealed partial class TaskHistory
 
         bool OnlyWaits()
         {
-            lock (_lock) return _threads.IsEmpty && _ended.Count == 0 && _taking is null && !_open.Any(operation => operation is StepOperation { IsWorking: true });
+            lock (_lock)
+                return _threads.IsEmpty && _ended.Count == 0 && _taking is null && !_open.Any(operation => operation is StepOperation { IsWorking: true });
         }
     }
 

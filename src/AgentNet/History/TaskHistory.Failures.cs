@@ -70,17 +70,17 @@ internal sealed partial class TaskHistory
 
         // The code that has thrown an exception of its own may have replaced a failure by it.
         var thrower = causes.FirstOrDefault();
-        var mayBeReplaced = !Holds && thrower is null or StepOperation && error is not (PermanentTaskException or TaskPostponedException or TaskDeclinedException);
+        var isOwn = thrower is null or StepOperation && error is not (PermanentTaskException or TaskPostponedException or TaskDeclinedException);
 
         var amendment = new Amendment();
         foreach (var (operation, deliveredAt) in _failures)
         {
             // Task.WhenAll throws only one of the failures of its branches.
             var isParallel = deliveredAt > causeBegunAt && !operation.HasReaction && !causes.Contains(operation.Scope.Step!);
-            if (causes.Contains(operation) || deliveredAt > _lastBeginAt || isParallel)
-                amendment.Reopened.Add(operation.Record!.Number);
-            else if (mayBeReplaced && operation is StepOperation && operation.EndEntry > 0 && operation.Scope.Step == thrower && !HasValue(operation.Record!.Begun.Slot))
-                amendment.Guessed.Add(operation.Record.Number);
+            var mayBeReplaced = isOwn && operation is StepOperation { HasEndedNow: true } && operation.Scope.Step == thrower;
+            var record = operation.Record!;
+            if (causes.Contains(operation) || deliveredAt > _lastBeginAt || isParallel) amendment.Reopened.Add(record.Number);
+            else if (mayBeReplaced && !Holds && !HasValue(record.Begun.Slot)) amendment.Guessed.Add(record.Number);
         }
 
         if (_failures.Count > 0) Append(new HistoryEntry { Amended = amendment });

@@ -81,7 +81,8 @@ internal sealed partial class TaskHistory
         record.End = outcome.End;
         if (operation is WaitOperation || operation.ReadyAt != long.MaxValue) _waits.Remove(operation);
 
-        var value = outcome.SlotContent is { } content && !HasValue(record.Begun.Slot) ? KeepValue(record.Begun.Slot, content, mustBeNew: true) : (NamedValue?)null;
+        var slot = record.Begun.Slot;
+        NamedValue? value = outcome.SlotContent is { } content && !HasValue(slot) ? KeepValue(slot, content, mustBeNew: true) : null;
         operation.EndEntry = Append(new HistoryEntry { Ended = outcome.End }, value);
         operation.NeedsEntries = value is null ? 0 : operation.EndEntry;
         if (value is not null) _ = WriteAsync();
@@ -141,8 +142,7 @@ internal sealed partial class TaskHistory
         {
             if (!IsReplaying() && _parked.Count > 0 && StartParked()) continue;
 
-            Operation? next;
-            if (_outOfOrder.TryPeek(out next, out _))
+            if (_outOfOrder.TryPeek(out var next, out _))
             {
                 if (!IsReady(next)) return null;
                 _outOfOrder.Dequeue();

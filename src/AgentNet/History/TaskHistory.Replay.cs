@@ -1,3 +1,4 @@
+using System.Globalization;
 using AgentNet.History.Operations;
 
 namespace AgentNet.History;
@@ -8,8 +9,8 @@ internal sealed partial class TaskHistory
     // Bounds the cost of comparing the calls of a large fan-out.
     private const int MaxComparedTwins = 100;
 
-    // The difference between two computations of the same time, as in DelayAsync(end - DateTimeOffset.UtcNow), in milliseconds.
-    private const int SameTime = 1000;
+    // The difference between two computations of the same time, as in DelayAsync(end - DateTimeOffset.UtcNow).
+    private static readonly TimeSpan SameTime = TimeSpan.FromSeconds(1);
 
     private readonly Queue<Mark> _replay = [];
     private readonly Dictionary<OperationKey, Queue<RecordedOperation>> _known = [];
@@ -91,12 +92,15 @@ internal sealed partial class TaskHistory
     }
 
     /// <summary>Finds the stored delay that ends at the same time as this one, whose length the code computes from the clock.</summary>
-    private RecordedOperation? FindSameTime(Operation operation) =>
-        operation.Begun is { Kind: OperationKind.Delay, Name: "" } && IsReplaying() && _replay.Peek() is { End: null, Operation: { Begun: var next } record }
-        && next is { Kind: OperationKind.Delay, Name: "" } && Math.Abs(next.Until - operation.Begun.Until) <= SameTime
-        && (Duration.TryParse(next.Identity, out var length) ? length.TotalMilliseconds : 0) > operation.Begun.Until - Now + (2 * SameTime)
-            ? record
-            : null;
+    private RecordedOperation? FindSameTime(Operation operation)
+    {
+        if (operation.Begun is not { Kind: OperationKind.Delay, Name: "" } delay || !IsReplaying()) return null;
+        if (_replay.Peek() is not { End: null, Operation: { Begun: { Kind: OperationKind.Delay, Name: "" } next } record }) return null;
+
+        // A new delay of another branch may end at nearly the same time, but has not become shorter.
+        var shortenedBy = TimeSpan.Parse(next.Identity, CultureInfo.InvariantCulture) - TimeSpan.FromMilliseconds(delay.Until - Now);
+        return TimeSpan.FromMilliseconds(next.Until - delay.Until).Duration() <= SameTime && shortenedBy > 2 * SameTime ? record : null;
+    }
 
     private bool IsReplaying()
     {
@@ -140,7 +144,8 @@ internal sealed partial class TaskHistory
     /// </summary>
     private bool TryMatchOtherLength(Operation delay)
     {
-        var stored = FindUnmatched(_expected, (OperationKind.Delay, "")).FirstOrDefault(record => record.Begun.Parent == delay.Begun.Parent && !_excused.Contains(record));
+        var stored = FindUnmatched(_expected, (OperationKind.Delay, ""))
+            .FirstOrDefault(record => record.Begun.Parent == delay.Begun.Parent && !_excused.Contains(record));
         if (stored?.Begun.Version == _version)
         {
             Match(delay, stored);

@@ -9,7 +9,7 @@ internal sealed partial class TaskHistory
         lock (_lock)
         {
             var scope = CurrentScope;
-            var begun = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = scope.Step?.Record!.Number ?? 0, Value = fresh, IsUnordered = true };
+            var begun = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = scope.StepNumber, Value = fresh, IsUnordered = true };
             if (_known.GetValueOrDefault(OperationKey.Of(begun))?.TryDequeue(out var known) == true) return known.Begun.Value;
 
             if (!_isClosed && !scope.IsWithdrawn) _decisiveEntries = Record(begun, scope, out _);
@@ -50,7 +50,7 @@ internal sealed partial class TaskHistory
             if (_hasThrown) throw new TaskSleepsException();
 
             (isNew, isLate) = (!HasValue(slot), _isClosed);
-            var begun = new OperationBegun { Kind = OperationKind.Saved, Name = step, Slot = slot, Parent = CurrentScope.Step?.Record!.Number ?? 0, IsUnordered = true };
+            var begun = new OperationBegun { Kind = OperationKind.Saved, Name = step, Slot = slot, Parent = CurrentScope.StepNumber, IsUnordered = true };
             if (isNew && !isLate) Record(begun, CurrentScope, out _, KeepValue(slot, content, mustBeNew: true));
         }
 

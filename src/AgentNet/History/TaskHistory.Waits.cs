@@ -72,8 +72,9 @@ internal sealed partial class TaskHistory
     private NamedValue? ShareEnd(WaitOperation wait)
     {
         var slot = wait.UntilSlotOf(wait.Begun.Slot);
+        var end = DateTimeOffset.FromUnixTimeMilliseconds(wait.Begun.Until);
         if (_stored.Values.GetValueOrDefault(NameOf(slot)) is not { } known)
-            return KeepValue(slot, JsonSerializer.SerializeToUtf8Bytes(DateTimeOffset.FromUnixTimeMilliseconds(wait.Begun.Until), AgentJson.Options), mustBeNew: false);
+            return KeepValue(slot, JsonSerializer.SerializeToUtf8Bytes(end, AgentJson.Options), mustBeNew: false);
 
         wait.Begun.Until = JsonSerializer.Deserialize<DateTimeOffset>(known, AgentJson.Options).ToUnixTimeMilliseconds();
         return null;
@@ -82,7 +83,8 @@ internal sealed partial class TaskHistory
     private void NoteLosers(Operation winner)
     {
         foreach (var operation in _waits)
-            if (operation is SignalWait wait && wait.Group == winner.Group && wait.Scope == winner.Scope && wait.Topic != winner.Begun.Name) wait.MayHaveLost = true;
+            if (operation is SignalWait wait && wait.Group == winner.Group && wait.Scope == winner.Scope && wait.Topic != winner.Begun.Name)
+                wait.MayHaveLost = true;
     }
 
     /// <summary>Called when the code has received all outcomes. Returns a wait that must throw, because the task falls asleep.</summary>
@@ -93,7 +95,7 @@ internal sealed partial class TaskHistory
         var (now, isWorking) = (Now, _open.Any(operation => operation.IsWorking));
         var quietTime = Clock.GetElapsedTime(_lastEventAt);
         var signalWaits = _waits.OfType<SignalWait>().ToList();
-        if (TryLook(signalWaits.FindAll(wait => wait.LookedAt + Times.PollInterval.TotalMilliseconds <= now || (wait.Until <= now && wait.LookedAt < wait.Until)))) return null;
+        if (TryLook(signalWaits.FindAll(wait => wait.MustLook(now, Times.PollInterval)))) return null;
 
         // A wait that may have lost a race takes a signal only if the code has nothing else to do, and no newer wait wants it.
         var defersLosers = isWorking || quietTime < Times.QuietAfterBegin;

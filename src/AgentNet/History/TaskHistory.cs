@@ -34,8 +34,8 @@ internal sealed partial class TaskHistory
         _method = new CodeScope(this, step: null, _closing.Token);
         _lastEventAt = Clock.GetTimestamp();
         _endCount = stored.EndCount;
-        _isCatchingUp = !IsFirstAttempt || run.Task.RetryOf.Count > 0;
-        SubTasks = new UnrecordedSubTasks(this, stored);
+        _isCatchingUp = MayHaveRunBefore;
+        Unrecorded = new UnrecordedSubTasks(this, stored);
         BeginReplay();
     }
 
@@ -47,9 +47,10 @@ internal sealed partial class TaskHistory
 
     public CancellationToken CancellationToken { get; }
 
-    public UnrecordedSubTasks SubTasks { get; }
+    public UnrecordedSubTasks Unrecorded { get; }
 
-    public bool IsFirstAttempt => Run is { IsFirstSend: true, Number: 1 };
+    /// <summary>False only for the very first attempt of a task that continues no other one.</summary>
+    public bool MayHaveRunBefore => !TaskHistories.IsFirstRun(Run);
 
     /// <summary>The round of a task that has started over, or null.</summary>
     public RoundBegun? Round => _stored.Round;
@@ -152,7 +153,7 @@ internal sealed partial class TaskHistory
         var begun = operation.Begun;
         operation.BegunAt = Clock.GetTimestamp();
         operation.Group = _deliveries;
-        begun.Parent = operation.Scope.Step?.Record!.Number ?? 0;
+        begun.Parent = operation.Scope.StepNumber;
         begun.Gap = (long)Clock.GetElapsedTime(_lastEventAt, operation.BegunAt).TotalMilliseconds;
         begun.IsUnordered = IsOutsideOfOrder.Value;
         if (begun.Kind == OperationKind.Delay) begun.Version = _version;

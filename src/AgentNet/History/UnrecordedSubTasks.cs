@@ -17,7 +17,7 @@ internal sealed class UnrecordedSubTasks(TaskHistory history, StoredHistory stor
     /// <summary>Warns of a call that differs from an unrecorded one. Returns that sub-task if an operator has decided that the call gets its result.</summary>
     /// <param name="id">The id that the sub-task of the call would get.</param>
     /// <exception cref="OperationCanceledException">The task is held.</exception>
-    public async ValueTask<TaskInfo?> FindUnrecordedTwinAsync(CallOperation call, string id)
+    public async ValueTask<TaskInfo?> FindTwinAsync(CallOperation call, string id)
     {
         var run = history.Run;
         if ((run.IsFirstSend && stored.ClosedAttempt == run.Number - 1) || call.Begun.IsUnordered) return null;
@@ -32,17 +32,17 @@ internal sealed class UnrecordedSubTasks(TaskHistory history, StoredHistory stor
         if (FindTwin(subTasks, call) is not { } twin) return null;
 
         if (stored.FindDecision(CodeWarnings.CallChangedCode, call.Begun.Name) == true)
-            return history.TryUseSlot(twin.Request.Id) ? await history.Services.FindAsync(twin.Request.Id, history.CancellationToken) : await FindUnrecordedTwinAsync(call, id);
+            return history.TryUseSlot(twin.Request.Id) ? twin : await FindTwinAsync(call, id);
 
         var input = await history.Services.Payloads.ReadAsync(twin.Request.Input, history.CancellationToken);
         var fields = twin.Request.Input?.ContentType == "" ? JsonFields.FindDiffering(JsonFields.Hash(input), JsonFields.Hash(call.Input)) : [];
         return history.Warn(CodeWarnings.CallChanged(call.Begun.Name, fields)) ? null : throw new OperationCanceledException();
     }
 
-    private Task<Dictionary<string, TaskInfo>> FindAsync() =>
-        history.Services.FindAsync(new FindTasks { ParentId = history.TaskId, SubmittedAfter = stored.Round?.At ?? 0, Limit = MaxSubTasks }, history.CancellationToken);
+    private Task<Dictionary<string, TaskInfo>> FindAsync() => history.Services.FindAsync(
+        new FindTasks { ParentId = history.TaskId, SubmittedAfter = stored.Round?.At ?? 0, Limit = MaxSubTasks }, history.CancellationToken);
 
-    /// <summary>Earlier versions did not record which calls belong to a step. After a step of theirs, nothing can be concluded from a call that is left out.</summary>
+    /// <summary>After a step whose inner calls are not recorded, a call that is left out shows nothing.</summary>
     private TaskInfo? FindTwin(Dictionary<string, TaskInfo> subTasks, CallOperation call) => history.HasSkippedUnrecordedStep || call.Begun.HasKey
         ? null
         : subTasks.Values.Where(task => task.Request.Capability == call.Begun.Name && task.State <= TaskState.Completed && !IsUsed(task))
@@ -52,6 +52,7 @@ internal sealed class UnrecordedSubTasks(TaskHistory history, StoredHistory stor
     private bool IsUsed(TaskInfo subTask)
     {
         var (id, prefix) = (Tenant.Current.Enter(subTask.Request.Id), TaskIds.OfCall(history.TaskId, "", 1));
-        return history.IsSlotUsed(subTask.Request.Id) || history.IsSlotUsed(id) || (id.StartsWith(prefix, StringComparison.Ordinal) && history.IsSlotUsed(id[prefix.Length..]));
+        return history.IsSlotUsed(subTask.Request.Id) || history.IsSlotUsed(id)
+            || (id.StartsWith(prefix, StringComparison.Ordinal) && history.IsSlotUsed(id[prefix.Length..]));
     }
 }

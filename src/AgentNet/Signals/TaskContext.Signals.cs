@@ -17,7 +17,8 @@ public sealed partial class TaskContext
         async Task<ReadOnlyMemory<byte>> SendAsync(string slot, CancellationToken stop)
         {
             var id = TaskIds.OfCall(Request.RetryOf.LastOrDefault() ?? TaskId, slot, 1);
-            var sent = await Retry.WhileUnavailableAsync(() => Signals.SendAsync(name, key, JsonElement.Parse(json), id, forAll, keepFor, CancellationToken), CancellationToken);
+            var sent = await Retry.WhileUnavailableAsync(
+                () => Signals.SendAsync(name, key, JsonElement.Parse(json), id, forAll, keepFor, CancellationToken), CancellationToken);
             return JsonSerializer.SerializeToUtf8Bytes(sent, AgentJson.Options);
         }
     }
@@ -40,7 +41,8 @@ public sealed partial class TaskContext
     }
 
     /// <summary>Does the same as <see cref="WaitForAsync{T}"/>, and returns the whole signal, which may have no content.</summary>
-    public async Task<Signal?> WaitForAsync(string name, string key, TimeSpan? atMost = null) => (Signal?)await WaitForSignalAsync(name, key, atMost, signal => signal);
+    public async Task<Signal?> WaitForAsync(string name, string key, TimeSpan? atMost = null) =>
+        (Signal?)await WaitForSignalAsync(name, key, atMost, signal => signal);
 
     private Task<object?> WaitForSignalAsync(string name, string key, TimeSpan? atMost, Func<Signal?, object?> read) =>
         TaskHistory.RunAsync(new SignalWait(SignalRules.TopicOf(name, key), atMost ?? Timeout.InfiniteTimeSpan, TaskHistory.Services.Clock.GetUtcNow(), read));

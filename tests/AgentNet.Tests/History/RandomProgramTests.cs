@@ -58,7 +58,7 @@ public sealed class RandomProgramTests(ITestOutputHelper output) : IAsyncLifetim
             // The next attempt then has only what versions without a history store: results of steps, signals and sub-tasks.
             Task<object?> ForgetAfterAttemptAsync(TaskContext context, Scenario task)
             {
-                if (context.TaskHistory.IsFirstAttempt || task.IsUpdated)
+                if (!context.TaskHistory.MayHaveRunBefore || task.IsUpdated)
                 {
                     task.IsUpdated = false;
                     return program.RunAsync(context, task);

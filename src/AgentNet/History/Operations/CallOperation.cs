@@ -14,7 +14,7 @@ internal sealed class CallOperation : Operation
     /// <param name="hash">Equal for calls with the same capability and input, or the same key.</param>
     /// <param name="hasOwnId">Whether the code has chosen the id of the sub-task.</param>
     public CallOperation(TaskRequest request, string hash, bool hasKey, bool hasOwnId, Type resultType)
-        : base(OperationKind.Call, request.Capability, hasKey || (!hasOwnId && request.Agent == "") ? hash : $"{hash} {request.Agent} {(hasOwnId ? request.Id : "")}")
+        : base(OperationKind.Call, request.Capability, hasKey ? hash : $"{hash} {request.Agent} {(hasOwnId ? request.Id : "")}".TrimEnd())
     {
         (_request, _hash, _resultType) = (request, hash, resultType);
         _ownId = hasOwnId ? request.Id : null;
@@ -41,7 +41,7 @@ internal sealed class CallOperation : Operation
     public override async Task<Outcome?> WorkAsync()
     {
         _request.Id = IdOf(History.TaskId, History.Run.Task.RetryOf.Count);
-        var existing = await FindInFailedTasksAsync() ?? await History.SubTasks.FindUnrecordedTwinAsync(this, _request.Id) ?? await SubmitAsync();
+        var existing = await FindInFailedTasksAsync() ?? await History.Unrecorded.FindTwinAsync(this, _request.Id) ?? await SubmitAsync();
         SubTaskId = Tenant.Current.Enter(existing?.Request.Id ?? _request.Id);
         if (existing is { EndedAt: > 0 })
         {
@@ -49,7 +49,7 @@ internal sealed class CallOperation : Operation
             return found with { FoundAt = existing.EndedAt };
         }
 
-        _canSleep = _request.Capability == Question.Capability && Services.Options.SleepOnQuestions && History.CanSleep && Services.Format.TryUse(Feature.History);
+        _canSleep = _request.Capability == Question.Capability && Services.Options.SleepOnQuestions && Services.Format.TryUse(Feature.History);
         History.EndLooking(this, isNew: existing is null);
         return await ReadAsync(await Services.Tasks.WaitAsync(SubTaskId, isOpen: existing is null, Scope.Stop), wasRead: false);
     }
@@ -75,7 +75,8 @@ internal sealed class CallOperation : Operation
     }
 
     /// <param name="retries">How many tasks the parent continues.</param>
-    private string IdOf(string parentId, int retries) => _ownId is null ? TaskIds.OfCall(parentId, Slot, 1) : retries == 0 ? _ownId : TaskIds.Below(_ownId, $"retry-{retries}");
+    private string IdOf(string parentId, int retries) =>
+        _ownId is null ? TaskIds.OfCall(parentId, Slot, 1) : retries == 0 ? _ownId : TaskIds.Below(_ownId, $"retry-{retries}");
 
     /// <summary>Returns the same call of a task that the parent continues, if it was completed there. If it has failed, the new sub-task continues it.</summary>
     private async Task<TaskInfo?> FindInFailedTasksAsync()
@@ -101,12 +102,13 @@ internal sealed class CallOperation : Operation
             var submitted = await Retry.WhileUnavailableAsync(() => Services.Tasks.SubmitAsync(_request, token), Scope.Stop);
             return submitted.Existing ? await Services.FindAsync(_request.Id, token) : null;
         }
-        catch (AgentNetException refused) when (!History.IsFirstAttempt)
+        catch (AgentNetException refused) when (History.MayHaveRunBefore)
         {
             // The request may differ from the first one, for example in its deadline, or no longer fit an updated agent.
             var existing = await Services.FindAsync(_request.Id, token);
             var isKnown = Begun.HasKey || !ReferenceEquals(Record!.Begun, Begun);
-            if (existing is not null && (isKnown || refused.Code != "duplicate-id" || (_ownId is null && existing.Request.Agent == _request.Agent))) return existing;
+            var isSameCall = isKnown || refused.Code != "duplicate-id" || (_ownId is null && existing?.Request.Agent == _request.Agent);
+            if (existing is not null && isSameCall) return existing;
             throw;
         }
     }
@@ -124,7 +126,8 @@ internal sealed class CallOperation : Operation
             outcome = Read(() => ResultJson.Read(content.Span, _resultType), wasRead, What);
 
             // The answer of a conversation is not copied, so that it is gone when the conversation is deleted.
-            if (content.Length <= PayloadStore.MaxInlineSize && !AgentId.IsConversation(_request.Agent)) outcome.End.Result = UnsafeByteOperations.UnsafeWrap(content);
+            if (content.Length <= PayloadStore.MaxInlineSize && !AgentId.IsConversation(_request.Agent))
+                outcome.End.Result = UnsafeByteOperations.UnsafeWrap(content);
         }
 
         outcome.End.TaskId = SubTaskId;

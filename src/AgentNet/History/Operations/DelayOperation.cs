@@ -4,7 +4,7 @@ namespace AgentNet.History.Operations;
 internal sealed class DelayOperation : WaitOperation
 {
     public DelayOperation(TimeSpan time, string name, DateTimeOffset now)
-        : base(OperationKind.Delay, name, name == "" ? time.ToString("c") : "") => Begun.Until = (now + Limit(time)).ToUnixTimeMilliseconds();
+        : base(OperationKind.Delay, name, name == "" ? Limit(time).ToString("c") : "") => Begun.Until = (now + Limit(time)).ToUnixTimeMilliseconds();
 
     public override string SlotOf(int count) => TaskSteps.SlotOf($"delay {count}");
 

@@ -28,10 +28,13 @@ internal abstract class Operation(OperationKind kind, string name, string identi
     /// <summary>The number of entries up to its outcome.</summary>
     public int EndEntry { get; set; }
 
+    /// <summary>Whether its outcome is from this attempt.</summary>
+    public bool HasEndedNow => EndEntry > 0;
+
     /// <summary>The timestamp of its beginning.</summary>
     public long BegunAt { get; set; }
 
-    /// <summary>The number of outcomes that the code had received when it began this. Operations with the same number may be contenders of a Task.WhenAny.</summary>
+    /// <summary>The number of outcomes that the code had received before. Operations with the same number may be contenders of a Task.WhenAny.</summary>
     public int Group { get; set; }
 
     /// <summary>Whether it has no place in the stored order, so that its outcome does not wait for the end of the replay.</summary>

@@ -18,5 +18,6 @@ internal sealed class RequestOperation(string name, string hash, Type resultType
         return outcome;
     }
 
-    public override Task<Outcome> RecallAsync(OperationEnded end) => Task.FromResult(Read(() => ResultJson.Read(end.Result.Span, resultType), wasRead: true, What));
+    public override Task<Outcome> RecallAsync(OperationEnded end) =>
+        Task.FromResult(Read(() => ResultJson.Read(end.Result.Span, resultType), wasRead: true, What));
 }

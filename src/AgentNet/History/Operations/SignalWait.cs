@@ -35,6 +35,9 @@ internal sealed class SignalWait : WaitOperation
 
     public override string UntilSlotOf(string slot) => TaskSteps.SlotOf($"{slot} until");
 
+    /// <summary>A wait looks once more before it gives up.</summary>
+    public bool MustLook(long now, TimeSpan interval) => LookedAt + interval.TotalMilliseconds <= now || (Until <= now && LookedAt < Until);
+
     /// <summary>Finds out when the wait ends: at the time of a signal, or when its own time is over.</summary>
     public async Task LookAsync(long now)
     {
@@ -51,7 +54,8 @@ internal sealed class SignalWait : WaitOperation
     {
         var (token, wasTaken) = (History.CancellationToken, History.HasValue(Slot));
         string[] topics = HasOffer ? [Topic] : [];
-        var taken = await Retry.WhileUnavailableAsync(() => Services.Signals.TakeAsync(topics, History.TaskId, History.NameOf(Slot), End - _time, End, token), token);
+        var taken = await Retry.WhileUnavailableAsync(
+            () => Services.Signals.TakeAsync(topics, History.TaskId, History.NameOf(Slot), End - _time, End, token), token);
         return taken is { } signal ? Read(() => _read(signal.Deserialize<Signal>(AgentJson.Options)), wasTaken && Record!.FailedAfter is null, What) : null;
     }
 

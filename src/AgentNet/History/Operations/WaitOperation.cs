@@ -14,6 +14,7 @@ internal abstract class WaitOperation(OperationKind kind, string name, string id
     public sealed override Task<Outcome?> WorkAsync() => Task.FromResult<Outcome?>(null);
 
     /// <summary>Limits a time to the longest wait, which also stands for <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
-    public static TimeSpan Limit(TimeSpan time) =>
-        time == Timeout.InfiniteTimeSpan ? SignalRules.LongestWait : TimeSpan.FromTicks(Math.Clamp(time.Ticks, -SignalRules.LongestWait.Ticks, SignalRules.LongestWait.Ticks));
+    public static TimeSpan Limit(TimeSpan time) => time == Timeout.InfiniteTimeSpan
+        ? SignalRules.LongestWait
+        : TimeSpan.FromTicks(Math.Clamp(time.Ticks, -SignalRules.LongestWait.Ticks, SignalRules.LongestWait.Ticks));
 }
