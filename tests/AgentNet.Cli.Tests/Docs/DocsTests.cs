@@ -13,8 +13,13 @@ public sealed partial class DocsTests
         "docs/durable-code.md", "docs/retrying.md", "docs/threats.md", "docs/upgrading.md", "docs/observability/README.md", "k8s/README.md", "src/AgentNet.Agents/README.md",
     ];
 
-    // These commands run until they are stopped, or break what the others need. Each has its own tests.
-    private static readonly string[] Apart = ["agentnet node", "agentnet dev --join", "agentnet logs n1 --follow", "agentnet mcp", "agentnet kill", "agentnet restore", "agentnet audit verify --head", "agentnet connect learn", "agentnet connect --url", "agentnet clients block", "agentnet clients unblock"];
+    // These commands run until they are stopped, break what the others need, or need a task that has failed. Each has its own tests.
+    private static readonly string[] Apart =
+    [
+        "agentnet node", "agentnet dev --join", "agentnet logs n1 --follow", "agentnet mcp", "agentnet kill", "agentnet restore",
+        "agentnet audit verify --head", "agentnet connect learn", "agentnet connect --url", "agentnet clients block", "agentnet clients unblock",
+        "agentnet retry ID",
+    ];
 
     /// <summary>One network serves all pages, with the options of every `agentnet dev` that they show. README.md comes last, since it kills a node.</summary>
     [Fact]

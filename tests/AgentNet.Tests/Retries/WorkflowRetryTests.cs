@@ -46,6 +46,18 @@ public sealed class WorkflowRetryTests(WorkflowRetryTests.Node node) : IClassFix
     }
 
     [Fact]
+    public async Task A_map_with_more_items_than_one_query_returns_repeats_only_the_failed_one()
+    {
+        await FailAsync("large", ["700"], $$"""
+              - { id: list, capability: work, input: [{{string.Join(',', Enumerable.Range(0, 1200))}}] }
+              - { id: each, capability: work, map: "${stages.list.result}", input: "${item}" }
+            """);
+
+        (await Tasks.ReadAsync<int[]>((await RetryAsync("large")).Result)).ShouldBe(Enumerable.Range(0, 1200));
+        Done.ShouldBe(["700"]);
+    }
+
+    [Fact]
     public async Task From_repeats_a_stage_and_those_that_depend_on_it_once()
     {
         await FailAsync("from", ["ship"], """
