@@ -75,8 +75,9 @@ internal sealed class Network : IAsyncDisposable
 
         Environment.SetEnvironmentVariable("AgentNet__Name", "shop");
         Environment.SetEnvironmentVariable("AgentNet__Service", "shop");
+        Environment.SetEnvironmentVariable("AgentNet__Tasks__ChangedCalls", "hold");
         network._shop = await AgentNetClient.JoinAsync(
-            new Uri(network.Dashboard, "/").ToString(), net => net.AddAgent<Support>().AddAgent<Archivist>().AddAgent<Writer>().AddAgent<Postman>());
+            new Uri(network.Dashboard, "/").ToString(), net => net.AddAgent<Support>().AddAgent<Archivist>().AddAgent<Writer>().AddAgent<Postman>().AddAgent<Checkout>());
         _ = network.KeepBusyAsync();
         return network;
     }

@@ -16,6 +16,7 @@ internal sealed class Stories(Network network, Visitor visitor)
         ("a capability runs from a form", RunCapabilityAsync),
         ("a task is followed live", FollowTaskAsync),
         ("a person approves", ApproveAsync),
+        .. new RetryStories(network, visitor, pictures).All,
         ("every page is accessible", CheckAccessibilityAsync),
         .. pictures is null ? Array.Empty<(string, Func<Task>)>() : [("pictures are taken", () => TakePicturesAsync(pictures))],
         ("the page outlives its node and shows the recovery", KillNodeAsync),

@@ -8,6 +8,7 @@ using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Messages;
+using AgentNet.Retries;
 using AgentNet.Tasks;
 using Akka.Actor;
 using Microsoft.AspNetCore.Components.Authorization;
@@ -31,6 +32,8 @@ internal sealed class Operator(
     AuditLog audit,
     ILogger<Operator> logger)
 {
+    public const string RetryAction = "tasks.retry";
+
     private const string Reason = "Requested on the dashboard.";
 
     private ClaimsPrincipal? _user;
@@ -59,6 +62,9 @@ internal sealed class Operator(
     /// <summary>Notes on a task that the user submits it. Refuses a capability that the user may not use.</summary>
     public TaskRequest Submit(TaskRequest task) => task.SubmittedBy(_user);
 
+    /// <summary>Lets a retry use only the capabilities that the user may use.</summary>
+    public RetryOptions Authorize(RetryOptions retry) => retry with { Authorize = task => Submit(task) };
+
     /// <summary>Gives work to agents. Returns whether it succeeded. See <see cref="DoAsync(string, string, string, Func{Task})"/>.</summary>
     public Task<bool> UseAsync(string action, string target, string done, Func<Task> change) => DoAsync(action, target, done, change, Permission.Use);
 
@@ -66,23 +72,34 @@ internal sealed class Operator(
     /// <param name="action">The name that the API has for it, such as "agents.pause".</param>
     public Task<bool> DoAsync(string action, string target, string done, Func<Task> change) => DoAsync(action, target, done, change, Permission.Operate);
 
-    private async Task<bool> DoAsync(string action, string target, string done, Func<Task> change, Permission permission)
+    /// <summary>Makes a change and records it, but shows nothing, since it is one of many. Returns the error message, or null.</summary>
+    public async Task<string?> TryAsync(string action, string target, Func<Task> change, Permission permission = Permission.Use)
     {
         try
         {
             Require(permission);
             await change();
             audit.Record(_user, action, target, AuditEntry.Done);
-            logger.LogInformation("Dashboard: {Change}", done);
-            messages.Add(done, Severity.Success);
-            return true;
+            return null;
         }
         catch (Exception failure) when (failure is AgentNetException or DbException)
         {
             audit.Record(_user, action, target, ProblemFilter.Explain(failure)!.Code);
-            messages.Add(failure.Message, Severity.Error, options => options.RequireInteraction = true);
+            return failure.Message;
+        }
+    }
+
+    private async Task<bool> DoAsync(string action, string target, string done, Func<Task> change, Permission permission)
+    {
+        if (await TryAsync(action, target, change, permission) is { } error)
+        {
+            messages.Add(error, Severity.Error, options => options.RequireInteraction = true);
             return false;
         }
+
+        logger.LogInformation("Dashboard: {Change}", done);
+        messages.Add(done, Severity.Success);
+        return true;
     }
 
     private Task<bool> DoAsync(string action, string target, string done, Action change) => DoAsync(action, target, done, () =>

@@ -11,6 +11,7 @@ using AgentNet.Groups;
 using AgentNet.HostedWorkers;
 using AgentNet.Messaging;
 using AgentNet.People;
+using AgentNet.Retries;
 using AgentNet.Schedules;
 using AgentNet.Signals;
 using AgentNet.State;
@@ -51,7 +52,7 @@ internal sealed class DashboardApplication
     [
         typeof(ActorSystem), typeof(AgentNetOptions), typeof(GatewayOptions), typeof(Database), typeof(DescriptorStore), typeof(PayloadStore),
         typeof(AuditLog), typeof(TaskClient), typeof(AgentClient), typeof(DeadLetterClient), typeof(GroupClient), typeof(HostedWorkerClient), typeof(SharedState), typeof(ConversationClient), typeof(InboxClient),
-        typeof(ScheduleClient), typeof(SignalClient),
+        typeof(ScheduleClient), typeof(SignalClient), typeof(RetryClient),
         typeof(IConfiguration), typeof(IWebHostEnvironment), typeof(IHostEnvironment), typeof(IHostApplicationLifetime), typeof(ILoggerFactory),
         typeof(DiagnosticListener), typeof(DiagnosticSource), typeof(TimeProvider),
     ];
