@@ -31,7 +31,7 @@ public sealed class TaskStatistics
         else if (happened.AttemptEnded is { Outcome: not TaskState.Pending, Declined: false }) Totals.Retried++;
         else if (happened.LateResult is not null) Totals.LateResults++;
         else if (happened.Step is { } step && TaskStep.FindWarningCode(step.Name) is { } code) CountWarning(task?.Request.Capability ?? "", code, happened);
-        else if (happened.AttemptEnded?.Problem?.Code == Problem.Held) CountHeld(happened.TaskId);
+        else if (happened.AttemptEnded?.Problem is { Code: Problem.Held } reason) CountHeld(happened.TaskId, reason);
     }
 
     public void CountEnded(TaskInfo task, Attempt? attempt)
@@ -113,10 +113,11 @@ public sealed class TaskStatistics
         });
     }
 
-    private void CountHeld(string taskId)
+    private void CountHeld(string taskId, Problem reason)
     {
-        // A task is held right after the warning that is the reason.
-        if (Totals.Warnings.LastOrDefault(warning => warning.TaskId == taskId) is { } reason) reason.WasHeld = true;
+        // The reason begins with the message of its warning. The task has gone on after its other warnings.
+        foreach (var warning in Totals.Warnings.Where(warning => warning.TaskId == taskId))
+            warning.WasHeld |= reason.Message.StartsWith(warning.Message.TrimEnd('…'), StringComparison.Ordinal);
     }
 
     private void MoveTo(long second)

@@ -60,8 +60,8 @@ internal static class DiagnosisRules
             yield return new Finding(
                 "tasks-held", "tasks", FindingLevel.Warning, capability,
                 count == 1 ? $"A task for {capability} is held" : $"{count:N0} tasks for {capability} are held",
-                $"{(count == 1 ? "Task" : "The newest is")} {id}: {newest.Problem.Message} After an update of the program, held tasks go on by themselves. "
-                + $"`agentnet retry {id}` continues this one now.",
+                $"{(count == 1 ? "Task" : "The newest is")} {id}: {newest.Problem.Message} "
+                + $"Held tasks try again after an update of their program, or with `agentnet retry {id}`.",
                 $"agentnet tasks --held --capability {capability}");
         }
     }

@@ -63,10 +63,11 @@ public sealed class WarningTests : TaskQueueTest
     {
         var statistics = new TaskStatistics();
         statistics.Count(new TaskEvent { TaskId = "1", Step = StepOf("1", "call-changed") });
-        statistics.Count(new TaskEvent { TaskId = "2", Step = StepOf("2", "history-long") });
+        statistics.Count(new TaskEvent { TaskId = "2", Step = StepOf("1", "history-long") });
+        statistics.Count(new TaskEvent { TaskId = "1", Step = StepOf("another step", "step-name-reused") });
         statistics.Count(new TaskEvent { TaskId = "1", AttemptEnded = new AttemptEnded { Problem = new Problem(Problem.Held, "Correct 1.") } });
 
-        statistics.Totals.Warnings.Select(warning => warning.WasHeld).ShouldBe([true, false]);
+        statistics.Totals.Warnings.Select(warning => warning.WasHeld).ShouldBe([true, false, false]);
     }
 
     [Fact]

@@ -1,0 +1,95 @@
+using System.Diagnostics.Metrics;
+using AgentNet.Diagnosis;
+using AgentNet.Messages;
+using AgentNet.Tasks;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace AgentNet.Tests.Diagnosis;
+
+public sealed class NetworkDiagnosisTests : IAsyncLifetime
+{
+    private readonly TestNetwork _network = new(net => net.AddAgent<Mailer>());
+
+    private TaskClient Tasks => _network.Get<TaskClient>();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _network.DisposeAsync();
+
+    [Fact]
+    public async Task Held_tasks_are_reported_once_and_only_while_they_are_held()
+    {
+        // More than the diagnosis reads.
+        const int Count = 105;
+        var diagnosis = await StartAsync(ChangedCalls.Hold);
+        using var held = new Metric(_network.Get<IMeterFactory>(), "agentnet.tasks.held");
+
+        // The first use of a feature waits for the database, which all these tasks would do at once.
+        Tasks.CanSleep.ShouldBeTrue();
+        await Tasks.SubmitAsync([.. Enumerable.Range(1, Count).Select(number => new TaskRequest { Id = $"{number}", Capability = "mail", BatchId = "all" })]);
+        await TestNetwork.UntilAsync(() => held.Read() == Count);
+
+        var finding = (await diagnosis.FindAsync()).ShouldHaveSingleItem();
+        finding.Summary.ShouldBe($"{Count} tasks for mail are held");
+        finding.Detail.ShouldStartWith($"The newest is {Count}: The step 'send' is used twice");
+
+        await Tasks.CancelAsync(new CancelTasks { BatchId = "all" });
+        (await diagnosis.FindAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task The_mistake_of_a_task_that_has_completed_is_reported()
+    {
+        var diagnosis = await StartAsync(ChangedCalls.Warn);
+        using var warnings = new Metric(_network.Get<IMeterFactory>(), "agentnet.code.warnings");
+
+        (await Tasks.RunAsync(new TaskRequest { Id = "letters", Capability = "mail" })).State.ShouldBe(TaskState.Completed);
+
+        var finding = (await diagnosis.FindAsync()).ShouldHaveSingleItem();
+        finding.Detail.ShouldStartWith("Once, just now in task letters: The step 'send' is used twice");
+        finding.Command.ShouldBe("agentnet explain step-name-reused");
+        await TestNetwork.UntilAsync(() => warnings.Read() == 1);
+    }
+
+    private async Task<NetworkDiagnosis> StartAsync(ChangedCalls changedCalls)
+    {
+        await _network.StartNodeAsync("", ("AgentNet:Tasks:ChangedCalls", $"{changedCalls}"));
+        await TestNetwork.UntilAsync(async () => (await _network.Get<HealthCheckService>().CheckHealthAsync()).Status == HealthStatus.Healthy);
+        return new NetworkDiagnosis(_network.Get<Akka.Actor.ActorSystem>(), _network.Get<AgentNet.Registry.AgentRegistry>(), Tasks, TimeProvider.System);
+    }
+
+    [Agent("mailer")]
+    private sealed class Mailer
+    {
+        [Capability("mail")]
+        public async Task<int> MailAsync(TaskContext context) =>
+            await context.Steps.OnceAsync("send", () => Task.FromResult(1)) + await context.Steps.OnceAsync("send", () => Task.FromResult(2));
+    }
+
+    /// <summary>Reads an observable metric of one node.</summary>
+    private sealed class Metric : IDisposable
+    {
+        private readonly MeterListener _listener = new();
+        private long _sum;
+
+        public Metric(IMeterFactory node, string name)
+        {
+            _listener.InstrumentPublished = (instrument, listener) =>
+            {
+                if (instrument.Meter.Scope == node && instrument.Name == name) listener.EnableMeasurementEvents(instrument);
+            };
+            _listener.SetMeasurementEventCallback<long>((_, value, _, _) => _sum += value);
+            _listener.Start();
+        }
+
+        /// <summary>Returns the sum over all labels.</summary>
+        public long Read()
+        {
+            _sum = 0;
+            _listener.RecordObservableInstruments();
+            return _sum;
+        }
+
+        public void Dispose() => _listener.Dispose();
+    }
+}
