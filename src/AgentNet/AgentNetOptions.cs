@@ -35,6 +35,12 @@ public sealed class AgentNetOptions
     /// </summary>
     public string? Database { get; set; }
 
+    /// <summary>
+    /// The schema of the store on PostgreSQL. Each network in a database needs its own. By default an existing store stays where it is, and a new
+    /// one is created in the schema "agentnet", or in the Search Path of the connection string.
+    /// </summary>
+    public string? DatabaseSchema { get; set; }
+
     /// <summary>The name or address at which other nodes reach this one.</summary>
     public string Host { get; set; } = "127.0.0.1";
 

@@ -48,7 +48,7 @@ public sealed record NetworkInvitation(
     public void CheckStore(string storeId)
     {
         if (storeId != StoreId)
-            throw new AgentNetException("store-mismatch", "This node uses another store than the network that it is to join. Set AgentNet:Database to the database of the network.");
+            throw new AgentNetException("store-mismatch", "This node uses another store than the network that it is to join. Set AgentNet:Database and AgentNet:DatabaseSchema as they are there.");
     }
 
     /// <summary>Whether the network knows only some of this program's agents, as it does while another of its nodes starts or stops.</summary>

@@ -40,9 +40,11 @@ public sealed class Database
     internal const string WaitForLock = "PRAGMA busy_timeout = 30000";
 
     private readonly SqliteWriteQueue? _sqlite;
-    private readonly PostgresWriter? _postgres;
+    private readonly DataOptions? _sqliteOptions;
+    private readonly string _connectionString;
     private readonly ILogger _log;
     private readonly bool _isReplicated;
+    private PostgresAccess? _postgres;
 
     public Database(AgentNetOptions options)
         : this(options, NullLogger<Database>.Instance)
@@ -54,16 +56,16 @@ public sealed class Database
         (_log, _isReplicated) = (log, options.IsReplicated);
         IsPostgres = options.Database is not null && !_isReplicated;
         Path = System.IO.Path.GetFullPath(System.IO.Path.Combine(options.DataFolder, "agentnet.db"));
-        ConnectionString = IsPostgres
+        _connectionString = IsPostgres
             ? ReadPostgres(options.Database!)
             : new SqliteConnectionStringBuilder { DataSource = Path, DefaultTimeout = 30 }.ConnectionString;
-        var retry = new ConnectionRetry(log);
-        Options = IsPostgres
-            ? new DataOptions().UseConnectionString(ProviderName.PostgreSQL15, ConnectionString).UseInterceptor(new TableLock()).UseRetryPolicy(retry)
-            : new DataOptions().UseConnectionString(ProviderName.SQLiteMS, ConnectionString).UseBeforeConnectionOpened(_ => { }, YieldAsync)
-                .UseAfterConnectionOpened(connection => Execute(connection, WaitForLock));
-        if (IsPostgres) _postgres = new PostgresWriter(ConnectionString, retry);
-        else _sqlite = new SqliteWriteQueue(new SqliteWriter(ConnectionString));
+        WantedSchema = options.DatabaseSchema is "" ? null : options.DatabaseSchema;
+        if (WantedSchema is not null) PostgresSchema.CheckName(WantedSchema);
+        if (IsPostgres) return;
+
+        _sqlite = new SqliteWriteQueue(new SqliteWriter(_connectionString));
+        _sqliteOptions = new DataOptions().UseConnectionString(ProviderName.SQLiteMS, _connectionString).UseBeforeConnectionOpened(_ => { }, YieldAsync)
+            .UseAfterConnectionOpened(connection => Execute(connection, WaitForLock));
     }
 
     public bool IsPostgres { get; }
@@ -71,7 +73,17 @@ public sealed class Database
     /// <summary>Whether the database is a file that all nodes on this machine can use.</summary>
     public bool IsLocal => !IsPostgres && !_isReplicated;
 
-    public string ConnectionString { get; }
+    /// <summary>The connection string. On PostgreSQL it selects the schema of the store once the database has been used.</summary>
+    public string ConnectionString => _postgres?.Schema.ConnectionString ?? _connectionString;
+
+    /// <summary>The schema of the store on PostgreSQL. The first use asks the server.</summary>
+    internal PostgresSchema Schema => Postgres.Schema;
+
+    /// <summary>The value of <see cref="AgentNetOptions.DatabaseSchema"/>.</summary>
+    internal string? WantedSchema { get; }
+
+    /// <summary>The connection string as the settings give it.</summary>
+    internal string ConfiguredConnectionString => _connectionString;
 
     /// <summary>The store of several nodes to which this one belongs, if any.</summary>
     internal ReplicatedStore? Replicas { get; private set; }
@@ -83,13 +95,23 @@ public sealed class Database
     public string Path { get; }
 
     /// <summary>The connection options of linq2db, for AgentNet and for Akka.Persistence.Sql.</summary>
-    public DataOptions Options { get; }
+    public DataOptions Options => _sqliteOptions ?? Postgres.Options;
 
     /// <summary>The id by which nodes know that they share a store. It is empty before <see cref="Initialize"/>.</summary>
     public string StoreId { get; private set; } = "";
 
     /// <summary>The format of the stored data. It stays below <see cref="NewestFormat"/> until a node needs the newer one.</summary>
     public int Format { get; private set; }
+
+    private PostgresAccess Postgres => _postgres ?? LazyInitializer.EnsureInitialized(ref _postgres, FindPostgres);
+
+    /// <summary>Opens a connection to PostgreSQL that does not depend on the schema of the store.</summary>
+    internal static DataConnection OpenPostgres(string connectionString) => new(new DataOptions()
+        .UseConnectionString(ProviderName.PostgreSQL15, new NpgsqlConnectionStringBuilder(connectionString) { Pooling = false }.ConnectionString)
+        .UseRetryPolicy(new ConnectionRetry(NullLogger.Instance)));
+
+    /// <summary>Returns the key of one of this store's advisory locks in PostgreSQL, which all schemas of a database share.</summary>
+    internal long LockKey(int number) => (Schema.LockSpace << 32) + number;
 
     /// <summary>Translates a query without running it. linq2db needs long for the first one, and a starting node can do other work meanwhile.</summary>
     internal static void WarmUp(AgentNetOptions options)
@@ -129,7 +151,9 @@ public sealed class Database
     internal Task<int> WriteAsync(IReadOnlyList<Statement> statements, CancellationToken cancellationToken = default)
     {
         if (Replicas is not null) return Replicas.WriteAsync(statements, cancellationToken);
-        return _postgres?.WriteAsync(statements, cancellationToken) ?? Task.Run(() => _sqlite!.WriteAsync(statements, cancellationToken), cancellationToken);
+        return _sqlite is null
+            ? Postgres.Writer.WriteAsync(statements, cancellationToken)
+            : Task.Run(() => _sqlite.WriteAsync(statements, cancellationToken), cancellationToken);
     }
 
     /// <summary>Does the same as <see cref="WriteAsync"/>, but SQLite may block the caller. For small writes, a change of threads takes as long as the write.</summary>
@@ -201,11 +225,25 @@ public sealed class Database
     {
         if (!IsPostgres && Replicas is null) PrepareFile();
 
-        Tables.Update(this);
+        if (IsPostgres) UpdateSchema();
+        else Tables.Update(this);
         Format = int.Parse(FindOrAddSetting("format", $"{FirstFormat}"), CultureInfo.InvariantCulture);
         if (Format > NewestFormat)
             throw new AgentNetException("store-format", $"The store has format {Format}, and this build reads {NewestFormat}. Use the build that wrote it.");
         return FindOrAddSetting("id", Guid.NewGuid().ToString("n"));
+    }
+
+    private PostgresAccess FindPostgres()
+    {
+        var (schema, retry) = (PostgresSchema.Find(_connectionString, WantedSchema), new ConnectionRetry(_log));
+        var options = new DataOptions().UseConnectionString(ProviderName.PostgreSQL15, schema.ConnectionString).UseInterceptor(new TableLock()).UseRetryPolicy(retry);
+        return new PostgresAccess(schema, options, new PostgresWriter(schema.ConnectionString, retry));
+    }
+
+    private void UpdateSchema()
+    {
+        using var db = Open();
+        _postgres = Postgres with { Schema = Schema.Update(db) };
     }
 
     private static string ReadPostgres(string connectionString)
@@ -267,4 +305,6 @@ public sealed class Database
         connection.Open();
         Execute(connection, "PRAGMA journal_mode = WAL");
     }
+
+    private sealed record PostgresAccess(PostgresSchema Schema, DataOptions Options, PostgresWriter Writer);
 }

@@ -8,6 +8,14 @@ public sealed class DatabaseInspector(Database database)
     /// <summary>Checks the file of SQLite. Returns what is damaged, or null.</summary>
     public string? FindDamage() => database.Read(db => db.Execute<string>("PRAGMA quick_check(1)")) is not "ok" and var damage ? damage : null;
 
+    /// <summary>Returns the schema of PostgreSQL that has the store, or gets a new one.</summary>
+    /// <exception cref="AgentNetException">A node could not use that schema.</exception>
+    public string CheckSchema()
+    {
+        database.Read(PostgresCatalog.Read).Check(database.Schema.Name);
+        return database.Schema.Name;
+    }
+
     /// <summary>Whether the server is a copy of another one, so that nodes cannot write to it.</summary>
     public bool IsStandby() => database.Read(db => db.Execute<bool>("SELECT pg_is_in_recovery()"));
 

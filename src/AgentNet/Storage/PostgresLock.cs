@@ -11,21 +11,23 @@ internal sealed class PostgresLock : IDisposable
 
     private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1));
 
-    private PostgresLock(NpgsqlConnection session) => _ = KeepAsync(session);
+    private PostgresLock(NpgsqlConnection session, long key) => _ = KeepAsync(session, key);
 
-    /// <param name="connectionString">The connection string of the database.</param>
+    /// <param name="database">The database with the store.</param>
     /// <param name="formsNetwork">Whether to take the lock only if no other node holds it.</param>
-    public static PostgresLock? TryTake(string connectionString, bool formsNetwork)
+    public static PostgresLock? TryTake(Database database, bool formsNetwork)
     {
+        var key = database.LockKey(Store);
+
         // A pool would keep the lock of a closed connection until it reuses the connection.
-        var session = new NpgsqlConnection(new NpgsqlConnectionStringBuilder(connectionString) { Pooling = false }.ConnectionString);
+        var session = new NpgsqlConnection(new NpgsqlConnectionStringBuilder(database.ConnectionString) { Pooling = false }.ConnectionString);
         new ConnectionRetry(NullLogger.Instance).Execute(session.Open);
 
         // A session does not block itself, so it can take the shared lock before it releases the exclusive one.
         var isTaken = formsNetwork
-            ? Ask(session, "pg_try_advisory_lock") && Ask(session, "pg_try_advisory_lock_shared") && Ask(session, "pg_advisory_unlock")
-            : Ask(session, "pg_try_advisory_lock_shared");
-        if (isTaken) return new PostgresLock(session);
+            ? Ask(session, "pg_try_advisory_lock", key) && Ask(session, "pg_try_advisory_lock_shared", key) && Ask(session, "pg_advisory_unlock", key)
+            : Ask(session, "pg_try_advisory_lock_shared", key);
+        if (isTaken) return new PostgresLock(session, key);
 
         session.Dispose();
         return null;
@@ -33,13 +35,13 @@ internal sealed class PostgresLock : IDisposable
 
     public void Dispose() => _timer.Dispose();
 
-    private static bool Ask(NpgsqlConnection session, string function)
+    private static bool Ask(NpgsqlConnection session, string function, long key)
     {
-        using var command = new NpgsqlCommand($"SELECT {function}({Store})", session);
+        using var command = new NpgsqlCommand($"SELECT {function}({key})", session);
         return (bool)command.ExecuteScalar()!;
     }
 
-    private async Task KeepAsync(NpgsqlConnection session)
+    private async Task KeepAsync(NpgsqlConnection session, long key)
     {
         await using var _ = session;
         var isHeld = true;
@@ -48,7 +50,7 @@ internal sealed class PostgresLock : IDisposable
             try
             {
                 if (!isHeld) await session.OpenAsync();
-                await using var command = new NpgsqlCommand(isHeld ? "SELECT true" : $"SELECT pg_try_advisory_lock_shared({Store})", session);
+                await using var command = new NpgsqlCommand(isHeld ? "SELECT true" : $"SELECT pg_try_advisory_lock_shared({key})", session);
                 isHeld = (bool)(await command.ExecuteScalarAsync())!;
             }
             catch (DbException)

@@ -11,8 +11,9 @@ internal static class PostgresTools
     // These variables would lead the tools to another database than the nodes use. Npgsql reads all others too.
     private static readonly string[] OnlyForTools = ["PGSERVICE", "PGHOSTADDR", "PGDATABASE"];
 
+    /// <returns>The output of the program.</returns>
     /// <exception cref="IOException">The program failed. The message is its output.</exception>
-    public static void Run(string program, string connectionString, params string[] arguments)
+    public static string Run(string program, string connectionString, params string[] arguments)
     {
         var settings = new NpgsqlConnectionStringBuilder(connectionString);
         if (FindUnsupported(settings) is { } name)
@@ -21,7 +22,7 @@ internal static class PostgresTools
         var folder = Directory.CreateTempSubdirectory("agentnet-");
         try
         {
-            var start = new ProcessStartInfo(program, arguments) { RedirectStandardError = true };
+            var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
             foreach (var variable in OnlyForTools) start.Environment.Remove(variable);
             foreach (var (variable, value) in Translate(settings, FindAuthorities(settings, folder.FullName)))
             {
@@ -29,9 +30,10 @@ internal static class PostgresTools
             }
 
             using var process = Process.Start(start)!;
+            var output = process.StandardOutput.ReadToEndAsync();
             var errors = process.StandardError.ReadToEnd();
             process.WaitForExit();
-            if (process.ExitCode != 0) throw new IOException(errors.Trim());
+            return process.ExitCode == 0 ? output.GetAwaiter().GetResult() : throw new IOException(errors.Trim());
         }
         catch (Win32Exception missing)
         {

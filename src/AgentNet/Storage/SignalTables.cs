@@ -13,7 +13,7 @@ internal sealed class SignalTables(Database database)
 
     // On PostgreSQL, a wait and a signal that are stored at the same time would not see each other. Signals of different topics need not wait for
     // each other. SQLite has one writer at a time anyway.
-    private Statement[] LockWaits => database.IsPostgres ? [$"SELECT pg_advisory_xact_lock(2)"] : [];
+    private Statement[] LockWaits => database.IsPostgres ? [$"SELECT pg_advisory_xact_lock({database.LockKey(2)})"] : [];
 
     /// <summary>Returns the numbers of sleeping tasks for which there is a signal. A task that waits for several signals can be in the list more than once.</summary>
     public static IQueryable<long> FindWaking(DataConnection db) =>
@@ -55,7 +55,7 @@ internal sealed class SignalTables(Database database)
     /// <summary>Marks the tasks that get a new signal: all that wait for it, or the one that waits for the longest time.</summary>
     internal IEnumerable<Statement> Mark(SignalRow signal)
     {
-        if (database.IsPostgres) yield return $"SELECT pg_advisory_xact_lock_shared(2), pg_advisory_xact_lock(3, hashtext({signal.Topic}))";
+        if (database.IsPostgres) yield return $"SELECT pg_advisory_xact_lock_shared({database.LockKey(2)}), pg_advisory_xact_lock(3, hashtext({signal.Topic}))";
         yield return signal.ForAll > 0
             ? (Statement)$"UPDATE signal_waits SET signal = {signal.Id} WHERE topic = {signal.Topic}"
             : $"UPDATE signal_waits SET signal = {signal.Id} WHERE topic = {signal.Topic} AND task_number = (SELECT MIN(task_number) FROM signal_waits WHERE topic = {signal.Topic} AND signal = '')";

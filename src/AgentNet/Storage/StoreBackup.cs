@@ -1,11 +1,11 @@
 using System.Data.Common;
-using LinqToDB.Data;
+using System.Text.RegularExpressions;
 using Microsoft.Data.Sqlite;
 
 namespace AgentNet.Storage;
 
 /// <summary>Copies a store into one file and back, and verifies the copy.</summary>
-public static class StoreBackup
+public static partial class StoreBackup
 {
     /// <summary>Copies the store as it is at one moment. Nodes may use it meanwhile.</summary>
     public static void Create(Database database, string target)
@@ -13,12 +13,13 @@ public static class StoreBackup
         if (!database.IsPostgres && !File.Exists(database.Path))
             throw new AgentNetException("store-unavailable", $"There is no store {database.Path}. Name its folder with --data.");
         RefuseExisting(target);
+        var tables = database.IsPostgres ? ListTables(database) : [];
 
         Write(target, unfinished =>
         {
             if (database.IsPostgres)
             {
-                PostgresTools.Run("pg_dump", database.ConnectionString, "--format=custom", $"--file={unfinished}");
+                PostgresTools.Run("pg_dump", database.ConnectionString, ["--format=custom", $"--file={unfinished}", .. tables.Select(table => $"--table={table}")]);
 
                 // Verifies the backup by reading all of it.
                 PostgresTools.Run("pg_restore", database.ConnectionString, "--file=/dev/null", unfinished);
@@ -55,14 +56,45 @@ public static class StoreBackup
         });
     }
 
+    private static List<string> ListTables(Database database)
+    {
+        try
+        {
+            return database.Schema.HasStore
+                ? database.Read(database.Schema.ListTables)
+                : throw new AgentNetException("store-unavailable", $"The schema '{database.Schema.Name}' has no store. Check AgentNet:Database and AgentNet:DatabaseSchema.");
+        }
+        catch (DbException error)
+        {
+            throw new AgentNetException("store-unavailable", $"The database cannot be opened: {error.Message}", error);
+        }
+    }
+
     private static void RestorePostgres(string backup, Database database)
     {
         try
         {
-            if (database.Read(db => db.Execute<long>("SELECT count(*) FROM information_schema.tables WHERE table_name = 'settings' AND table_schema = current_schema()")) > 0)
-                throw new AgentNetException("store-exists", "AgentNet:Database has a store already, which is not overwritten. Name an empty database.");
+            if (database.Schema.HasStore)
+            {
+                throw new AgentNetException(
+                    "store-exists", $"AgentNet:Database has a store already in the schema '{database.Schema.Name}', which is not overwritten. Name another database.");
+            }
 
+            var contents = PostgresTools.Run("pg_restore", database.ConnectionString, "--list", backup);
+            var schemas = StoreEntry().Matches(contents).Select(entry => entry.Groups["schema"].Value).ToList();
+            var schema = schemas.Contains(database.Schema.Name) ? database.Schema.Name : schemas.FirstOrDefault() ?? throw new IOException("it contains no store.");
+
+            // pg_restore cannot rename a schema, and the nodes must find the store afterwards.
+            using var db = Database.OpenPostgres(database.ConfiguredConnectionString);
+            var catalog = PostgresCatalog.Read(db);
+            if (schema != database.Schema.Name && (database.WantedSchema is not null || schema != catalog.CurrentSchema))
+                throw new IOException($"its store belongs in the schema '{schema}', not in '{database.Schema.Name}'. Set AgentNet:DatabaseSchema to '{schema}'.");
+            catalog.Check(schema);
+
+            // Backups of earlier builds contain the whole database, and create their schemas themselves.
+            if (!contents.Contains($" SCHEMA - {schema} ")) PostgresSchema.Create(db, catalog, schema);
             PostgresTools.Run("pg_restore", database.ConnectionString, "--single-transaction", "--exit-on-error", "--no-owner", "--dbname=", backup);
+            PostgresSchema.AssignLockSpace(db, catalog, schema);
         }
         catch (Exception error) when (error is IOException or DbException)
         {
@@ -112,4 +144,8 @@ public static class StoreBackup
         connection.Open();
         return connection;
     }
+
+    // A line of `pg_restore --list`. Few applications have a table of this name, and every store has.
+    [GeneratedRegex(@"^\d+; \d+ \d+ TABLE (?!DATA )(?<schema>.+) descriptors ", RegexOptions.Multiline)]
+    private static partial Regex StoreEntry();
 }

@@ -13,9 +13,10 @@ public sealed class StoreLock(Database database) : IDisposable
     {
         if (TryTake(formsNetwork)) return;
 
-        var store = database.IsPostgres ? "the database" : Path.GetDirectoryName(database.Path);
+        var store = database.IsPostgres ? $"the schema '{database.Schema.Name}' of the database" : Path.GetDirectoryName(database.Path);
+        var setting = database.IsPostgres ? "DatabaseSchema" : "DataFolder";
         throw new AgentNetException(
-            "store-in-use", $"Another network uses {store}. Join it with --join and the address of one of its nodes, such as http://localhost:8080, or choose another AgentNet:DataFolder.");
+            "store-in-use", $"Another network uses {store}. Join it with --join and the address of one of its nodes, such as http://localhost:8080, or choose another AgentNet:{setting}.");
     }
 
     /// <returns>False if other nodes use the store. They may be forming a network at this moment.</returns>
@@ -24,7 +25,7 @@ public sealed class StoreLock(Database database) : IDisposable
         _lock = database switch
         {
             { Replicas: not null } => ReplicaLock.TryTake(database, formsNetwork),
-            { IsPostgres: true } => PostgresLock.TryTake(database.ConnectionString, formsNetwork),
+            { IsPostgres: true } => PostgresLock.TryTake(database, formsNetwork),
             _ => TryTakeFile(formsNetwork),
         };
         if (formsNetwork && IsTaken) new NodeStore(database).Clear();

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using LinqToDB;
 using LinqToDB.Data;
 using LinqToDB.Mapping;
@@ -151,7 +152,14 @@ internal static class Tables
             CONSTRAINT PK_snapshot PRIMARY KEY (persistence_id, sequence_number));
         """;
 
-    /// <summary>Creates the tables, columns and indexes that do not exist yet.</summary>
+    /// <summary>The columns that each table has in all versions, also for the tables of Akka's journal.</summary>
+    public static ILookup<string, string> FirstColumns => Parsed.Columns;
+
+    public static IEnumerable<string> Names => FirstColumns.Select(table => table.Key);
+
+    public static IEnumerable<string> IndexNames => Parsed.Indexes;
+
+    /// <summary>Creates the tables, columns and indexes that do not exist yet in SQLite.</summary>
     public static void Update(Database database)
     {
         if (database.Replicas is not null)
@@ -163,12 +171,18 @@ internal static class Tables
         // Nodes that start at the same time do this one after the other.
         using var db = database.Open();
         using var transaction = db.BeginTransaction();
-        db.Execute(Translate(Create));
-        foreach (var column in FindMissingColumns(db, database.IsPostgres)) db.Execute(Translate(column));
-        db.Execute(CreateIndexes);
+        Update(db, isPostgres: false);
         transaction.Commit();
+    }
 
-        string Translate(string sql) => database.IsPostgres ? sql.Replace("INTEGER", "BIGINT").Replace("BLOB", "BYTEA") : sql;
+    /// <summary>Creates the tables, columns and indexes that do not exist yet, in the transaction of the caller.</summary>
+    public static void Update(DataConnection db, bool isPostgres)
+    {
+        db.Execute(Translate(Create));
+        foreach (var column in FindMissingColumns(db, isPostgres)) db.Execute(Translate(column));
+        db.Execute(CreateIndexes);
+
+        string Translate(string sql) => isPostgres ? sql.Replace("INTEGER", "BIGINT").Replace("BLOB", "BYTEA") : sql;
     }
 
     private static void UpdateReplicas(Database database)
@@ -217,6 +231,20 @@ internal static class Tables
     /// <inheritdoc cref="FindSetting"/>
     public static Task<string?> FindSettingAsync(this DataConnection db, string name, CancellationToken cancellationToken) =>
         db.ExecuteAsync<string?>(SelectSetting, cancellationToken, new DataParameter("name", name));
+
+    /// <summary>The names in the statements above. Only PostgreSQL needs them, so they are read on first use.</summary>
+    private static class Parsed
+    {
+        public static readonly ILookup<string, string> Columns = (
+            from table in Regex.Matches(Create + CreateJournal, @"TABLE IF NOT EXISTS (\w+)(\([^;]+);")
+            from column in Regex.Matches(table.Groups[2].Value, @"[(,]\s*([a-z_0-9]+) [A-Z]")
+            select (Table: table.Groups[1].Value, Name: column.Groups[1].Value))
+            .Except(AddedColumns.Select(added => (added.Table, Name: added.Column)))
+            .ToLookup(column => column.Table, column => column.Name);
+
+        public static readonly string[] Indexes =
+            [.. Regex.Matches(CreateIndexes + CreateJournal, @"INDEX IF NOT EXISTS (\w+)").Select(index => index.Groups[1].Value)];
+    }
 }
 
 /// <summary>A task that has ended or sleeps. The columns beside <see cref="Info"/> are for searching.</summary>

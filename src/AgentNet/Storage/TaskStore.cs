@@ -177,7 +177,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     public async Task<int> CountAsync(FindTasks query, CancellationToken cancellationToken = default) =>
         CanMatch(query) ? await database.ReadAsync(db => Filter(db, query).CountAsync(cancellationToken)) : 0;
 
-    /// <summary>Returns the size of the whole database on disk, in bytes.</summary>
+    /// <summary>Returns the size of the store on disk, in bytes.</summary>
     public async Task<long> GetSizeAsync(CancellationToken cancellationToken = default)
     {
         if (!database.IsPostgres)
@@ -186,7 +186,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
             return new[] { database.Path, database.Path + "-wal" }.Select(path => new FileInfo(path)).Where(file => file.Exists).Sum(file => file.Length);
         }
 
-        return await database.ReadAsync(db => db.ExecuteAsync<long>("SELECT pg_database_size(current_database())", cancellationToken));
+        const string Sum = "SELECT COALESCE(SUM(pg_total_relation_size(to_regclass(name))), 0)::bigint FROM unnest(@names) AS name";
+        return await database.ReadAsync(db => db.ExecuteAsync<long>(Sum, cancellationToken, new DataParameter("names", Tables.Names.ToArray())));
     }
 
     /// <summary>Whether the store can contain the texts of a query. PostgreSQL fails if a query contains characters that it cannot store.</summary>

@@ -15,7 +15,7 @@ internal static class LostRowsStory
     public static async Task RunAsync(Stage stage)
     {
         var cluster = stage.Cluster;
-        await using var database = new NpgsqlConnection(cluster.Store.Database + ";Pooling=false");
+        await using var database = new NpgsqlConnection(cluster.Store.Database + ";Pooling=false;Search Path=agentnet");
         await database.OpenAsync();
         var refused = stage.NextId();
         await ExecuteAsync(database, $"ALTER TABLE tasks ADD CONSTRAINT story CHECK (id <> '{refused}')");

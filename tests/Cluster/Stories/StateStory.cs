@@ -47,7 +47,7 @@ internal static class StateStory
     private static async Task ExpectStoredAsync(string database, string key)
     {
         await using var source = NpgsqlDataSource.Create(database + ";Pooling=false");
-        await using var command = source.CreateCommand($"SELECT COUNT(*) FROM state WHERE id LIKE '%{key}%'");
+        await using var command = source.CreateCommand($"SELECT COUNT(*) FROM agentnet.state WHERE id LIKE '%{key}%'");
         await TestCluster.UntilAsync("another node has stored what its writer could not", TimeSpan.FromSeconds(30), async () => await command.ExecuteScalarAsync() is > 0L);
     }
 

@@ -42,6 +42,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("failover", FailoverStory.RunAsync),
         new("lost-rows", LostRowsStory.RunAsync),
         new("backup", BackupStory.RunAsync),
+        new("shared-database", SharedDatabaseStory.RunAsync),
         new("bootstrap", BootstrapStory.RunAsync),
         new("wear", WearStory.RunAsync, IsLong: true),
         new("orders", OrdersStory.RunAsync, IsLong: true),

@@ -20,6 +20,10 @@ internal static class DatabaseChecks
         {
             return [Finding.Wrong("database", failure.Message, database.IsPostgres ? "Start it, or correct AgentNet:Database." : "Make the store anew from a backup: agentnet restore FILE.")];
         }
+        catch (AgentNetException refused)
+        {
+            return [Finding.Wrong("database", refused.Message, "A node with these settings would not start.")];
+        }
     }
 
     /// <param name="settings">As they hold for a node's connection, with where each comes from.</param>
@@ -47,7 +51,7 @@ internal static class DatabaseChecks
         if (database.IsStandby())
             return [Finding.Wrong("database", "PostgreSQL is a standby, which nodes cannot write to", "Name the primary in AgentNet:Database; or all servers, with Target Session Attributes=primary.")];
 
-        return Judge(database.GetSettings(), database.CountStandbys()).Prepend(Finding.Ok("database", "PostgreSQL answers")).ToList();
+        return Judge(database.GetSettings(), database.CountStandbys()).Prepend(Finding.Ok("database", $"PostgreSQL answers, schema {database.CheckSchema()}")).ToList();
     }
 
     private static IEnumerable<Finding> CheckPayloads(Database database, AgentNetOptions options)

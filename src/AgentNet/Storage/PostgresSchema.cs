@@ -1,0 +1,124 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using LinqToDB.Data;
+using Npgsql;
+
+namespace AgentNet.Storage;
+
+/// <summary>The schema of a PostgreSQL database that contains the store, or will. Applications and other networks may use the same database.</summary>
+/// <param name="ConnectionString">The connection string whose queries find the tables of this schema.</param>
+/// <param name="LockSpace">Distinguishes the advisory locks of this store. It is 0 for the first store of a database, whose locks earlier builds take too.</param>
+internal sealed partial record PostgresSchema(string Name, string ConnectionString, bool HasStore, long LockSpace)
+{
+    public const string DefaultName = "agentnet";
+
+    private const string LockSetting = "lock-space";
+    private const string TableSetting = "table ";
+
+    /// <summary>Refuses a name that would need quotes, or that belongs to PostgreSQL.</summary>
+    public static void CheckName(string name)
+    {
+        if (!NamePattern().IsMatch(name))
+        {
+            throw new AgentNetException(
+                "invalid-setting", $"'AgentNet:DatabaseSchema' cannot be '{name}'. Use 1 to 63 lowercase letters, digits and '_', and do not begin with a digit or pg_.");
+        }
+    }
+
+    /// <summary>Finds the store, or the place for a new one. It changes nothing.</summary>
+    /// <param name="wanted">The value of AgentNet:DatabaseSchema.</param>
+    public static PostgresSchema Find(string connectionString, string? wanted)
+    {
+        using var db = Database.OpenPostgres(connectionString);
+        var catalog = PostgresCatalog.Read(db);
+        var name = catalog.Choose(wanted, schema => FindLockSpace(db, schema) == 0);
+        var hasStore = catalog.HasStore(name);
+        var path = name == catalog.CurrentSchema ? connectionString : WithSearchPath(connectionString, name);
+        var lockSpace = (hasStore ? FindLockSpace(db, name) : 0) ?? throw new AgentNetException(
+            "store-unavailable", $"The user of AgentNet:Database may not read the store in the schema '{name}'. For another network, set AgentNet:DatabaseSchema.");
+        return new PostgresSchema(name, path, hasStore, lockSpace);
+    }
+
+    /// <summary>Creates the schema, tables, columns and indexes that do not exist yet.</summary>
+    /// <exception cref="AgentNetException">The schema cannot be created, or another program has a table in it whose name the store needs.</exception>
+    public PostgresSchema Update(DataConnection db)
+    {
+        // Nodes that start at the same time do this one after the other.
+        using var transaction = db.BeginTransaction();
+        db.Execute("SELECT pg_advisory_xact_lock(1)");
+        var catalog = PostgresCatalog.Read(db);
+        catalog.Check(Name);
+        Create(db, catalog, Name);
+        if (db.Execute<string?>("SELECT current_schema()::text") != Name)
+        {
+            throw new AgentNetException(
+                "store-unavailable",
+                $"The connection does not use the schema '{Name}'. Grant USAGE on it. If a connection pooler drops the options of connections, "
+                + $"give the nodes a user of their own, and run: ALTER ROLE NAME SET search_path = {Name}");
+        }
+
+        Tables.Update(db, isPostgres: true);
+        if (!catalog.HasStore(Name)) AssignLockSpace(db, catalog, Name);
+
+        // A backup by an earlier build must also contain the tables that it does not know.
+        db.Execute(
+            "INSERT INTO settings(name, value) SELECT unnest(@names), '' ON CONFLICT DO NOTHING",
+            new DataParameter("names", Tables.Names.Select(table => TableSetting + table).ToArray()));
+        var updated = this with { HasStore = true, LockSpace = ReadLockSpace(db, Name) };
+        transaction.Commit();
+        return updated;
+    }
+
+    /// <summary>Returns the tables of the store, each with its schema and in quotes. Some may not exist yet.</summary>
+    public List<string> ListTables(DataConnection db) =>
+    [
+        .. db.Query<string>($"SELECT name FROM settings WHERE name LIKE '{TableSetting}%'").Select(name => name[TableSetting.Length..])
+            .Union(Tables.Names).Select(table => $"{Quote(Name)}.{Quote(table)}"),
+    ];
+
+    // Even with IF NOT EXISTS, the statement needs the right to create schemas.
+    public static void Create(DataConnection db, PostgresCatalog catalog, string name)
+    {
+        if (!catalog.Schemas.Contains(name)) db.Execute($"CREATE SCHEMA {Quote(name)}");
+    }
+
+    /// <summary>Gives a store that was just created or restored its own advisory locks, if the database has another store.</summary>
+    public static void AssignLockSpace(DataConnection db, PostgresCatalog catalog, string name)
+    {
+        db.Execute($"DELETE FROM {Quote(name)}.settings WHERE name = '{LockSetting}'");
+        if (!catalog.Schemas.Any(other => other != name && catalog.HasStore(other))) return;
+
+        db.Execute(
+            $"INSERT INTO {Quote(name)}.settings(name, value) SELECT '{LockSetting}', oid::text FROM pg_namespace WHERE nspname::text = @name",
+            new DataParameter("name", name));
+    }
+
+    /// <summary>Returns null if the store belongs to another user.</summary>
+    private static long? FindLockSpace(DataConnection db, string name)
+    {
+        try
+        {
+            return ReadLockSpace(db, name);
+        }
+        catch (PostgresException refused) when (refused.SqlState == PostgresErrorCodes.InsufficientPrivilege)
+        {
+            return null;
+        }
+    }
+
+    private static long ReadLockSpace(DataConnection db, string name) =>
+        long.Parse(db.Execute<string?>($"SELECT value FROM {Quote(name)}.settings WHERE name = '{LockSetting}'") ?? "0", CultureInfo.InvariantCulture);
+
+    // The path has no second schema, so a query for a missing table cannot find that of an application.
+    private static string WithSearchPath(string connectionString, string name)
+    {
+        var settings = new NpgsqlConnectionStringBuilder(connectionString) { SearchPath = null };
+        settings.Options += $" -c search_path={name}";
+        return settings.ConnectionString;
+    }
+
+    private static string Quote(string name) => $"\"{name.Replace("\"", "\"\"")}\"";
+
+    [GeneratedRegex(@"^(?!pg_|information_schema\z)[a-z_][a-z0-9_]{0,62}\z")]
+    private static partial Regex NamePattern();
+}
