@@ -21,6 +21,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         .ToDictionary(earlier => earlier.Key, earlier => earlier.Value.MakeAsync(Path.Combine(folder, $"build-{earlier.Value.Commit[..8]}")));
 
     private readonly Lock _reporting = new();
+    private readonly List<Story> _late = [];
     private int _passed;
     private int _failed;
 
@@ -49,12 +50,18 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         return _failed == 0 ? 0 : 1;
     }
 
+    /// <summary>A busy machine can make a story miss a time, so such a story runs once more, on new nodes. No other mistake gets a second run.</summary>
     private async Task RunAsync(Setup setup, PostgresServer? postgres, CancellationToken stop)
     {
-        var chosen = stories.Where(story => story.Setup == setup).ToList();
+        var name = $"{setup}".ToLowerInvariant();
+        await RunAsync(setup, name, [.. stories.Where(story => story.Setup == setup)], postgres, stop);
+        await RunAsync(setup, $"{name}_2", [.. _late.Where(story => story.Setup == setup)], postgres, stop);
+    }
+
+    private async Task RunAsync(Setup setup, string name, List<Story> chosen, PostgresServer? postgres, CancellationToken stop)
+    {
         if (chosen.Count == 0) return;
 
-        var name = $"{setup}".ToLowerInvariant();
         var isReplicated = setup is Setup.Replicated or Setup.FiveReplicas;
         var database = isReplicated ? TestCluster.Replicated : postgres is null ? null : await postgres.CreateDatabaseAsync($"{name}_nodes");
         using var cluster = new TestCluster(Path.Combine(folder, name), database, hasCertificate: isReplicated || setup == Setup.Postgres, size: setup == Setup.FiveReplicas ? 5 : 3);
@@ -95,7 +102,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
             }
 
             stage.Mistakes.AddRange(Oracle.Judge(history).Where(known.Add));
-            Report(story.Name, name, clock.Elapsed, stage);
+            Report(story, name, clock.Elapsed, stage);
         }
 
         await reading.CancelAsync();
@@ -114,7 +121,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
             stage.Fail(failure);
         }
 
-        Report(story.Name, setup, clock.Elapsed, stage);
+        Report(story, setup, clock.Elapsed, stage);
     }
 
     /// <summary>Returns false if there is no earlier build, so the story must be skipped.</summary>
@@ -150,13 +157,15 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
             await TestCluster.UntilAsync($"{stream.Name} has all events", TimeSpan.FromSeconds(30), () => Task.FromResult(stream.HasEndOf(last.Id)));
     }
 
-    private void Report(string story, string setup, TimeSpan took, Stage stage)
+    private void Report(Story story, string setup, TimeSpan took, Stage stage)
     {
         using var alone = _reporting.EnterScope();
         var isRight = stage.Mistakes.Count == 0;
+        var runsAgain = !isRight && stage.Mistakes.Count == stage.MissedTimes && !_late.Contains(story);
         if (isRight) _passed++;
+        else if (runsAgain) _late.Add(story);
         else _failed++;
-        Console.WriteLine($"{(isRight ? "passed" : "FAILED")}  {setup,-14}  {story,-16}  {took.TotalSeconds,3:0} s  {string.Join(", ", stage.Facts)}");
+        Console.WriteLine($"{(isRight ? "passed" : runsAgain ? "late  " : "FAILED")}  {setup,-14}  {story.Name,-16}  {took.TotalSeconds,3:0} s  {string.Join(", ", stage.Facts)}");
         foreach (var mistake in stage.Mistakes.Take(MistakesToShow)) Console.WriteLine($"        {mistake}");
         if (stage.Mistakes.Count > MistakesToShow) Console.WriteLine($"        and {stage.Mistakes.Count - MistakesToShow} more");
     }

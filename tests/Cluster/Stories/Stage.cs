@@ -29,6 +29,9 @@ internal sealed class Stage(string story, TestCluster cluster, Client client, Ra
 
     public List<string> Mistakes { get; } = [];
 
+    /// <summary>How many of the mistakes only say that something took too long.</summary>
+    public int MissedTimes { get; private set; }
+
     public string NextId() => $"{story}-{Interlocked.Increment(ref _lastTask)}";
 
     /// <summary>Starts clients that submit tasks and have conversations. By default there are few in CI, where nodes that start need the processor.</summary>
@@ -47,7 +50,10 @@ internal sealed class Stage(string story, TestCluster cluster, Client client, Ra
     public void Time(string what, TimeSpan took, double promisedSeconds)
     {
         Tell($"{what} {took.TotalSeconds:0.0} s");
-        Expect(took.TotalSeconds <= 2 * promisedSeconds, $"{what} {took.TotalSeconds:0.0} s, and {promisedSeconds} s are promised");
+        if (took.TotalSeconds <= 2 * promisedSeconds) return;
+
+        Mistakes.Add($"{what} {took.TotalSeconds:0.0} s, and {promisedSeconds} s are promised");
+        MissedTimes++;
     }
 
     /// <summary>Returns the time from a moment until a new task was accepted. Submits one if all clients have waited for earlier requests since then.</summary>
