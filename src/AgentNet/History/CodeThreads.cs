@@ -14,9 +14,14 @@ internal sealed class CodeThreads(TimeProvider clock)
     // Code that computes for longer must not stop its parallel branches.
     private static readonly TimeSpan MaxExclusiveTime = TimeSpan.FromMilliseconds(250);
 
+    [ThreadStatic]
+    private static int _ownVisits;
+
     private readonly List<Visit> _visits = [];
 
-    /// <summary>Safe without a lock for a thread that asks about itself.</summary>
+    /// <summary>Whether this thread is in the code of any task. It needs no lock, so the network's own threads never wait for one.</summary>
+    public static bool IsCurrentInAny => _ownVisits > 0;
+
     public bool IsEmpty => _visits.Count == 0;
 
     public bool HasCurrent => FindCurrent() is not null;
@@ -30,13 +35,24 @@ internal sealed class CodeThreads(TimeProvider clock)
     /// <param name="cause">The operation whose outcome the thread delivers. It then leaves when the delivery returns.</param>
     public void Enter(Operation? cause = null)
     {
-        if (FindCurrent() is not { } visit) _visits.Add(visit = new Visit(Thread.CurrentThread, cause));
+        if (FindCurrent() is not { } visit)
+        {
+            _visits.Add(visit = new Visit(Thread.CurrentThread, cause));
+            _ownVisits++;
+        }
+
         visit.Since = clock.GetTimestamp();
         visit.BlockedSince = null;
     }
 
     /// <summary>Returns whether the thread was in the code and has left it now.</summary>
-    public bool Leave(bool endsDelivery) => FindCurrent() is { } visit && (endsDelivery || visit.Cause is null) && _visits.Remove(visit);
+    public bool Leave(bool endsDelivery)
+    {
+        if (FindCurrent() is not { } visit || (visit.Cause is not null && !endsDelivery)) return false;
+
+        _ownVisits--;
+        return _visits.Remove(visit);
+    }
 
     /// <summary>Whether a thread keeps the next outcome waiting. One that is blocked, as in Task.Result, does not.</summary>
     public bool IsAnyRunning()

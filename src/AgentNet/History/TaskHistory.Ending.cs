@@ -38,6 +38,7 @@ internal sealed partial class TaskHistory
         if (_waitsForSteps) await _left.Task;
         if (mustWrite) await WriteAsync();
         Dispose();
+        if (Pause is { Result.Sleeps: true }) await RaiseFormatAsync();
         await _reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         if (_error is not null) ExceptionDispatchInfo.Throw(_error);
@@ -76,6 +77,9 @@ internal sealed partial class TaskHistory
             _left.TrySetResult();
         }
     }
+
+    /// <summary>The first task that sleeps changes the format of the store. That blocks, so it must not happen under the lock.</summary>
+    private Task RaiseFormatAsync() => Retry.WhileUnavailableAsync(() => Task.FromResult(Services.Format.TryUse(Feature.Sleep)), CancellationToken);
 
     private AttemptPause Postpone(string reason) => new(Clock.GetUtcNow(), new AttemptResult { Problem = new Problem(TaskPostponedException.Code, reason) });
 

@@ -37,7 +37,7 @@ internal sealed partial class TaskHistory
         Append(new HistoryEntry { Held = $"{warning.Code} {warning.Subject}" });
 
         // Earlier versions cannot release a task, so it tries again by itself while they run.
-        var until = Clock.GetUtcNow() + (Services.Format.TryUse(Feature.History) ? SignalRules.LongestWait : TimeSpan.FromMinutes(1));
+        var until = Clock.GetUtcNow() + (Services.Format.CanUse(Feature.History) ? SignalRules.LongestWait : TimeSpan.FromMinutes(1));
         Pause = new AttemptPause(until, new AttemptResult { Sleeps = CanSleep, Problem = new Problem(Problem.Held, $"{warning.Message} ({warning.Code})") });
         _waitsForSteps = true;
         Close();

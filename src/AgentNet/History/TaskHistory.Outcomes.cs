@@ -20,7 +20,7 @@ internal sealed partial class TaskHistory
     /// <summary>Called when a thread leaves the code of the task.</summary>
     public void LeaveCode()
     {
-        if (_threads.IsEmpty) return;
+        if (!CodeThreads.IsCurrentInAny) return;
 
         lock (_lock)
             if (_threads.Leave(endsDelivery: false) && HasPendingWork) Kick();

@@ -17,11 +17,10 @@ internal sealed partial class TaskHistory
     private bool _isCatchingUp;
     private bool _hasQuestions;
 
-    /// <summary>Whether all nodes know tasks that sleep.</summary>
-    public bool CanSleep => Services.Tasks.CanSleep;
-
     /// <summary>Whether a lone wait throws when the task falls asleep. Otherwise the code is left where it is, as with several waits.</summary>
     public bool ThrowsToSleep { get; set; } = true;
+
+    private bool CanSleep => Services.Format.CanUse(Feature.Sleep);
 
     /// <summary>Reports that a call's sub-task had not ended before this attempt.</summary>
     /// <param name="isNew">Whether it did not even exist. The code has then passed the point that earlier attempts have reached.</param>

@@ -30,6 +30,9 @@ public sealed class StoreFormat(ActorSystem system, Database database)
         return true;
     }
 
+    /// <summary>Returns the same as <see cref="TryUse"/>, but never writes to the store. Call that before the feature is used.</summary>
+    internal bool CanUse(int feature) => database.Format >= feature || !FindBelow(feature).Any();
+
     [Obsolete("Name what is used: Require(Feature.Budgets).")]
     public void RequireNewest() => Require(Feature.Budgets);
 

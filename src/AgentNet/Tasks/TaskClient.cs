@@ -210,9 +210,6 @@ public sealed partial class TaskClient(
         foreach (var some in taskIds.Chunk(ErasedAtOnce)) await AskAsync<TasksErased>(new EraseTasks { Ids = { some } }, cancellationToken);
     }
 
-    /// <summary>Whether all nodes know tasks that sleep.</summary>
-    internal bool CanSleep => format.TryUse(Feature.Sleep);
-
     /// <summary>Adds a step of an attempt to the task's history, if all nodes can read it.</summary>
     internal async Task RecordAsync(AttemptId attempt, TaskStep step, CancellationToken cancellationToken)
     {
