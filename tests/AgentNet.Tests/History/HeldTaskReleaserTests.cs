@@ -1,7 +1,9 @@
 using AgentNet.Agents;
+using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
+using Microsoft.Extensions.Hosting;
 
 namespace AgentNet.Tests.History;
 
@@ -20,7 +22,13 @@ public sealed class HeldTaskReleaserTests : IAsyncLifetime
 
     private TaskClient Tasks => _network.Get<TaskClient>();
 
-    public Task InitializeAsync() => _network.StartNodeAsync();
+    public async Task InitializeAsync()
+    {
+        await _network.StartNodeAsync();
+
+        // The first node only holds the tasks. Its own start must not wake them again at some moment of the test.
+        await _network.Get<IEnumerable<IHostedService>>().OfType<HeldTaskReleaser>().Single().StopAsync(default);
+    }
 
     public async Task DisposeAsync() => await _network.DisposeAsync();
 
