@@ -33,7 +33,7 @@ public sealed partial class TaskQueue
     public void Apply(TaskEvent happened)
     {
         _lastEventAt = happened.At;
-        _statistics.Count(happened);
+        _statistics.Count(happened, happened.Step is null ? null : _open.GetValueOrDefault(happened.TaskId));
         if (happened.CoordinatorStarted is { } started) Start(started);
         else if (happened.Submitted is { } request) Open(new OpenTask(new TaskInfo { Request = request, Number = ++_lastNumber, SubmittedAt = happened.At }));
         else if (happened.LateResult is not null) KeepLateResult(happened);

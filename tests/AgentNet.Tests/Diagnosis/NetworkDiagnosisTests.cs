@@ -24,8 +24,6 @@ public sealed class NetworkDiagnosisTests : IAsyncLifetime
         var diagnosis = await StartAsync(ChangedCalls.Hold);
         using var held = new Metric(_network.Get<IMeterFactory>(), "agentnet.tasks.held");
 
-        // The first use of a feature waits for the database, which all these tasks would do at once.
-        Tasks.CanSleep.ShouldBeTrue();
         await Tasks.SubmitAsync([.. Enumerable.Range(1, Count).Select(number => new TaskRequest { Id = $"{number}", Capability = "mail", BatchId = "all" })]);
         await TestNetwork.UntilAsync(() => held.Read() == Count);
 
@@ -47,6 +45,7 @@ public sealed class NetworkDiagnosisTests : IAsyncLifetime
 
         var finding = (await diagnosis.FindAsync()).ShouldHaveSingleItem();
         finding.Detail.ShouldStartWith("Once, just now in task letters: The step 'send' is used twice");
+        finding.Subject.ShouldBe("mail");
         finding.Command.ShouldBe("agentnet explain step-name-reused");
         await TestNetwork.UntilAsync(() => warnings.Read() == 1);
     }
