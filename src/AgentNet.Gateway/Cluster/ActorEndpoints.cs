@@ -36,17 +36,19 @@ internal static class ActorEndpoints
         var members = HostsOf(region, system);
         return new RegionResource(region, await Task.WhenAll(members.Select(async member =>
         {
-            var shards = (await AskAsync<ShardRegionStats>(system, member, region, GetShardRegionStats.Instance, cancellationToken))?.Stats;
+            var shards = (await AskAsync<ShardRegionStats>(system, member, [region], GetShardRegionStats.Instance, cancellationToken))?.Stats;
             return new RegionHostResource(NodeId.NameOf(member), member.Equals(members[0]), shards?.Count, shards?.Values.Sum());
         })));
     }
 
     private static async Task<EntityResource> LocateAsync(string region, string id, ActorSystem system, CancellationToken stop)
     {
+        // The list of all conversations of a node may not fit a frame, so the node is asked for this one.
+        var shard = new AgentMessageExtractor().ShardId(id);
         var found = await Task.WhenAll(HostsOf(region, system).Select(async member =>
         {
-            var state = await AskAsync<CurrentShardRegionState>(system, member, region, GetShardRegionState.Instance, stop);
-            return state?.Shards.FirstOrDefault(shard => shard.EntityIds.Contains(id)) is { } shard ? new EntityResource(id, shard.ShardId, NodeId.NameOf(member)) : null;
+            var entity = await AskAsync<ActorIdentity>(system, member, [region, Uri.EscapeDataString(shard), Uri.EscapeDataString(id)], new Identify(id), stop);
+            return entity?.Subject is null ? null : new EntityResource(id, shard, NodeId.NameOf(member));
         }));
         return found.FirstOrDefault(entity => entity is not null)
             ?? throw new AgentNetException("unknown-agent", $"No agent '{id}' runs in the region {region}. A conversation starts with its next message.");
@@ -70,12 +72,12 @@ internal static class ActorEndpoints
     }
 
     // A region only knows the shards of its own node, and a proxy for the region of another program answers no queries.
-    private static async Task<T?> AskAsync<T>(ActorSystem system, Member member, string region, object query, CancellationToken cancellationToken)
+    private static async Task<T?> AskAsync<T>(ActorSystem system, Member member, string[] names, object query, CancellationToken cancellationToken)
         where T : class
     {
         try
         {
-            var path = new RootActorPath(member.Address) / "system" / "sharding" / region;
+            var path = new RootActorPath(member.Address) / "system" / "sharding" / names;
             return await system.ActorSelection(path).Ask<T>(query, AnswerTimeout, cancellationToken);
         }
         catch (AskTimeoutException)

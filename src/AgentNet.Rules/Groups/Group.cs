@@ -1,9 +1,16 @@
+using AgentNet.Tenants;
+
 namespace AgentNet.Messages;
 
 /// <summary>The rules of a group: which changes are allowed, and their effects.</summary>
 public sealed partial class Group
 {
     private const int MaxHistory = 200;
+    private const int MaxCapabilities = 1000;
+
+    // With its history, a group must fit a frame, see node.conf. So must a page of groups.
+    private const int MaxMemberBytes = 2 << 20;
+    private const int MaxPageBytes = 1 << 20;
 
     public bool HasEnded => EndedAt > 0;
 
@@ -15,11 +22,44 @@ public sealed partial class Group
     {
         GroupChange.Created when group is not null && (group.HasEnded || group.Purpose != wanted.Reason || !group.Capabilities.Equals(wanted.Capabilities)) =>
             new Problem("duplicate-id", $"There is {(group.HasEnded ? "an ended" : "another")} group '{group.Id}'. Choose another name."),
+        GroupChange.Created when group is null && wanted.Reason.Length > Texts.MaxLength =>
+            new Problem("invalid-request", $"The purpose has {wanted.Reason.Length} characters. Use at most {Texts.MaxLength}."),
+        GroupChange.Created when group is null && wanted.Capabilities.Count > MaxCapabilities =>
+            new Problem("invalid-request", $"The group would require {wanted.Capabilities.Count} capabilities. Name at most {MaxCapabilities}."),
         GroupChange.Created => null,
         _ when group is null => Unknown(wanted.GroupId),
         GroupChange.Joined when group.HasEnded => new Problem("group-ended", $"The group '{group.Id}' has ended. Create another one."),
+        GroupChange.Joined when group.Members.Sum(member => member.CalculateSize()) > MaxMemberBytes && !group.HasMember(wanted.AgentId) =>
+            new Problem("payload-too-large", $"The group '{group.Id}' is full, with {group.Members.Count} members. Create another one."),
         _ => null,
     };
+
+    /// <summary>Returns the groups that a request asks for, by name and without their histories.</summary>
+    internal static AllGroups Find(IEnumerable<Group> groups, GetGroups query)
+    {
+        var (found, bytes) = (new AllGroups(), 0);
+        var wanted = groups.Where(group => (query.Tenant == "" || TenantId.TenantOf(group.Id) == query.Tenant) && string.CompareOrdinal(group.Id, query.AfterId) > 0);
+        foreach (var group in wanted.OrderBy(group => group.Id, StringComparer.Ordinal))
+        {
+            var answer = group.ToAnswer();
+            answer.History.Clear();
+            bytes += answer.CalculateSize();
+            found.IsCut = query.HasAfterId && bytes > MaxPageBytes && found.Groups.Count > 0;
+            if (found.IsCut) break;
+            found.Groups.Add(answer);
+        }
+
+        return found;
+    }
+
+    /// <summary>Returns a copy that fits a message. Earlier versions have stored texts of any length.</summary>
+    internal Group ToAnswer()
+    {
+        var answer = Clone();
+        answer.Purpose = Texts.Shorten(Purpose);
+        foreach (var happened in answer.History) happened.ShortenReason();
+        return answer;
+    }
 
     /// <summary>Whether a requested change has already happened. Clients may repeat requests.</summary>
     public bool Knows(GroupEvent wanted) => wanted.Change switch

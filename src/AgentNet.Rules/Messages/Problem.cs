@@ -2,13 +2,10 @@ namespace AgentNet.Messages;
 
 public sealed partial class Problem
 {
-    // Problems are sent and stored with every attempt, and an exception can contain a whole page. The log has the full text.
-    private const int MaxMessageLength = 10_000;
-
     /// <param name="code">A stable code that programs can check.</param>
-    /// <param name="message">What happened, and what to do.</param>
+    /// <param name="message">What happened, and what to do. It is shortened, since an exception can contain a whole page.</param>
     public Problem(string code, string message)
-        : this() => (Code, Message) = (code, message.Length <= MaxMessageLength ? message : $"{message.AsSpan(0, MaxMessageLength)}...");
+        : this() => (Code, Message) = (code, Texts.Shorten(message));
 
     /// <summary>The code for tasks that are nested too deeply. A retry does not help.</summary>
     internal const string TooDeep = "too-deep";

@@ -8,6 +8,7 @@ public sealed class TaskStatistics
 {
     private const int Minute = 60;
     private const int MaxWarnings = 50;
+    private const int MaxRows = 10_000;   // of agents, and of capabilities: both lists must fit one frame
     private const int MaxWarningLength = 1000;
 
     private readonly long[] _endedBySecond = new long[Minute];
@@ -79,7 +80,9 @@ public sealed class TaskStatistics
     {
         var running = open.Where(task => task.Attempt is not null).CountBy(nameOf).ToDictionary();
         var queued = open.Where(task => task is { Attempt: null, IsAsleep: false }).CountBy(nameOf).ToDictionary();
-        foreach (var name in known.Keys.Union(running.Keys).Union(queued.Keys).Where(name => name != "").Order(StringComparer.Ordinal))
+        var busiest = known.Keys.Union(running.Keys).Union(queued.Keys).Where(name => name != "")
+            .OrderByDescending(name => running.GetValueOrDefault(name) + queued.GetValueOrDefault(name)).Take(MaxRows);
+        foreach (var name in busiest.Order(StringComparer.Ordinal))
         {
             var work = known.GetValueOrDefault(name) ?? new Work();
             yield return new WorkStatistics

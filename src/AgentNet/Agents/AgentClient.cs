@@ -3,6 +3,9 @@ namespace AgentNet.Agents;
 /// <summary>Pauses, restarts, moves and scales agents, from any node. An agent is "greeter-1", or "greeter" for all of them.</summary>
 public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, AgentCatalog catalog, DescriptorStore descriptors, StoreFormat format, SharedState state)
 {
+    // Sharding places agents one after the other. With more at once, the last ones would time out while they wait for their turn.
+    private const int BatchSize = 50;
+
     private static readonly TimeSpan TimeToMove = TimeSpan.FromSeconds(30);
 
     /// <summary>Gives an agent no new tasks until it is resumed, also after a restart. Its running tasks go on.</summary>
@@ -22,8 +25,8 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
     {
         var agents = Find(agent);
         foreach (var worker in agents.Where(one => one.IsWorker)) await state.SetFieldAsync(WorkerClient.StatusKey, worker.Id, status, durable: true, cancellationToken: cancellationToken);
-        await Task.WhenAll(agents.Select(one => regions.CommandAsync<AgentStatusSet>(
-            new SetAgentStatus { AgentId = one.Id, Status = status, Reason = reason }, cancellationToken)));
+        await ForEachAsync(agents, one => regions.CommandAsync<AgentStatusSet>(
+            new SetAgentStatus { AgentId = one.Id, Status = status, Reason = Texts.Shorten(reason, Texts.MaxReasonLength) }, cancellationToken));
         return agents;
     }
 
@@ -45,11 +48,11 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
     {
         var agents = FindOnNodes(agent);
         if (force) await StopAttemptsAsync(agents, cancellationToken);
-        await Task.WhenAll(agents.Select(async one =>
+        await ForEachAsync(agents, async one =>
         {
             await regions.CommandAsync<AgentRestarting>(new RestartAgent { AgentId = one.Id }, cancellationToken);
             await regions.CommandAsync<AgentHealth>(new GetHealth { AgentId = one.Id }, cancellationToken);
-        }));
+        });
         return agents;
     }
 
@@ -68,7 +71,7 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
         if (target.Status != MemberStatus.Up || !registry.IsReachable(id) || (await regions.GetDrainedNodesAsync(cancellationToken)).Contains(id))
             throw new AgentNetException("node-unavailable", $"{node} takes no agents now: it is starting, drained, leaving or cannot be reached. `agentnet cluster` shows which nodes are up.");
 
-        await Task.WhenAll(agents.Select(one => regions.CommandAsync<AgentStatusSet>(new PlaceAgent { AgentId = one.Id, Node = id }, cancellationToken)));
+        await ForEachAsync(agents, one => regions.CommandAsync<AgentStatusSet>(new PlaceAgent { AgentId = one.Id, Node = id }, cancellationToken));
         if (!await registry.WaitUntilAsync(() => FindElsewhere() is null, TimeToMove, cancellationToken) && FindElsewhere() is { } missing)
             throw new AgentNetException("no-answer", $"{missing.Id} has not arrived at {node} yet. It moves as soon as all nodes can be reached; see `agentnet cluster`.");
         return FindOnNodes(agent);
@@ -100,8 +103,13 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
         var agents = registry.View.GetPool(pool).ToList();
         var status = agents.Select(agent => agent.Status).Distinct().ToList() is [AgentStatus.Inactive or AgentStatus.Maintenance] ? agents[0].Status : AgentStatus.Active;
         var added = Enumerable.Range(1, size).Skip(registry.View.SizeOf(pool)).Select(number => $"{pool}-{number}");
-        return Task.WhenAll(added.Select(id => regions.CommandAsync<AgentStatusSet>(new SetAgentStatus { AgentId = id, Status = status, Reason = "like the rest of its pool" }, cancellationToken)));
+        return ForEachAsync(added, id => regions.CommandAsync<AgentStatusSet>(
+            new SetAgentStatus { AgentId = id, Status = status, Reason = "like the rest of its pool" }, cancellationToken));
     }
+
+    /// <summary>Sends a command to each agent, to a limited number at a time.</summary>
+    private static Task ForEachAsync<T>(IEnumerable<T> agents, Func<T, Task> command) =>
+        Parallel.ForEachAsync(agents, new ParallelOptions { MaxDegreeOfParallelism = BatchSize }, async (agent, _) => await command(agent));
 
     /// <summary>Returns the last health checks of an agent, the oldest first; none if its class has no health check.</summary>
     public async Task<IReadOnlyList<HealthChecked>> GetHealthAsync(string agent, CancellationToken cancellationToken = default) =>

@@ -30,6 +30,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         Receive<List<Start>>(StartAll);
         Receive<Progressed>(progressed =>
         {
+            progressed.Progress.Shorten();
             progressed.Progress.Details = payloads.Seal(progressed.TaskId, progressed.Progress.Details);
             Note(progressed.TaskId, attempt => attempt.Progress = progressed.Progress);
         });

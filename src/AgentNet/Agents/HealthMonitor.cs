@@ -57,7 +57,7 @@ public sealed class HealthMonitor : ReceiveActor, IWithTimers
             At = at,
             IsHealthy = result.Status != HealthStatus.Unhealthy,
             Duration = (long)Stopwatch.GetElapsedTime(started).TotalMilliseconds,
-            Description = result.Description ?? "",
+            Description = Texts.Shorten(result.Description ?? "", Texts.MaxReasonLength),
         };
     }
 

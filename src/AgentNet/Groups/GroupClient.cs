@@ -32,9 +32,20 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
         Tenant.Current.Leave(await AskAsync<Group>(new GetGroup { GroupId = Tenant.Current.Enter(id) }, cancellationToken));
 
     /// <summary>All groups by name, without their histories.</summary>
-    public async Task<IReadOnlyList<Group>> GetAllAsync(CancellationToken cancellationToken = default) =>
-        [.. (await AskAsync<AllGroups>(new GetGroups(), cancellationToken)).Groups
-            .Where(group => Tenant.Current.Includes(group.Id)).Select(Tenant.Current.Leave).OrderBy(group => group.Id, StringComparer.Ordinal)];
+    public async Task<IReadOnlyList<Group>> GetAllAsync(CancellationToken cancellationToken = default)
+    {
+        var (tenant, groups) = (Tenant.Current, new List<Group>());
+        AllGroups page;
+        do
+        {
+            page = await AskAsync<AllGroups>(new GetGroups { Tenant = tenant.Name, AfterId = groups.LastOrDefault()?.Id ?? "" }, cancellationToken);
+            groups.AddRange(page.Groups);
+        }
+        while (page.IsCut);
+
+        // A manager of an earlier version answers with the groups of all tenants, in any order.
+        return [.. groups.Where(group => tenant.Includes(group.Id)).Select(tenant.Leave).OrderBy(group => group.Id, StringComparer.Ordinal)];
+    }
 
     /// <summary>Sends a message to all members but the sender, and waits for their replies. The reply of a member that failed has a <see cref="AgentReply.Problem"/>.</summary>
     public async Task<IReadOnlyList<AgentReply>> SendAsync(

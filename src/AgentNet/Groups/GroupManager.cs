@@ -32,13 +32,8 @@ public sealed class GroupManager : ReceivePersistentActor, IWithTimers
         Recover<GroupEvent>(Apply);
 
         Command<GroupEvent>(Change);
-        Command<GetGroup>(query => Sender.Tell(_groups.TryGetValue(query.GroupId, out var group) ? group.Clone() : Group.Unknown(query.GroupId)));
-        Command<GetGroups>(_ =>
-        {
-            var all = ToSnapshot();
-            foreach (var group in all.Groups) group.History.Clear();
-            Sender.Tell(all);
-        });
+        Command<GetGroup>(query => Sender.Tell(_groups.TryGetValue(query.GroupId, out var group) ? group.ToAnswer() : Group.Unknown(query.GroupId)));
+        Command<GetGroups>(query => Sender.Tell(Group.Find(_groups.Values, query)));
         Command<Check>(_ =>
         {
             var expired = clock.GetUtcNow().Subtract(options.Tasks.Retention).ToUnixTimeMilliseconds();
@@ -82,14 +77,14 @@ public sealed class GroupManager : ReceivePersistentActor, IWithTimers
         }
         else if (group?.Knows(wanted) == true)
         {
-            Sender.Tell(group.Clone());
+            Sender.Tell(group.ToAnswer());
         }
         else
         {
             // An agent that joins by itself may provide a missing capability.
             if (wanted.Change == GroupChange.Joined && _registry.View.Find(wanted.AgentId) is { } agent)
                 wanted.Capabilities.Add(group!.FindGaps().Intersect(agent.Capabilities).Take(1));
-            Record(wanted, () => Sender.Tell(_groups[wanted.GroupId].Clone()));
+            Record(wanted, () => Sender.Tell(_groups[wanted.GroupId].ToAnswer()));
         }
     }
 
@@ -148,7 +143,7 @@ public sealed class GroupManager : ReceivePersistentActor, IWithTimers
         var invitation = new GroupEvent { GroupId = group.Id, Change = GroupChange.Joined, AgentId = able.Id, Capabilities = { capability } };
         _invitations.Add(invitation);
         using var tenant = Tenant.Use(TenantId.TenantOf(group.Id));
-        _messages.AskAsync<bool>(able.Id, GroupInvitation.MessageType, new GroupInvitation(Tenant.Current.Leave(group.Id), group.Purpose, capability), InvitationTimeout).PipeTo(
+        _messages.AskAsync<bool>(able.Id, GroupInvitation.MessageType, new GroupInvitation(Tenant.Current.Leave(group.Id), Texts.Shorten(group.Purpose), capability), InvitationTimeout).PipeTo(
             Self,
             success: accepts => new Answered(invitation, accepts ? GroupChange.Joined : GroupChange.Refused),
             failure: error => new Answered(invitation, error is AgentNetException { Code: "no-answer" } ? null : GroupChange.Refused, error.Message));
@@ -157,6 +152,7 @@ public sealed class GroupManager : ReceivePersistentActor, IWithTimers
     private void Record(GroupEvent happened, Action? then = null)
     {
         happened.At = _clock.GetUtcNow().ToUnixTimeMilliseconds();
+        happened.ShortenReason();
         Persist(happened, _ =>
         {
             Apply(happened);

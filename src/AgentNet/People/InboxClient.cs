@@ -3,7 +3,7 @@ namespace AgentNet.People;
 /// <summary>Lists and answers the questions that agents ask people, on any node.</summary>
 public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> coordinator)
 {
-    private const int MaxQuestions = 1000;
+    private const int BatchSize = 100;
 
     // A program may set a deadline beyond the calendar, which means "never".
     private static readonly long LastTime = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
@@ -17,14 +17,20 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
 
     private async Task<IReadOnlyList<OpenQuestion>> FindAsync(FindTasks query, CancellationToken cancellationToken)
     {
-        (query.Capability, query.Limit) = (Question.Capability, MaxQuestions);
+        (query.Capability, query.Limit) = (Question.Capability, int.MaxValue);
         query.States.Add(TaskState.Pending);
-        var questions = await tasks.FindAsync(query, cancellationToken);
+        var found = new List<OpenQuestion>();
+        foreach (var some in (await tasks.FindAsync(query, cancellationToken)).Reverse().Chunk(BatchSize)) found.AddRange(await DescribeAsync(some, cancellationToken));
+        return found;
+    }
+
+    private async Task<OpenQuestion[]> DescribeAsync(TaskInfo[] questions, CancellationToken cancellationToken)
+    {
         var parents = questions.Select(question => question.Request.ParentId).Where(id => id != "").Distinct().ToList();
         var asking = parents.Count == 0
             ? []
             : (await tasks.FindAsync(new FindTasks { Ids = { parents }, Limit = parents.Count }, cancellationToken)).ToDictionary(task => task.Request.Id);
-        return [.. await Task.WhenAll(questions.Reverse().Select(async task =>
+        return await Task.WhenAll(questions.Select(async task =>
         {
             var (request, question) = (task.Request, await ReadAsync(task, cancellationToken));
             return new OpenQuestion(
@@ -35,7 +41,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
                 request.ParentId == "" ? null : request.ParentId,
                 DateTimeOffset.FromUnixTimeMilliseconds(task.SubmittedAt),
                 request.Deadline == 0 || request.Deadline > LastTime ? null : DateTimeOffset.FromUnixTimeMilliseconds(request.Deadline));
-        }))];
+        }));
     }
 
     /// <summary>Answers a question. Only the first answer counts: later ones fail with question-closed.</summary>

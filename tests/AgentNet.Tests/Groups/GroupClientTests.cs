@@ -23,6 +23,31 @@ public sealed class GroupClientTests
     }
 
     [Fact]
+    public async Task Long_texts_are_limited_and_the_list_has_all_groups()
+    {
+        await using var network = await TestNetwork.StartAsync(nodes: 1, AddAgents);
+        var groups = network.Get<GroupClient>();
+        (await Should.ThrowAsync<AgentNetException>(groups.CreateAsync("long", new string('x', 10_001)))).Code.ShouldBe("invalid-request");
+        var ids = Enumerable.Range(10, 40).Select(number => $"g{number}").ToList();
+        await Task.WhenAll(ids.Select(id => groups.CreateAsync(id, new string('語', 10_000))));
+
+        (await groups.GetAllAsync()).Select(group => group.Id).ShouldBe(ids);
+        (await groups.EndAsync("g10", new string('x', 100_000))).History[^1].Reason.Length.ShouldBe(1003);
+    }
+
+    [Fact]
+    public void A_page_of_groups_is_filtered_and_fits_a_frame_even_if_earlier_versions_have_stored_long_purposes()
+    {
+        var purpose = new string('x', 1_500_000);
+        List<Group> all = [new() { Id = "a~mine" }, .. Enumerable.Range(100, 500).Select(number => new Group { Id = $"b~{number}", Purpose = purpose })];
+
+        Group.Find(all, new GetGroups { Tenant = "a", AfterId = "" }).Groups.ShouldHaveSingleItem().Id.ShouldBe("a~mine");
+        var page = Group.Find(all, new GetGroups { Tenant = "b", AfterId = "b~100" });
+        (page.Groups[0].Id, page.IsCut).ShouldBe(("b~101", true));
+        page.CalculateSize().ShouldBeLessThan(2 << 20);
+    }
+
+    [Fact]
     public async Task A_collaboration_replaces_whom_it_loses_and_survives_a_restart()
     {
         await using var network = await TestNetwork.StartAsync(nodes: 1, AddAgents);

@@ -33,6 +33,15 @@ public sealed class InboxTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_oldest_question_stays_in_an_inbox_of_any_size()
+    {
+        var ids = Enumerable.Range(0, 1100).Select(number => $"q{number}").ToList();
+        await _network.Get<TaskClient>().SubmitAsync(ids.ConvertAll(id => new TaskRequest { Id = id, Capability = Question.Capability, Input = Payload.FromObject(new Question("Go?")) }));
+
+        (await Inbox.GetAsync()).Select(question => question.Id).ShouldBe(ids);
+    }
+
+    [Fact]
     public async Task A_second_answer_is_told_the_first()
     {
         await _network.Get<TaskClient>().SubmitAsync(new TaskRequest { Capability = "send", Input = Payload.FromObject("1 mail") });
