@@ -94,6 +94,10 @@ public sealed record StageResource(string Id, string? Name, StageState State, in
     /// <summary>The signal for which the stage waits, such as "payment/17".</summary>
     public string? Signal { get; init; }
 
+    /// <summary>The limit for which further tasks of the stage wait.</summary>
+    public string? WaitsFor { get; init; }
+
     public static StageResource Of(StageStatus stage) => new(
-        stage.Id, stage.Name.OrNull(), stage.State, stage.Total, stage.Completed, stage.Failed, stage.Running, stage.Problem) { Until = stage.Until, Signal = stage.Signal };
+        stage.Id, stage.Name.OrNull(), stage.State, stage.Total, stage.Completed, stage.Failed, stage.Running, stage.Problem)
+    { Until = stage.Until, Signal = stage.Signal, WaitsFor = stage.WaitsFor };
 }

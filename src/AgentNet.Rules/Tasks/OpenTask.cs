@@ -34,6 +34,9 @@ public sealed class OpenTask(TaskInfo info)
     /// <summary>The name of the workers that must continue the task, since others would not understand what is remembered. Null for any agent.</summary>
     internal string? Worker => Info.Memory?.Worker;
 
+    /// <summary>Why and when there was no room for its last sub-task. It is not stored: the task submits that sub-task again.</summary>
+    internal (string Message, long At)? Refusal { get; set; }
+
     /// <summary>The resources that the task needs on the node that runs it.</summary>
     internal IReadOnlyList<ResourceAmount> Needs { get; } = ResourceAmount.ReadAll(info.Request.Needs);
 

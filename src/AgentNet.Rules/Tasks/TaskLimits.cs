@@ -75,11 +75,15 @@ internal sealed class TaskLimits(TaskOptions options, IReadOnlyDictionary<string
         foreach (var (tenant, count) in added.CountBy(request => TenantId.TenantOf(request.Id)))
         {
             if (_tenants.Find(tenant)?.MaxOpen * factor is { } max && _openByTenant.GetValueOrDefault(tenant) + _storedSleepers.GetValueOrDefault(tenant) is var open && open + count > max)
-                return new Problem("tenant-full", $"Tenant '{tenant}' has {open} open tasks, and its limit is {max}. No task was accepted. Submit again when some have ended.");
+                return new Problem("tenant-full", $"Tenant '{tenant}' has {open} open tasks, and its limit is {max}. {Advise(count, max)}");
         }
 
         return null;
     }
+
+    /// <summary>Returns what to do about tasks for which there is no room.</summary>
+    internal static string Advise(int count, long max) =>
+        count > max ? $"No task was accepted. Submit the {count} tasks in smaller batches." : "No task was accepted. Submit again when some have ended.";
 
     private string Explain(Limited full, string name, string setting) =>
         $"{name} has reached its limit of running tasks, {MaxOf(full)}. To allow more, raise AgentNet:{setting}.";

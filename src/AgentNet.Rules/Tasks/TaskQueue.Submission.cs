@@ -5,6 +5,9 @@ namespace AgentNet.Tasks;
 /// <summary>Submission of tasks.</summary>
 public sealed partial class TaskQueue
 {
+    // A task that waits for room submits its sub-task again every few seconds.
+    private const int RefusalLifetimeMs = 5000;
+
     /// <summary>Accepts all tasks or none. A repeated request gets the state of the first one.</summary>
     public Problem? Submit(SubmitTasks submission, out TasksSubmitted answer)
     {
@@ -28,7 +31,11 @@ public sealed partial class TaskQueue
             answer.Tasks.Add(new SubmittedTask { Id = request.Id, State = known?.State ?? TaskState.Pending, Existing = known is not null });
         }
 
-        if (CheckRoom(added) is { } full) return full;
+        var full = CheckRoom(added, submission.CanWait);
+        foreach (var request in added.Values)
+            if (request.ParentId != "") _open[request.ParentId].Refusal = full is null ? null : (full.Message, Now);
+        if (full is not null) return full;
+
         List<TaskRequest> sorted = [.. added.Values];
         if (sorted.Exists(request => request.Dependencies.Count > 0) && SortByDependencies(added, ended, sorted) is { } wrong) return wrong;
 
@@ -42,6 +49,9 @@ public sealed partial class TaskQueue
         Waiting.ServeFreed(TryAssign);
         return null;
     }
+
+    private string? ExplainRefusal(OpenTask task) =>
+        task is { Attempt: not null, Refusal: var (message, at) } && Now - at < RefusalLifetimeMs ? $"There is no room for its next sub-task. {message}" : null;
 
     private bool IsSame(EndedTask known, TaskRequest request)
     {
@@ -67,7 +77,7 @@ public sealed partial class TaskQueue
         return CheckDepth(parent, request);
     }
 
-    private Problem? CheckRoom(Dictionary<string, TaskRequest> added)
+    private Problem? CheckRoom(Dictionary<string, TaskRequest> added, bool canWait)
     {
         // Sub-tasks have a higher limit: if they were refused, their parents could not finish, and the queue would stay full.
         if (added.Count == 0) return null;
@@ -77,11 +87,11 @@ public sealed partial class TaskQueue
             return new Problem("too-many-sleeping", $"{_limits.StoredSleeperCount} tasks sleep, and the limit is {options.MaxSleeping}. No task was accepted. Submit tasks that start soon, or raise AgentNet:Tasks:MaxSleeping.");
 
         var isForOthers = added.Values.All(request => request.ParentId != "");
-        var factor = isForOthers ? 2L : 1;
+        var factor = isForOthers && !canWait ? 2L : 1;
         var max = factor * options.MaxOpen;
         return _open.Count + added.Count - later <= max || added.Count == later
             ? _limits.CheckOpen(added.Values, factor)
-            : new Problem("queue-full", $"{_open.Count} tasks are open, and the limit is {max}. No task was accepted. Try again later.");
+            : new Problem("queue-full", $"{_open.Count} tasks are open, and the limit is {max}. {TaskLimits.Advise(added.Count - later, max)}");
     }
 
     /// <summary>Sorts the tasks so that each one comes after its dependencies.</summary>

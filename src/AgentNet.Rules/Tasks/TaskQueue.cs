@@ -130,8 +130,12 @@ public sealed partial class TaskQueue(
         _open.TryGetValue(attempt.TaskId, out var task) && attempt.Token.Equals(task.Attempt?.Token) ? task : null;
 
     /// <summary>Explains the limit or resource for which a task waits. Returns null if it does not wait for one.</summary>
-    public string? ExplainWait(string taskId) =>
-        _open.GetValueOrDefault(taskId) is { Attempt: null, OpenDependencies: 0, IsQuestion: false } task && task.Info.RetryAt <= Now ? _limits.Explain(task) ?? _agents.ExplainNeeds(task) : null;
+    public string? ExplainWait(string taskId) => _open.GetValueOrDefault(taskId) switch
+    {
+        null => null,
+        { Attempt: null, OpenDependencies: 0, IsQuestion: false } task when task.Info.RetryAt <= Now => _limits.Explain(task) ?? _agents.ExplainNeeds(task),
+        var task => ExplainRefusal(task),
+    };
 
     public OpenTask? FindOpen(string taskId) => _open.GetValueOrDefault(taskId);
 

@@ -34,7 +34,11 @@ public sealed partial class TaskClient(
         (await SubmitAsync([task], cancellationToken))[0];
 
     /// <summary>Submits a batch, of which all tasks are accepted or none. They may depend on each other.</summary>
-    public async Task<IReadOnlyList<SubmittedTask>> SubmitAsync(IReadOnlyCollection<TaskRequest> tasks, CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<SubmittedTask>> SubmitAsync(IReadOnlyCollection<TaskRequest> tasks, CancellationToken cancellationToken = default) =>
+        SubmitAsync(tasks, canWait: false, cancellationToken);
+
+    /// <param name="canWait">Whether these sub-tasks are refused at the usual limit of open tasks, instead of twice that.</param>
+    internal async Task<IReadOnlyList<SubmittedTask>> SubmitAsync(IReadOnlyCollection<TaskRequest> tasks, bool canWait, CancellationToken cancellationToken)
     {
         using var span = Tracing.Start("submit", tasks.Count == 1 ? tasks.First().Capability : "batch", ActivityKind.Producer, tasks.FirstOrDefault()?.TraceParent ?? "");
         var tenant = Tenant.Current;
@@ -48,7 +52,7 @@ public sealed partial class TaskClient(
         foreach (var task in requests) await StoreInputAsync(task, cancellationToken);
         try
         {
-            var submission = new SubmitTasks { Tasks = { requests } };
+            var submission = new SubmitTasks { Tasks = { requests }, CanWait = canWait };
             var size = submission.CalculateSize();
             if (size > MaxBatchBytes)
                 throw new AgentNetException("batch-too-large", $"The batch has {size} bytes, and the limit is {MaxBatchBytes}. Submit it in parts.");

@@ -14,7 +14,9 @@ internal sealed class StageRun
     private JsonArray? _items;
     private int _submitted;
     private int _failed;
+    private int _unsent;
     private Problem? _problem;
+    private Problem? _refusal;
 
     public StageRun(string runId, Stage stage) => (_runId, Stage, Cause) = (runId, stage, this);
 
@@ -63,7 +65,8 @@ internal sealed class StageRun
            },
     ]);
 
-    private int Running => _submitted - _outcomes.Count;
+    /// <summary>The number of tasks that were taken and have not ended, including those that wait for room.</summary>
+    public int Running => _submitted - _outcomes.Count;
 
     private IEnumerable<string> TaskIds => Enumerable.Range(0, Total).Select(TaskIdOf);
 
@@ -103,6 +106,9 @@ internal sealed class StageRun
         return tasks;
     }
 
+    /// <summary>Notes how many of its tasks are not accepted yet, and why.</summary>
+    public void WaitForRoom(int count, Problem? refusal) => (_unsent, _refusal) = (count, count == 0 ? null : refusal);
+
     public void EndTask(string taskId, TaskEnded outcome)
     {
         _outcomes[taskId] = outcome;
@@ -135,8 +141,18 @@ internal sealed class StageRun
         Total,
         Completed: _outcomes.Count - _failed,
         _failed,
-        Running,
-        _problem is null ? null : new Problem(_problem.Code, StageStatus.Shorten(_problem.Message))) { Until = Until, Signal = Signal };
+        Running - _unsent,
+        _problem is null ? null : new Problem(_problem.Code, StageStatus.Shorten(_problem.Message)))
+    {
+        Until = Until,
+        Signal = Signal,
+        WaitsFor = _refusal?.Code switch
+        {
+            null => null,
+            "tenant-full" => "room below the tenant's limit of open tasks, AgentNet:Tenants:NAME:MaxOpen",
+            _ => "room below the network's limit of open tasks, AgentNet:Tasks:MaxOpen",
+        },
+    };
 
     private string TaskIdOf(int index) => Stage.Map is null ? Tasks.TaskIds.Below(_runId, Stage.Id) : Tasks.TaskIds.Below(Tasks.TaskIds.Below(_runId, Stage.Id), index);
 

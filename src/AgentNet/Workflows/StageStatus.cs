@@ -15,5 +15,8 @@ public sealed record StageStatus(
     /// <summary>The signal for which the stage waits, such as "payment/17".</summary>
     public string? Signal { get; init; }
 
+    /// <summary>The limit for which further tasks of the stage wait.</summary>
+    public string? WaitsFor { get; init; }
+
     internal static string Shorten(string text) => text.Length <= MaxTextLength ? text : $"{text.AsSpan(0, MaxTextLength)}...";
 }

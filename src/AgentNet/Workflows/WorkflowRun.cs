@@ -13,11 +13,18 @@ internal sealed class WorkflowRun(
     // The progress is part of every message that carries the task.
     private const int MaxProgressBytes = 16_000;
 
+    // Tasks of other runs and clients make room too, and this run does not follow those.
+    private static readonly TimeSpan SubmitInterval = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<string, StageRun> _stages =
         workflow.Stages.ToDictionary(stage => stage.Id, stage => new StageRun(context.TaskId, stage) { Earlier = earlier[stage.Id] });
 
     private readonly Dictionary<string, StageRun> _open = [];
     private readonly StageWaits _waits = new(context);
+
+    // The open tasks that the coordinator has not accepted yet.
+    private readonly List<TaskRequest> _unsent = [];
+    private int _partSize = StageRun.BatchSize;
     private long _lastTurn;
 
     public async Task<JsonNode?> RunAsync()
@@ -36,11 +43,12 @@ internal sealed class WorkflowRun(
             : throw new PermanentTaskException(output.Cause.Reason.Code, output.Cause.Reason.Message);
     }
 
-    /// <summary>Returns when tasks of the run have ended, or a stage has waited long enough.</summary>
+    /// <summary>Returns when tasks of the run have ended, a stage has waited long enough, or there may be room for more tasks.</summary>
     private async Task FollowTasksAsync()
     {
         using var due = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _waits.CancelWhenDue(due);
+        if (_unsent.Count > 0) due.CancelAfter(SubmitInterval);
+        else _waits.CancelWhenDue(due);
         try
         {
             await foreach (var turn in tasks.FollowTurnsAsync(_lastTurn, due.Token))
@@ -63,22 +71,20 @@ internal sealed class WorkflowRun(
     {
         while (true)
         {
+            await SubmitAsync();
             await _waits.EndDueAsync();
             ReportProgress();
             if (!_stages.Values.Any(stage => CanBegin(stage) || stage.CanSubmit)) return _stages.Values.All(stage => stage.HasEnded);
 
             foreach (var stage in _stages.Values.Where(CanBegin)) await BeginAsync(stage);
 
-            var requests = new List<TaskRequest>();
             foreach (var stage in _stages.Values.Where(stage => stage.CanSubmit))
             {
                 var taken = stage.TakeTasks();
                 taken.ForEach(context.Limit);
                 taken.ForEach(request => _open.Add(request.Id, stage));
-                requests.AddRange(taken);
+                _unsent.AddRange(taken);
             }
-
-            foreach (var part in requests.Chunk(StageRun.BatchSize)) await SubmitAsync(part);
         }
     }
 
@@ -117,24 +123,72 @@ internal sealed class WorkflowRun(
         }
     }
 
-    private async Task SubmitAsync(IReadOnlyList<TaskRequest> requests)
+    /// <summary>Submits as many tasks as there is room for. The others stay in <see cref="_unsent"/>.</summary>
+    private async Task SubmitAsync()
+    {
+        // A task of an earlier attempt may have ended meanwhile.
+        _unsent.RemoveAll(request => !_open.ContainsKey(request.Id));
+        Problem? full = null;
+        while (_unsent.Count > 0)
+        {
+            var part = _unsent[..Math.Min(_partSize, _unsent.Count)];
+            full = await TrySubmitAsync(part, canWait: true);
+            if (full is not null && part.Count == 1) break;
+
+            if (full is null) _unsent.RemoveRange(0, part.Count);
+            _partSize = full is null ? Math.Min(2 * _partSize, StageRun.BatchSize) : part.Count / 2;
+        }
+
+        foreach (var stage in _stages.Values) stage.WaitForRoom(0, null);
+        foreach (var waiting in _unsent.GroupBy(request => _open[request.Id]).ToList())
+        {
+            // Each stage may use the extra room for one task, so runs go on even if they fill the queue themselves. The rest of that room is for
+            // the sub-tasks of these tasks, without which none of them could end.
+            var (stage, count) = (waiting.Key, waiting.Count());
+            if (stage.Running == count && await TrySubmitAsync([waiting.First()], canWait: false) is null)
+            {
+                _unsent.Remove(waiting.First());
+                count--;
+            }
+
+            stage.WaitForRoom(count, full);
+        }
+    }
+
+    /// <summary>Returns why a smaller part, or the same one at a later time, must be submitted instead; null if these tasks are dealt with.</summary>
+    private async Task<Problem?> TrySubmitAsync(List<TaskRequest> requests, bool canWait)
     {
         try
         {
-            var submitted = await Retry.WhileUnavailableAsync(() => tasks.SubmitAsync(requests, cancellationToken), cancellationToken);
-            var ended = submitted.Where(task => task.Existing && task.State >= TaskState.Completed).Select(task => task.Id);
-            foreach (var ids in ended.Chunk(QuerySize))
-            {
-                var query = new FindTasks { Ids = { ids }, Limit = ids.Length };
-                foreach (var task in await Retry.WhileUnavailableAsync(() => tasks.FindAsync(query, cancellationToken), cancellationToken))
-                    EndTask(Tenant.Current.Enter(task.Request.Id), new TaskEnded { State = task.State, Result = task.Result, Problem = task.Problem });
-            }
+            return await Retry.WhileUnavailableAsync(() => SubmitOnceAsync(requests, canWait), cancellationToken);
         }
         catch (AgentNetException refused) when (refused.Code != "parent-ended")
         {
-            // One request is invalid, or all together are too large. Submit each half alone, so that only the invalid one fails.
-            if (requests.Count == 1) EndTask(requests[0].Id, new TaskEnded { State = TaskState.Failed, Problem = refused.Problem });
-            else foreach (var half in requests.Chunk((requests.Count + 1) / 2)) await SubmitAsync(half);
+            // One request is invalid, or all together are too large. With smaller parts, only the invalid one fails.
+            if (requests.Count > 1) return refused.Problem;
+
+            EndTask(requests[0].Id, new TaskEnded { State = TaskState.Failed, Problem = refused.Problem });
+            return null;
+        }
+    }
+
+    private async Task<Problem?> SubmitOnceAsync(List<TaskRequest> requests, bool canWait)
+    {
+        try
+        {
+            var submitted = await tasks.SubmitAsync(requests, canWait, cancellationToken);
+            var ended = submitted.Where(task => task.Existing && task.State >= TaskState.Completed).Select(task => task.Id);
+            foreach (var ids in ended.Chunk(QuerySize))
+            {
+                foreach (var task in await tasks.FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Length }, cancellationToken))
+                    EndTask(Tenant.Current.Enter(task.Request.Id), new TaskEnded { State = task.State, Result = task.Result, Problem = task.Problem });
+            }
+
+            return null;
+        }
+        catch (AgentNetException full) when (full.Code is "queue-full" or "tenant-full")
+        {
+            return full.Problem;
         }
     }
 

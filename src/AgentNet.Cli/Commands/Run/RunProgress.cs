@@ -54,7 +54,7 @@ internal static class RunProgress
     private static void Show(StageResource stage, ProgressTask bar)
     {
         if (stage.State != StageState.Waiting && !bar.IsStarted) bar.StartTask();
-        if (IsWaiting(stage)) bar.Description = Markup.Escape(DescribeWait(stage));
+        if (IsWaiting(stage) || stage.Total > 1) bar.Description = Markup.Escape(IsWaiting(stage) ? DescribeWait(stage) : TitleOf(stage));
         bar.MaxValue = Math.Max(1, stage.Total);
         bar.Value = HasEnded(stage) ? bar.MaxValue : stage.Completed + stage.Failed;
         if (HasEnded(stage)) bar.StopTask();
@@ -62,10 +62,11 @@ internal static class RunProgress
 
     private static bool HasEnded(StageResource stage) => stage.State is StageState.Completed or StageState.Failed or StageState.Skipped;
 
-    private static bool IsWaiting(StageResource stage) => stage.State == StageState.Running && (stage.Until is not null || stage.Signal is not null);
+    private static bool IsWaiting(StageResource stage) => stage.State == StageState.Running && (stage.Until is not null || stage.Signal is not null || stage.WaitsFor is not null);
 
-    private static string DescribeWait(StageResource stage) =>
-        $"{TitleOf(stage)}: waits{(stage.Signal is { } signal ? $" for {signal}" : "")}{(stage.Until is { } until ? $" until {PlainTime.Describe(until)}" : "")}";
+    private static string DescribeWait(StageResource stage) => stage.WaitsFor is { } limit
+        ? $"{TitleOf(stage)}: further tasks wait for {limit}"
+        : $"{TitleOf(stage)}: waits{(stage.Signal is { } signal ? $" for {signal}" : "")}{(stage.Until is { } until ? $" until {PlainTime.Describe(until)}" : "")}";
 
     private static string TitleOf(StageResource stage) => SafeText.OfLine(stage.Name ?? stage.Id);
 }

@@ -22,8 +22,8 @@ internal static class WaitingReason
         if (task.IsHeld == true) return "it repeats nothing, and goes on when its program is updated";
         if (task.HeldSubTask is { } held) return $"a sub-task is held. See why with: agentnet task {held}";
         if (OfSleep(task) is { } sleep) return sleep;
-        if (task.State != TaskState.Pending || task.RetryAt is not null) return null;
         if (task.WaitsFor is { } limit) return limit;
+        if (task.State != TaskState.Pending || task.RetryAt is not null) return null;
         if (task.Capability == Question.Capability) return "no person has answered yet. See agentnet inbox";
 
         var agents = (await context.GetAsync<AgentPageResource>("/v1/agents", ("capability", task.Capability), ("status", "any"))).Agents;
