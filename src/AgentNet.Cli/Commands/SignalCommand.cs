@@ -69,9 +69,10 @@ internal static class SignalCommand
         return command;
     }
 
-    private static string Explain(SentSignal sent) => (sent.Wakes, sent.KeptUntil) switch
+    private static string Explain(SentSignal sent) => sent.Starts is { } started ? $"Starts {string.Join(", ", started)}. {ExplainWaits(sent)}" : ExplainWaits(sent);
+
+    private static string ExplainWaits(SentSignal sent) => (sent.Wakes, sent.KeptUntil) switch
     {
-        (0, _) when sent.Starts is { } started => $"Starts {string.Join(", ", started)}.",
         (0, { } until) => $"No task waits for it yet. It is kept until {Format.Time(until)}.",
         (var count, null) => $"Wakes {Count(count)}.",
         (var count, { } until) => $"Wakes {Count(count)}, and those that begin to wait for it until {Format.Time(until)}.",

@@ -26,11 +26,6 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         var json = JsonSerializer.SerializeToUtf8Bytes(content, AgentJson.Options);
         id = tenant.Enter(string.IsNullOrEmpty(id) ? Guid.CreateVersion7().ToString("n") : id);
         SignalRules.Check(tenant, id, json, keepFor ?? options.Signals.KeepFor);
-        await CheckRoomAsync(tenant.Name, now, cancellationToken);
-
-        // First, since a signal that cannot start its tasks is refused.
-        var started = await StartTasksAsync(triggers.CreateTasks(tenant.Leave(id), name, key, json), topic, cancellationToken);
-        var time = keepFor ?? (started is null ? options.Signals.KeepFor : SignalRules.ShortestTime);
         var signal = new SignalRow
         {
             Id = id,
@@ -39,16 +34,22 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
             Fingerprint = TaskIds.Hash([.. JsonSerializer.SerializeToUtf8Bytes(new { topic, forAll }), .. json]),
             ForAll = forAll ? 1 : 0,
             SentAt = now.ToUnixTimeMilliseconds(),
-            KeptUntil = (now + time).ToUnixTimeMilliseconds(),
+            KeptUntil = (now + (keepFor ?? options.Signals.KeepFor)).ToUnixTimeMilliseconds(),
         };
+
+        // First, since a signal that cannot start its tasks is refused. A stored signal has started its tasks, which may have expired since.
+        var requests = triggers.CreateTasks(tenant.Leave(id), name, key, json);
+        if (requests.Count == 0) await CheckRoomAsync(tenant, now, cancellationToken);
+        else if (!await store.ExistsAsync(id, cancellationToken)) await StartTasksAsync(requests, topic, cancellationToken);
+
         var (stored, isNew) = await store.AddAsync(signal, json, cancellationToken);
         if (stored.Fingerprint != signal.Fingerprint)
             throw new AgentNetException("duplicate-id", $"The signal '{tenant.Leave(id)}' was sent before, with another name, key or content. Choose another id.");
 
         if (stored.Wakes > 0) coordinator.ActorRef.Tell(new SignalSent());
         var wakes = stored.TakenBy == "" ? (int)stored.Wakes : 1;
-        var isKept = forAll || (wakes == 0 && (started is null || keepFor is not null));
-        return new SentSignal(tenant.Leave(id), wakes, isKept ? TimeOf(stored.KeptUntil) : null, !isNew, started);
+        var started = requests.Count == 0 ? null : requests.ConvertAll(request => request.Id);
+        return new SentSignal(tenant.Leave(id), wakes, forAll || wakes == 0 ? TimeOf(stored.KeptUntil) : null, !isNew, started);
     }
 
     /// <summary>Returns signals that are kept, in the order of their ids.</summary>
@@ -116,14 +117,12 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         return false;
     }
 
-    /// <summary>Submits the tasks that a signal starts, all or none. Returns their ids, or null if there are none.</summary>
-    private async Task<IReadOnlyList<string>?> StartTasksAsync(List<TaskRequest> requests, string topic, CancellationToken cancellationToken)
+    /// <summary>Submits the tasks that a signal starts, all or none.</summary>
+    private async Task StartTasksAsync(List<TaskRequest> requests, string topic, CancellationToken cancellationToken)
     {
-        if (requests.Count == 0) return null;
-
         try
         {
-            return [.. (await tasks.SubmitAsync(requests, cancellationToken)).Select(task => task.Id)];
+            await tasks.SubmitAsync(requests, cancellationToken);
         }
         catch (AgentNetException refused) when (refused.Code is not ("coordinator-unavailable" or "coordinator-timeout"))
         {
@@ -131,13 +130,14 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         }
     }
 
-    private async Task CheckRoomAsync(string tenant, DateTimeOffset now, CancellationToken cancellationToken)
+    private async Task CheckRoomAsync(Tenant tenant, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        if (_room.AddOrUpdate(tenant, -1, (_, left) => left - 1) >= 0) return;
+        if (_room.AddOrUpdate(tenant.Name, -1, (_, left) => left - 1) >= 0) return;
 
-        var room = options.Signals.MaxKept - await store.CountAsync(tenant, now, cancellationToken);
+        // Often no task ever takes a signal that has a trigger. If those counted, a busy trigger would make the node refuse all signals.
+        var room = options.Signals.MaxKept - await store.CountAsync(tenant.Name, triggers.Signals.Select(name => tenant.Enter($"{name}/")), now, cancellationToken);
         if (room <= 0) throw new AgentNetException("signals-full", $"{options.Signals.MaxKept} signals are kept already, and no task waits for them. Delete some, or raise AgentNet:Signals:MaxKept.");
-        _room[tenant] = room / NodesThatSend;
+        _room[tenant.Name] = room / NodesThatSend;
     }
 
     private static DateTimeOffset TimeOf(long milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);

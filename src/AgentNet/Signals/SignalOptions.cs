@@ -9,7 +9,7 @@ public sealed class SignalOptions
     [Range(typeof(TimeSpan), SignalRules.MinTime, SignalRules.MaxTime)]
     public TimeSpan KeepFor { get; set; } = TimeSpan.FromDays(7);
 
-    /// <summary>The maximum number of signals that are kept for each tenant. Further ones are refused.</summary>
+    /// <summary>The maximum number of signals that are kept for each tenant. Further ones are refused. Signals that have a trigger do not count.</summary>
     [Range(1, int.MaxValue)]
     public int MaxKept { get; set; } = 100_000;
 }

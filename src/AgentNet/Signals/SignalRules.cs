@@ -10,8 +10,7 @@ internal static class SignalRules
     public const string MinTime = "00:01:00";
     public const string MaxTime = "365.00:00:00";
 
-    /// <summary>The time for which a signal is kept that has started tasks.</summary>
-    public static readonly TimeSpan ShortestTime = TimeSpan.Parse(MinTime, CultureInfo.InvariantCulture);
+    private static readonly TimeSpan ShortestTime = TimeSpan.Parse(MinTime, CultureInfo.InvariantCulture);
 
     /// <summary>The time for which a task waits that names none.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromDays(100 * 365);

@@ -5,6 +5,9 @@ public sealed class Triggers(AgentNetOptions options)
 {
     private readonly ILookup<string, Trigger> _bySignal = options.Triggers.Select(trigger => new Trigger(trigger.Key, trigger.Value)).ToLookup(trigger => trigger.Signal);
 
+    /// <summary>The names of the signals that start tasks.</summary>
+    internal IEnumerable<string> Signals => _bySignal.Select(triggers => triggers.Key);
+
     /// <summary>Returns the tasks for a signal. The same signal always gives the same tasks, so none starts twice.</summary>
     internal List<TaskRequest> CreateTasks(string signalId, string name, string key, byte[] content) =>
         [.. _bySignal[name].Select(trigger => trigger.CreateTask(signalId, key, content))];

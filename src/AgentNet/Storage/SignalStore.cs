@@ -80,11 +80,20 @@ public sealed class SignalStore(Database database, PayloadStore payloads)
     internal Task GiveUpAsync(string taskId, string step, CancellationToken cancellationToken) => payloads.AddAsync(taskId, step, "null"u8.ToArray(), cancellationToken);
 
     /// <summary>Returns the number of signals that are kept for a tenant.</summary>
-    internal Task<int> CountAsync(string tenant, DateTimeOffset now, CancellationToken cancellationToken)
+    /// <param name="except">The beginnings of topics that do not count.</param>
+    internal Task<int> CountAsync(string tenant, IEnumerable<string> except, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var time = now.ToUnixTimeMilliseconds();
-        return database.ReadAsync(db => db.GetTable<SignalRow>().CountAsync(row => row.Tenant == tenant && row.TakenBy == "" && row.KeptUntil > time, cancellationToken));
+        return database.ReadAsync(db =>
+        {
+            var kept = db.GetTable<SignalRow>().Where(row => row.Tenant == tenant && row.TakenBy == "" && row.KeptUntil > time);
+            return except.Aggregate(kept, (rows, start) => rows.Where(row => row.Topic.Substring(0, start.Length) != start)).CountAsync(cancellationToken);
+        });
     }
+
+    /// <summary>Whether a signal with this id was sent, and is not deleted yet.</summary>
+    internal Task<bool> ExistsAsync(string id, CancellationToken cancellationToken) =>
+        database.ReadAsync(db => db.GetTable<SignalRow>().AnyAsync(row => row.Id == id, cancellationToken));
 
     /// <summary>Returns the kept signals of a tenant, or of all, in the order of their ids.</summary>
     internal Task<List<SignalRow>> ListAsync(string tenant, string afterId, int limit, DateTimeOffset now, CancellationToken cancellationToken)
