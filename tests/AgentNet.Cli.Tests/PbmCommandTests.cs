@@ -25,6 +25,10 @@ public sealed class PbmCommandTests(TestNode node)
         (await node.RunAsync("pbm", "cluster-sharding", "region-stats", "-r", regions[0])).Output.ShouldMatch(@"\[coordinator\]\(\S+\) \| shards: \d+ \| entities: \d+");
         (await node.RunAsync("pbm", "cluster-sharding", "locate-entity", "-r", regions[0], "-e", "tester-1")).Output.ShouldContain("| entity: tester-1");
         (await node.RunAsync("pbm", "cluster-sharding", "locate-entity", "-r", regions[0], "-e", "nobody-1")).Error.ShouldContain("(unknown-agent)");
+
+        await node.RunAsync("chat", "tester", "Ada", "--as", "located", "--capability", "greet");
+        (await node.RunAsync("pbm", "cluster-sharding", "locate-entity", "-r", regions[1], "-e", "tester@located")).Output.ShouldContain("| entity: tester@located");
+        await node.RunAsync("forget", "tester@located");
     }
 
     [Theory]

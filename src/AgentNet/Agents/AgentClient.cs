@@ -3,8 +3,8 @@ namespace AgentNet.Agents;
 /// <summary>Pauses, restarts, moves and scales agents, from any node. An agent is "greeter-1", or "greeter" for all of them.</summary>
 public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, AgentCatalog catalog, DescriptorStore descriptors, StoreFormat format, SharedState state)
 {
-    // Sharding places agents one after the other. With more at once, the last ones would time out while they wait for their turn.
-    private const int BatchSize = 50;
+    // Sharding places agents one at a time, in no particular order. With more at once, some would time out while they wait for their turn.
+    private const int BatchSize = 25;
 
     private static readonly TimeSpan TimeToMove = TimeSpan.FromSeconds(30);
 
@@ -98,18 +98,22 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
     }
 
     /// <summary>Pauses new agents if all others of the pool are paused. Otherwise resumes them, since they may have been paused before the pool was made smaller.</summary>
-    private Task SetStatusOfNewAsync(string pool, int size, CancellationToken cancellationToken)
+    private async Task SetStatusOfNewAsync(string pool, int size, CancellationToken cancellationToken)
     {
         var agents = registry.View.GetPool(pool).ToList();
         var status = agents.Select(agent => agent.Status).Distinct().ToList() is [AgentStatus.Inactive or AgentStatus.Maintenance] ? agents[0].Status : AgentStatus.Active;
-        var added = Enumerable.Range(1, size).Skip(registry.View.SizeOf(pool)).Select(number => $"{pool}-{number}");
-        return ForEachAsync(added, id => regions.CommandAsync<AgentStatusSet>(
+        IEnumerable<string> added = [.. Enumerable.Range(1, size).Skip(registry.View.SizeOf(pool)).Select(number => $"{pool}-{number}")];
+
+        // An agent without a journal is active anyway. The request need not wait until it has started.
+        if (status == AgentStatus.Active) added = await regions.FindWithJournalAsync(added, cancellationToken);
+        await ForEachAsync(added, id => regions.CommandAsync<AgentStatusSet>(
             new SetAgentStatus { AgentId = id, Status = status, Reason = "like the rest of its pool" }, cancellationToken));
     }
 
-    /// <summary>Sends a command to each agent, to a limited number at a time.</summary>
-    private static Task ForEachAsync<T>(IEnumerable<T> agents, Func<T, Task> command) =>
-        Parallel.ForEachAsync(agents, new ParallelOptions { MaxDegreeOfParallelism = BatchSize }, async (agent, _) => await command(agent));
+    private static async Task ForEachAsync<T>(IEnumerable<T> agents, Func<T, Task> command)
+    {
+        foreach (var some in agents.Chunk(BatchSize)) await Task.WhenAll(some.Select(command));
+    }
 
     /// <summary>Returns the last health checks of an agent, the oldest first; none if its class has no health check.</summary>
     public async Task<IReadOnlyList<HealthChecked>> GetHealthAsync(string agent, CancellationToken cancellationToken = default) =>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Cluster.Sharding;
+using Akka.DependencyInjection;
 
 namespace AgentNet.Agents;
 
@@ -85,6 +86,10 @@ public sealed class AgentRegions(
             }
         }));
     }
+
+    /// <summary>Returns those of these agents that have stored anything, without starting them.</summary>
+    internal Task<List<string>> FindWithJournalAsync(IEnumerable<string> agentIds, CancellationToken cancellationToken) =>
+        DependencyResolver.For(system).Resolver.GetService<ConversationStore>().FindWithJournalAsync(agentIds, cancellationToken);
 
     /// <summary>The nodes that get no new tasks until they are started again.</summary>
     internal async Task<IReadOnlyList<string>> GetDrainedNodesAsync(CancellationToken cancellationToken) =>

@@ -11,6 +11,7 @@ public sealed class ConversationStore(Database database)
 {
     private const string Coordinator = CoordinatorJournal.PersistenceId;
     private const string Prefix = AgentActor.PersistencePrefix;
+    private const int AgentsAtOnce = 500;
     private const string CleanedEntry = "cleaned-entry";
     private const int RowsAtOnce = 500;
     private const int EntriesAtOnce = 5_000;
@@ -62,6 +63,20 @@ public sealed class ConversationStore(Database database)
         }
 
         return idle;
+    });
+
+    /// <summary>Returns those of these agents that have entries in the journal.</summary>
+    internal Task<List<string>> FindWithJournalAsync(IEnumerable<string> agentIds, CancellationToken cancellationToken) => database.ReadAsync(async db =>
+    {
+        var found = new List<string>();
+        foreach (var ids in agentIds.Chunk(AgentsAtOnce))
+        {
+            var parameters = ids.Select((id, index) => new DataParameter($"id{index}", Prefix + id)).ToArray();
+            var query = $"SELECT DISTINCT persistence_id FROM journal WHERE persistence_id IN ({string.Join(", ", parameters.Select(one => $"@{one.Name}"))})";
+            found.AddRange((await db.QueryToListAsync<string>(query, cancellationToken, parameters)).Select(id => id[Prefix.Length..]));
+        }
+
+        return found;
     });
 
     /// <summary>Returns the journal entry up to which all idle conversations have been deleted.</summary>
