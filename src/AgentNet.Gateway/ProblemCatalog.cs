@@ -56,6 +56,7 @@ public static class ProblemCatalog
         new("signals-full", 503, "Too many signals are kept, for which no task waits", "Delete some with `agentnet signals delete`, keep them for a shorter time, or raise AgentNet:Signals:MaxKept."),
         new("unknown-webhook", 404, "The node has no webhook with this name", "Add it to the settings of all nodes: AgentNet:Webhooks:NAME."),
         new("unknown-signal", 404, "No signal with this id is kept", "List them with `agentnet signals`. A task may have taken it, or it has expired."),
+        new("key-reserved", 422, "The network uses this key of shared state itself", "Choose another key. docs/security.md lists the reserved ones."),
         new("state-full", 507, "There is no room for more shared state", "Delete keys that are no longer needed, or store large data elsewhere and share its location."),
         new("state-changed", 409, "The key has changed since it was read", "Read it again, and decide by its new value."),
         new("state-unconfirmed", 504, "Too few nodes have confirmed the write, or the database has not", "The write may still take effect, so do not repeat an increment. `agentnet doctor` shows what cannot be reached."),

@@ -36,6 +36,13 @@ public sealed class AccessTests(GatewayNode node) : IDisposable
     }
 
     [Theory]
+    [InlineData("PUT", "connections")]
+    [InlineData("PUT", "node-resources/fields/n1")]
+    [InlineData("POST", "refused-requests:shop/increment")]
+    public async Task No_client_writes_the_keys_of_the_network(string method, string path) =>
+        (await node.RefusalOfAsync(new HttpRequestMessage(new HttpMethod(method), $"/v1/state/{path}") { Content = JsonContent.Create(1) })).ShouldBe("422 key-reserved");
+
+    [Theory]
     [InlineData("localhost")]
     [InlineData("127.0.0.2:8080")]
     [InlineData("[::1]:8080")]

@@ -91,7 +91,8 @@ internal sealed class DashboardApplication
 
         // A session of one node is valid on the others.
         services.AddDataProtection().SetApplicationName("agentnet");
-        services.AddOptions<KeyManagementOptions>().Configure<Database>((keys, database) => keys.XmlRepository = new SharedKeys(new DashboardStore(database)));
+        services.AddOptions<KeyManagementOptions>()
+            .Configure<Database>((keys, database) => keys.XmlRepository = new SharedKeys(new DashboardStore(database), node.GetRequiredService<StoreFormat>()));
 
         _services = services.BuildServiceProvider();
         _session = _services.GetRequiredService<Session>();

@@ -93,8 +93,10 @@ internal sealed class PushNotifications(TaskClient tasks, PayloadStore payloads,
         return new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(15) };
     }
 
+    // A client may give its own tasks the same batch.
     private async Task<IEnumerable<TaskInfo>> FindTasksAsync(string taskId, CancellationToken cancellationToken) =>
-        (await tasks.FindAsync(new FindTasks { BatchId = BatchOf(taskId), Limit = 1000 }, cancellationToken)).Where(task => task.EndedAt == 0);
+        (await tasks.FindAsync(new FindTasks { BatchId = BatchOf(taskId), Limit = 1000 }, cancellationToken))
+            .Where(task => task.EndedAt == 0 && task.Request.Capability == PushAgent.Capability);
 
     private static string BatchOf(string taskId) => TaskIds.Below(taskId, "push");
 }

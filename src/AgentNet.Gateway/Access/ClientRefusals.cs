@@ -9,7 +9,7 @@ namespace AgentNet.Gateway.Access;
 /// <summary>Counts the requests that were refused to each client: as a metric of this node, and for all nodes in shared state.</summary>
 internal sealed class ClientRefusals : BackgroundService
 {
-    public const string KeyPrefix = "refused-requests:";
+    public const string KeyPrefix = SystemNames.RefusedRequestsKeyPrefix;
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
 

@@ -1,22 +1,19 @@
-using AgentNet.Gateway.Connections;
-using AgentNet.Workers;
-
 namespace AgentNet.Gateway.Access;
 
-/// <summary>The keys of shared state that the network uses itself. Only clients with full access may change them.</summary>
+/// <summary>Protects the keys of shared state that the network uses itself. No client may write them. Clients with full access may delete them, as a repair.</summary>
 internal static class OwnKeys
 {
-    private static readonly string[] Keys = [ClientBlocks.Key, ConnectionClient.StateKey, ServiceClient.StateKey, WorkerClient.StatusKey, WorkerHealthChecks.StateKey];
-
     public static TBuilder ProtectOwnKeys<TBuilder>(this TBuilder state)
         where TBuilder : IEndpointConventionBuilder => state.AddEndpointFilter((call, next) =>
     {
         var (http, key) = (call.HttpContext, $"{call.HttpContext.GetRouteValue("key")}");
 
         // The keys of a tenant are separate.
-        var isOwn = Tenant.Current.Name == "" && (Keys.Contains(key) || key.StartsWith(ClientRefusals.KeyPrefix, StringComparison.Ordinal));
-        return isOwn && !HttpMethods.IsGet(http.Request.Method) && !http.User.May(Permission.Administer)
-            ? throw new AgentNetException(AccessHandler.Refuse(http.User, Permission.Administer))
-            : next(call);
+        if (Tenant.Current.Name != "" || !SystemNames.IsStateKey(key) || HttpMethods.IsGet(http.Request.Method)) return next(call);
+        if (!http.User.May(Permission.Administer)) throw new AgentNetException(AccessHandler.Refuse(http.User, Permission.Administer));
+
+        return HttpMethods.IsDelete(http.Request.Method)
+            ? next(call)
+            : throw new AgentNetException("key-reserved", $"The network uses the key '{key}' itself. Choose another key.");
     });
 }

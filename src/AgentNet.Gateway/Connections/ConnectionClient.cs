@@ -13,7 +13,7 @@ namespace AgentNet.Gateway.Connections;
 /// </summary>
 public sealed class ConnectionClient(IConfiguration configuration, SharedState state, WorkerClient workers, AgentRegistry registry, PrivateNetworkGuard guard)
 {
-    internal const string StateKey = "connections";
+    internal const string StateKey = SystemNames.ConnectionsKey;
     private const int MaxConcurrency = 8;
 
     // The limits for workers, with some room for the other fields.

@@ -12,7 +12,7 @@ namespace AgentNet.Gateway.Connections;
 /// <summary>Registers HTTP services as agents and sends them their tasks, each as a request. All nodes know the services.</summary>
 internal sealed class ServiceClient(SharedState state, WorkerClient workers, WorkerHealthChecks healthChecks, HealthProbe probe, PrivateNetworkGuard guard) : IDisposable
 {
-    internal const string StateKey = "connected-services";
+    internal const string StateKey = SystemNames.ConnectedServicesKey;
     private const int MaxAnswerBytes = 30_000_000;   // as for requests
     private const int MaxTextLength = 1000;
     private static readonly MediaTypeHeaderValue Json = new("application/json");

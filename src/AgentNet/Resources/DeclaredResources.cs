@@ -9,7 +9,7 @@ namespace AgentNet.Resources;
 public sealed class DeclaredResources(ActorSystem system, AgentNetOptions options, SharedState state) : BackgroundService
 {
     // All nodes have this map, and it survives when all of them stop.
-    private const string Key = "node-resources";
+    private const string Key = SystemNames.NodeResourcesKey;
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 

@@ -4,7 +4,7 @@ namespace AgentNet.Schedules;
 public sealed class ScheduleRights(SharedState state, IEnumerable<IClientRights> clients)
 {
     /// <summary>The key of shared state with the names of all blocked clients.</summary>
-    public const string BlockedClients = "blocked-clients";
+    public const string BlockedClients = SystemNames.BlockedClientsKey;
 
     internal async Task ApplyAsync(TaskRequest task, string subject, CancellationToken cancellationToken)
     {

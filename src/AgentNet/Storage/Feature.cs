@@ -23,5 +23,6 @@ public static class Feature
     public const int ManySubmissions = 8;   // in one message
     public const int ManyAttempts = 8;      // and their results, in one message
     public const int AwayWorkers = 8;    // earlier coordinators would give their tasks to others
+    internal const int DashboardKeys = 9;  // under an owner that no task can have
     public const int History = 9;        // tasks that are held, retried, start over, or sleep until a person answers
 }

@@ -43,7 +43,7 @@ public sealed class PayloadStore(Database database, PayloadSeal? seal)
         database.WriteAsync([$"DELETE FROM payloads WHERE owner = {memory.Owner} AND hash >= 'memory ' AND hash < {memory.Hash}"], cancellationToken);
 
     /// <summary>The owner of an agent's memory in the store. The id of a pool's agent may also be the id of a task, so it gets a prefix that no task has.</summary>
-    internal static string OwnerOf(string agentId) => AgentId.IsConversation(agentId) ? agentId : $"agent {agentId}";
+    internal static string OwnerOf(string agentId) => AgentId.IsConversation(agentId) ? agentId : SystemNames.AgentOwnerPrefix + agentId;
 
     /// <summary>Returns the time at which memory was stored, or null if an earlier version stored it, which named it by its content.</summary>
     internal static DateTimeOffset? TimeOf(string name) => name.Length == 32

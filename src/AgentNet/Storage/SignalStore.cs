@@ -141,5 +141,5 @@ public sealed class SignalStore(Database database, PayloadStore payloads)
         if (numbers.Count > 0) await database.WriteAsync([SignalTables.Mark(numbers, now)], cancellationToken);
     }
 
-    private static string OwnerOf(string id) => $"signal {id}";
+    private static string OwnerOf(string id) => SystemNames.SignalOwnerPrefix + id;
 }

@@ -20,7 +20,7 @@ public sealed partial class WorkerClient(
     AgentNetOptions options)
 {
     /// <summary>The key of shared state that keeps which workers are paused, also while all nodes are stopped.</summary>
-    public const string StatusKey = "worker-status";
+    public const string StatusKey = SystemNames.WorkerStatusKey;
 
     // Longer waits are split into requests of this length, in case the manager dies in between.
     private static readonly TimeSpan LongestRequest = TimeSpan.FromSeconds(10);

@@ -4,7 +4,7 @@ namespace AgentNet.Workers;
 public sealed class WorkerHealthChecks(SharedState state)
 {
     /// <summary>The key of shared state that contains them.</summary>
-    public const string StateKey = "worker-health";
+    public const string StateKey = SystemNames.WorkerHealthKey;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns null for a worker that is not checked.</summary>
