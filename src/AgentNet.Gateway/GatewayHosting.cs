@@ -98,7 +98,7 @@ public static class GatewayHosting
         About("state", Permission.Use).ForTenants().ProtectOwnKeys().MapState();
         About("connections", Permission.Administer).MapConnections();
         About("clients", Permission.Administer).MapClients();
-        About("cluster", Permission.Operate).MapGet("/network", (HttpContext http, NetworkHost network) => network.Invite(AccessHandler.IsLocal(http.Connection)))
+        About("cluster", Permission.Operate).MapGet("/network", (HttpContext http, NetworkHost network) => network.Invite(AccessHandler.IsLocalClient(http)))
             .WithSummary("What another node needs to join this network.");
         api.MapFallback(RefusePath).Requires(Permission.Read).ForTenants();
 

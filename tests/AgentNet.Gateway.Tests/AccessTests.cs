@@ -43,6 +43,15 @@ public sealed class AccessTests(GatewayNode node) : IDisposable
         (await node.RefusalOfAsync(new HttpRequestMessage(new HttpMethod(method), $"/v1/state/{path}") { Content = JsonContent.Create(1) })).ShouldBe("422 key-reserved");
 
     [Theory]
+    [InlineData("X-Forwarded-For", "203.0.113.5", "/v1/tasks")]
+    [InlineData("X-Forwarded-For", "127.0.0.1", "/metrics")]
+    [InlineData("Forwarded", "for=203.0.113.5", "/v1/tasks")]
+    [InlineData("X-Real-IP", "203.0.113.5", "/v1/tasks")]
+    [InlineData("X-Original-Proto", "http", "/v1/tasks")]
+    public async Task A_forwarded_request_is_not_local(string header, string value, string path) =>
+        (await node.RefusalOfAsync(new HttpRequestMessage(HttpMethod.Get, path) { Headers = { { header, value } } })).ShouldBe("403 api-key-missing");
+
+    [Theory]
     [InlineData("localhost")]
     [InlineData("127.0.0.2:8080")]
     [InlineData("[::1]:8080")]

@@ -17,6 +17,11 @@ internal sealed class AccessHandler(GatewayOptions access, ClientKeys keys, Clie
 
     private const string Bearer = "Bearer ";
 
+    private static readonly string[] ProxyHeaders = ["Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", "Via"];
+
+    // UseForwardedHeaders() of the application renames the headers that it has applied.
+    private static readonly string[] AppliedProxyHeaders = ["X-Original-For", "X-Original-Host", "X-Original-Proto"];
+
     private static readonly KnownClient LocalProgram = new(null, new ClientOptions { Role = Roles.Full });
 
     private ClaimsPrincipal? _blocked;
@@ -31,7 +36,11 @@ internal sealed class AccessHandler(GatewayOptions access, ClientKeys keys, Clie
         var key = KeyOf(Request);
         var worker = host.Find(key) is { } instance ? new KnownClient(instance.Worker, new ClientOptions { Role = Roles.Worker }) : null;
         if (!access.HasSignIn)
-            return isLocal ? RefuseForeignPage() ?? SignIn(worker ?? LocalProgram) : Refuse("api-key-missing", "This node serves other machines only with keys. Set Gateway:ApiKeys.");
+        {
+            if (!isLocal) return Refuse("api-key-missing", "This node serves other machines only with keys. Set Gateway:ApiKeys.");
+            return RefuseForwarded() ?? RefuseForeignPage() ?? SignIn(worker ?? LocalProgram);
+        }
+
         if (key == "") return AuthenticateResult.NoResult();
 
         var signedIn = (worker ?? keys.Find(key)) is { } client ? SignIn(client)
@@ -66,8 +75,19 @@ internal sealed class AccessHandler(GatewayOptions access, ClientKeys keys, Clie
         request.Headers.Authorization.ToString() is var header && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header[Bearer.Length..] : "";
 
     // The address is null for requests within the process, as in tests.
-    internal static bool IsLocal(ConnectionInfo connection) =>
+    private static bool IsLocal(ConnectionInfo connection) =>
         connection.RemoteIpAddress is null || IPAddress.IsLoopback(connection.RemoteIpAddress);
+
+    /// <summary>Whether the client itself is on this machine, and not only a proxy.</summary>
+    internal static bool IsLocalClient(HttpContext http) => IsLocal(http.Connection) && FindProxyHeader(http.Request) is null;
+
+    private static string? FindProxyHeader(HttpRequest request) =>
+        Array.Find(ProxyHeaders, request.Headers.ContainsKey) ?? Array.Find(AppliedProxyHeaders, request.Headers.ContainsKey);
+
+    /// <summary>Refuses requests that a proxy on this machine has forwarded, since they may come from anywhere.</summary>
+    private AuthenticateResult? RefuseForwarded() => FindProxyHeader(Request) is { } header
+        ? Refuse("api-key-missing", $"A proxy has forwarded this request (header {header}), so it needs a key. Set Gateway:ApiKeys and Gateway:BehindProxy.")
+        : null;
 
     /// <summary>Refuses requests from web pages of other sites, which can make a browser call this machine. The headers Host and Origin reveal them.</summary>
     private AuthenticateResult? RefuseForeignPage()
