@@ -52,7 +52,7 @@ public static class GatewayHosting
         var options = AgentNetOptions.Read<GatewayOptions>(builder.Configuration, GatewayOptions.Section);
         builder.Services.AddSingleton(options);
         builder.AddAccess(options);
-        builder.Services.AddOpenApi(ApiDescription.Configure);
+        builder.Services.AddOpenApi(ApiDescription.Name, ApiDescription.Configure);
         builder.Services.AddMcp();
         builder.Services.AddSingleton<NetworkDiagnosis>().AddHostedService(services => services.GetRequiredService<NetworkDiagnosis>());
         builder.Services.AddSingleton<ConnectionClient>().AddSingleton<ServiceClient>().AddSingleton<SecretStore>().AddSingleton<WorkTokens>().AddHostedService<ConnectionHost>();
@@ -73,7 +73,7 @@ public static class GatewayHosting
         app.CheckExposure();
         var limit = app.UseRequestLimits();
         app.UseWebSockets();
-        var all = app.MapGroup("").CheckPermissions();
+        var all = app.MapGroup("").WithGroupName(ApiDescription.Name).CheckPermissions();
         var limited = all.MapGroup("").WithMetadata(limit).WithDecodedPathValues().WithTenant();
         var api = new ApiRoutes(limited).MapGroup("/v1").AddEndpointFilter<ProblemFilter>();
         api.RequireAccess();
@@ -107,7 +107,7 @@ public static class GatewayHosting
         open.MapA2A();
         open.MapCatalog();
         open.MapProtectedResource(app.Services.GetRequiredService<GatewayOptions>());
-        open.MapOpenApi().AllowAnonymous();
+        open.MapApiDescription();
         app.Services.GetRequiredService<MetricsEndpoint>().Map(all).Requires(Permission.Read).WithTenant().RequireAccess();
         all.MapHealth();
         NodeFile.KeepWhileRunning(app);

@@ -14,12 +14,28 @@ namespace AgentNet.Gateway.Documentation;
 /// </summary>
 internal static partial class ApiDescription
 {
+    /// <summary>The name of the document, and of the group of its endpoints. The default name, "v1", is left to the application.</summary>
+    public const string Name = "agentnet";
+
     private const string Json = "application/json";
     private const string Answer = "TaskAnswer";
     private static readonly Type[] AnyJson = [typeof(RawJson), typeof(JsonElement), typeof(JsonNode), typeof(JsonObject)];
 
+    /// <summary>Serves this document as v1.json and agentnet.json, and none of the application. If the application maps the same route, its own comes first.</summary>
+    public static void MapApiDescription(this IEndpointRouteBuilder open) => open.MapOpenApi().AllowAnonymous().WithOrder(1).AddEndpointFilter((call, next) =>
+    {
+        var name = $"{call.HttpContext.GetRouteValue("documentName")}";
+        if (name.ToLowerInvariant() is not ("v1" or Name)) return ValueTask.FromResult<object?>(Results.NotFound());
+
+        call.Arguments[call.Arguments.IndexOf(name)] = Name;
+        return next(call);
+    });
+
     public static void Configure(OpenApiOptions options)
     {
+        // By default, a document also lists all endpoints without a group, which are those of the application.
+        options.ShouldInclude = endpoint => endpoint.GroupName == Name;
+
         // Generators create a class for each named schema. Arbitrary JSON needs none, so its schema gets no name.
         options.CreateSchemaReferenceId = type => AnyJson.Contains(type.Type) ? null : OpenApiOptions.CreateDefaultSchemaReferenceId(type);
         options.AddSchemaTransformer((schema, context, _) =>

@@ -1,0 +1,41 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace AgentNet.Gateway.Tests;
+
+public sealed class ApiDescriptionTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData(false, "v1")]
+    [InlineData(true, "agentnet")]
+    public async Task The_routes_of_the_application_are_published_only_by_the_application(bool mapsOwnDocuments, string ours)
+    {
+        var builder = WebApplication.CreateBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Configuration["AgentNet:DataFolder"] = _folder;
+        builder.Services.AddOpenApi().AddOpenApi("staff");
+        builder.AddAgentNet();
+        await using var app = builder.Build();
+        app.MapAgentNet();
+        app.MapPost("/v1/staff/refund", (int order) => order);
+        if (mapsOwnDocuments) app.MapOpenApi();
+        await app.StartAsync();
+        using var http = new HttpClient { BaseAddress = new Uri(app.Urls.First()) };
+
+        var document = await http.GetStringAsync($"/openapi/{ours}.json");
+
+        document.ShouldContain("/v1/tasks");
+        document.ShouldNotContain("/staff/refund");
+        if (mapsOwnDocuments) (await http.GetStringAsync("/openapi/v1.json")).ShouldSatisfyAllConditions(own => own.ShouldContain("/staff/refund"), own => own.ShouldNotContain("/v1/tasks"));
+        else (await http.GetAsync("/openapi/staff.json")).StatusCode.ShouldBe(HttpStatusCode.NotFound);
+        await app.StopAsync();
+    }
+}
