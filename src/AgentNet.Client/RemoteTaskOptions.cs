@@ -29,4 +29,7 @@ public sealed class RemoteTaskOptions
 
     /// <summary>All capabilities that agents may use for the task and its sub-tasks, such as search.query. An empty list allows none.</summary>
     public IReadOnlyList<string>? Only { get; init; }
+
+    /// <summary>Whether the input is taken as it is, so that {"$from":"ID"} is data and not the result of another task.</summary>
+    public bool LiteralInput { get; init; }
 }

@@ -57,12 +57,29 @@ public sealed class ResultOfTests(GatewayNode node)
 
     [Theory]
     [InlineData("""{"name":{"$from":"nobody"}}""", "dependency-unknown")]
-    [InlineData("""{"name":{"$from":"two words"}}""", "dependency-unknown")]
-    [InlineData("""{"name":{"$from":"nobody/~x"}}""", "invalid-request")]
+    [InlineData("""{"name":{"$from":"two words"}}""", "schema-violation")]
+    [InlineData("""{"name":{"$from":"nobody/~x"}}""", "schema-violation")]
     [InlineData("""{"nmae":{"$from":"nobody"}}""", "schema-violation")]
     [InlineData("""{"name":{"$from":"nobody","or":"Ada"}}""", "schema-violation")]
     public async Task What_cannot_work_is_refused_at_once(string input, string code) =>
         (await node.PostAsync("/v1/tasks", new { capability = "greet", input = JsonNode.Parse(input) }))["code"]!.ToString().ShouldBe(code);
+
+    [Theory]
+    [InlineData("mail-address", """{"$from":"ada@example.com"}""", false, """{"$from":"ada@example.com"}""")]
+    [InlineData("mail-link", """[{"$from":"https://example.com/~ada"},{"$from":""}]""", false, """[{"$from":"https://example.com/~ada"},{"$from":""}]""")]
+    [InlineData("mail-both", """[{"$from":"a b"},{"$from":"sender"}]""", false, """[{"$from":"a b"},"Hello, Ada!"]""")]
+    [InlineData("mail-literal", """{"$from":"sender"}""", true, """{"$from":"sender"}""")]
+    public async Task What_cannot_be_a_reference_or_is_literal_stays_data(string capability, string input, bool literalInput, string received)
+    {
+        await node.PostAsync("/v1/tasks", new { id = "sender", capability = "greet", input = new { name = "Ada" } });
+        var fetched = node.GetAsync($"/v1/work?capability={capability}&wait=60s");
+        await GatewayNode.UntilAsync(async () => (await node.GetAsync($"/v1/agents?capability={capability}"))["agents"]!.AsArray().Count > 0);
+
+        (await node.PostAsync("/v1/tasks", new { capability, input = JsonNode.Parse(input), literalInput }))["code"].ShouldBeNull();
+
+        (await fetched)["input"]!.ToJsonString().ShouldBe(received);
+        (await node.Http.PostAsJsonAsync($"/v1/work/{(await fetched)["token"]}/complete", "ok")).EnsureSuccessStatusCode();
+    }
 
     [Fact]
     public async Task Workers_get_results_like_every_agent()

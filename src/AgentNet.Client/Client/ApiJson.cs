@@ -22,7 +22,7 @@ internal sealed partial class ApiJson : JsonSerializerContext;
 
 internal sealed record Submission(
     string Capability, JsonElement? Input, string Id, string? Agent, int? Priority, IReadOnlyList<string>? Dependencies,
-    long? TimeoutMs, int? MaxRetries, IReadOnlyDictionary<string, string>? Labels, IReadOnlyList<string>? Only, DateTimeOffset? StartAt);
+    long? TimeoutMs, int? MaxRetries, IReadOnlyDictionary<string, string>? Labels, IReadOnlyList<string>? Only, DateTimeOffset? StartAt, bool? LiteralInput);
 
 internal sealed record AnswerToQuestion(string Answer, string? By);
 

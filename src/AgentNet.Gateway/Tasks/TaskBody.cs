@@ -19,6 +19,9 @@ public sealed record TaskBody(
     /// <summary>The resources that the task needs on its node, such as gpu=1 or memory=4Gi.</summary>
     public IReadOnlyList<string>? Needs { get; init; }
 
+    /// <summary>Whether the input is taken as it is, so that {"$from":"ID"} is data and not the result of another task.</summary>
+    public bool? LiteralInput { get; init; }
+
     public TaskRequest ToRequest(string id)
     {
         var request = new TaskRequest
@@ -45,6 +48,7 @@ public sealed record TaskBody(
         };
         if (Priority is { } priority) request.Priority = priority;
         if (MaxRetries is { } retries) request.MaxRetries = retries;
+        if (LiteralInput == true) request.UsesResults = false;
         return request;
     }
 }

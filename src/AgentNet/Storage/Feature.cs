@@ -24,5 +24,6 @@ public static class Feature
     public const int ManyAttempts = 8;      // and their results, in one message
     public const int AwayWorkers = 8;    // earlier coordinators would give their tasks to others
     internal const int DashboardKeys = 9;  // under an owner that no task can have
+    internal const int DataBesideResults = 9;   // {"$from":"ada@example.com"} in an input that also refers to a result
     public const int History = 9;        // tasks that are held, retried, start over, or sleep until a person answers
 }

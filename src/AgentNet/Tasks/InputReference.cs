@@ -38,7 +38,7 @@ internal sealed record InputReference(string Place, string TaskId, string Path)
         };
     }
 
-    /// <summary>Reads a reference, or returns null. An object with other members is normal data.</summary>
+    /// <summary>Reads a reference, or returns null. An object with other members is normal data, and so is a text that cannot name a result.</summary>
     public static InputReference? Read(JsonElement json, string place = "")
     {
         if (json.ValueKind != JsonValueKind.Object || json.GetPropertyCount() != 1) return null;
@@ -46,8 +46,16 @@ internal sealed record InputReference(string Place, string TaskId, string Path)
 
         var text = source.GetString()!;
         var end = text.IndexOf('/') is >= 0 and var slash ? slash : text.Length;
-        return JsonPointer.TryParse(text[end..], out _)
-            ? new InputReference(place, text[..end], text[end..])
-            : throw new AgentNetException("invalid-request", $"'{text}' is not a part of a result. Write it like task-a/items/0; in a name, ~1 stands for '/' and ~0 for '~'.");
+        return TaskRequestRules.IsValidId(text[..end]) && JsonPointer.TryParse(text[end..], out _) ? new InputReference(place, text[..end], text[end..]) : null;
     }
+
+    /// <summary>Whether an input has data such as {"$from":"ada@example.com"}, which earlier versions take for a reference.</summary>
+    public static bool HasSimilarData(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Object when json.GetPropertyCount() == 1 && json.TryGetProperty(ResultOf.Member, out var source) && source.ValueKind == JsonValueKind.String =>
+            Read(json) is null,
+        JsonValueKind.Object => json.EnumerateObject().Any(member => HasSimilarData(member.Value)),
+        JsonValueKind.Array => json.EnumerateArray().Any(HasSimilarData),
+        _ => false,
+    };
 }

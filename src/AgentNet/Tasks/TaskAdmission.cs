@@ -74,7 +74,7 @@ public sealed class TaskAdmission(
         var references = InputReference.FindAll(task.Input);
         if (references.Count == 0) return [];
 
-        format.Require(Feature.ResultsAsInput);
+        format.Require(InputReference.HasSimilarData(JsonElement.Parse(task.Input.Inline.Span)) ? Feature.DataBesideResults : Feature.ResultsAsInput);
         task.UsesResults = true;
         task.Dependencies.Add(references.Select(reference => TenantId.Add(TenantId.TenantOf(task.Id), reference.TaskId)).Except(task.Dependencies));
         return references;

@@ -20,10 +20,11 @@ internal sealed class TaskArguments
     private readonly Option<string?> _strategy = new("--strategy") { HelpName = "NAME", Description = "How an agent is chosen: least-loaded, round-robin, weighted-round-robin, weighted-random or capability-score" };
     private readonly Option<string[]> _budget = BudgetOption.Create("A limit for the task and its sub-tasks");
     private readonly Option<string[]> _needs = new("--needs") { HelpName = "AMOUNT", Description = "A resource that the task needs on its node, such as gpu=1 or memory=4Gi; may be repeated" };
+    private readonly Option<bool> _literal = new("--literal") { Description = "Takes the input as it is: {\"$from\":\"ID\"} is data, not the result of another task" };
     private readonly Option<string[]> _only = OnlyOption.Create();
     private readonly StartOptions _start = new();
 
-    public IEnumerable<Symbol> All => [_capability, _input, _agent, _id, _priority, _after, _timeout, _retries, _strategy, _budget, _needs, _only, .. _start.All];
+    public IEnumerable<Symbol> All => [_capability, _input, _agent, _id, _priority, _after, _timeout, _retries, _strategy, _budget, _needs, _literal, _only, .. _start.All];
 
     /// <summary>Reads the task. It always gets an id, so that the request can be repeated when a node dies.</summary>
     public async Task<TaskBody> ReadAsync(CommandContext context)
@@ -53,6 +54,7 @@ internal sealed class TaskArguments
         {
             Strategy = context.Get(_strategy),
             Only = only,
+            LiteralInput = context.Get(_literal) ? true : null,
             StartAt = start,
             Needs = context.Get(_needs)?.SelectMany(needs => needs.Split(',')).ToList(),
         };
