@@ -19,6 +19,9 @@ internal static class NodeHosting
     public static AkkaConfigurationBuilder WithNode(this AkkaConfigurationBuilder akka, IServiceProvider services, IConfiguration configuration)
     {
         var options = services.GetRequiredService<AgentNetOptions>();
+        var logger = services.GetRequiredService<ILogger<AgentNetOptions>>();
+        foreach (var warning in RetentionSettings.FindWarnings(configuration)) logger.LogWarning("{Warning}", warning);
+
         CheckExposure(options);
         CheckPort(options, options.Port);
         if (options.IsReplicated) CheckPort(options, ReplicaSettings.PortOf(options));

@@ -104,7 +104,8 @@ internal sealed class SettingsReader(IConfiguration configuration)
 
         if (type == typeof(TimeSpan))
         {
-            if (!Duration.TryParse(value, out var duration)) throw Wrong(setting, $"'{setting.Path}' cannot be '{value}'. {Duration.Advice}");
+            if (!Duration.TryParse(value, out var duration) && !RetentionSettings.TryReadDays(setting.Path, value, out duration))
+                throw Wrong(setting, $"'{setting.Path}' cannot be '{value}'. {Duration.Advice}");
             _values[setting.Path] = duration.ToString("c", CultureInfo.InvariantCulture);
             return duration;
         }

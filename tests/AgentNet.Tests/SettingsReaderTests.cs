@@ -21,6 +21,23 @@ public sealed class SettingsReaderTests
     }
 
     [Theory]
+    [InlineData("30", 720, "is read as days. Write 30d.")]
+    [InlineData("72:00:00", 72, "Write 72d to keep data for so long, or 72h.")]
+    [InlineData("23:00:00", 23, null)]
+    [InlineData("3.00:00:00", 72, null)]
+    [InlineData("30d", 720, null)]
+    public void A_retention_that_an_earlier_release_accepted_is_read_and_gets_a_warning_if_it_is_unclear(string value, int hours, string? warning)
+    {
+        var settings = $"AgentNet:Tasks:Retention={value} agentnet:forgetConversationsAfter={value}";
+
+        (Read(settings).Tasks.Retention, Read(settings).ForgetConversationsAfter).ShouldBe((TimeSpan.FromHours(hours), TimeSpan.FromHours(hours)));
+        var warnings = RetentionSettings.FindWarnings(From(settings)).ToList();
+        warnings.Count.ShouldBe(warning is null ? 0 : 2);
+        warnings.ForEach(one => one.ShouldEndWith(warning!));
+    }
+
+    [Theory]
+    [InlineData("AgentNet:Tasks:Retention=-1", "'AgentNet:Tasks:Retention' cannot be negative.")]
     [InlineData("AgentNet:Tasks:Timeout=30", "'AgentNet:Tasks:Timeout' cannot be '30'. Write a duration with its unit, such as 250ms, 30s, 5m, 1h30m or 2d, or as HH:MM:SS.")]
     [InlineData("AgentNet:Tasks:MaxOpen=many", "'AgentNet:Tasks:MaxOpen' must be a whole number, not 'many'.")]
     [InlineData("AgentNet:Tasks:MaxRetries=-4", "'AgentNet:Tasks:MaxRetries' cannot be negative.")]
