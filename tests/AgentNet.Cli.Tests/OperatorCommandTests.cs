@@ -95,6 +95,16 @@ public sealed class OperatorCommandTests(TestNode node)
         listed.Output.ShouldMatch("n1 +up .*coordinator");
     }
 
+    [Fact]
+    public async Task The_cluster_shows_to_which_release_the_store_can_go_back()
+    {
+        // The line is left out while the database is slow.
+        var output = "";
+        for (var tries = 0; tries < 100 && !output.Contains("The store"); tries++) output = (await node.RunAsync("cluster")).Output;
+
+        output.ShouldMatch("The store can go back to release (f8bfa30|df7b3496);");
+    }
+
     [Theory]
     [InlineData("drain")]
     [InlineData("leave")]

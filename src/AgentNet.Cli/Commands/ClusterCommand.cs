@@ -17,10 +17,16 @@ internal static class ClusterCommand
             context.Print(cluster, () =>
             {
                 context.PrintTable(["NODE", "STATUS", "SERVICE", "VERSION", "AGENTS", .. hasResources ? ["RESOURCES"] : (Column[])[], Column.Optional("ADDRESS"), ""], cluster.Members.Select(member => ToRow(member, hasResources)));
-                if (cluster.Store is not { } store) return;
+                if (cluster.Store is { } store)
+                {
+                    context.Out.WriteLine();
+                    context.PrintTable(["REPLICA OF THE STORE", "STATUS", "LAST ENTRY", ""], store.Replicas.Select(replica => ToRow(replica, store)));
+                }
+
+                if (cluster.EarliestRelease is not { } release) return;
 
                 context.Out.WriteLine();
-                context.PrintTable(["REPLICA OF THE STORE", "STATUS", "LAST ENTRY", ""], store.Replicas.Select(replica => ToRow(replica, store)));
+                context.Out.WriteLine(release == "" ? "No earlier release can read the store." : $"The store can go back to release {release}; see docs/upgrading.md.");
             });
             return cluster.Members.All(member => member.IsReachable) ? ExitCode.Done : ExitCode.Failed;
         });

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using AgentNet.Gateway.Tenants;
 using AgentNet.Telemetry;
 using Akka.Actor;
@@ -14,10 +15,12 @@ internal static class ClusterEndpoints
     {
         api.MapGet("/cluster", async (ActorSystem system, AgentRegistry registry, TaskClient tasks, Database database, CancellationToken stop) =>
             {
+                var release = FindEarliestReleaseAsync(database, stop);
                 var (cluster, statistics) = (View(Akka.Cluster.Cluster.Get(system), registry), await FindStatisticsAsync(tasks, TimeForDrained, stop));
                 return cluster with
                 {
                     Members = [.. cluster.Members.Select(member => member.WithUse(statistics?.Resources ?? []) with { IsDrained = statistics?.DrainedNodes.Contains(member.Node) })],
+                    EarliestRelease = await release,
                     Store = database.Replication is { } store ? new(store.Term, store.Leader, [.. store.Members.Select(replica => new ReplicaResource(replica.Address, replica.IsReachable == true, replica.AppliedEntry) { IsFull = replica.IsFull })]) : null,
                 };
             })
@@ -75,6 +78,25 @@ internal static class ClusterEndpoints
         }
     }
 
+    /// <summary>Returns null if the database does not answer at once: operators need the list of nodes most when something is down.</summary>
+    private static async Task<string?> FindEarliestReleaseAsync(Database database, CancellationToken cancellationToken)
+    {
+        if (Tenant.Current.Name != "") return null;
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(TimeForDrained);
+        var token = limit.Token;
+        try
+        {
+            // Opening a connection may block.
+            return await Task.Run(() => Releases.FindEarliestAsync(database, token), token).WaitAsync(token);
+        }
+        catch (Exception away) when (away is DbException or AgentNetException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
     private static async Task<LogsResource> ReadLogsAsync(HttpContext http, LogClient logs)
     {
         var query = new Query(http, "node", "limit");
@@ -119,6 +141,9 @@ public sealed record ClusterResource(string Self, string? Leader, IReadOnlyList<
 {
     /// <summary>The store, if the nodes keep it themselves.</summary>
     public StoreResource? Store { get; init; }
+
+    /// <summary>The earliest release that can still read the store, or empty if none can. Unknown while the database does not answer.</summary>
+    public string? EarliestRelease { get; init; }
 }
 
 /// <summary>A replicated store as one node sees it.</summary>

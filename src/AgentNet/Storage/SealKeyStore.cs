@@ -3,7 +3,7 @@ namespace AgentNet.Storage;
 /// <summary>Stores which key encrypts payloads, and the replaced keys, encrypted with later ones.</summary>
 public sealed class SealKeyStore(Database database, PayloadSeal seal)
 {
-    private const string Setting = "seal-keys";
+    internal const string Setting = "seal-keys";
 
     /// <summary>Lets the node read and write encrypted payloads.</summary>
     /// <exception cref="AgentNetException">The payloads are encrypted, and the node lacks the key.</exception>

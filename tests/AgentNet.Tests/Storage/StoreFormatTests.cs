@@ -29,6 +29,20 @@ public sealed class StoreFormatTests : IDisposable
         Should.Throw<AgentNetException>(Open).Code.ShouldBe("store-format");
     }
 
+    [Theory]
+    [InlineData(3, false, "f8bfa30")]
+    [InlineData(3, true, "df7b3496")]
+    [InlineData(6, false, "df7b3496")]
+    [InlineData(7, false, "")]
+    public async Task The_earliest_release_follows_what_any_node_has_stored(int format, bool isSealed, string release)
+    {
+        var store = Open();
+        SetFormat(format);
+        if (isSealed) store.Write([Tables.SaveSetting(SealKeyStore.Setting, "key")]);
+
+        (await Releases.FindEarliestAsync(store, default)).ShouldBe(release);
+    }
+
     private Database Open()
     {
         var store = new Database(new AgentNetOptions { DataFolder = _folder });
