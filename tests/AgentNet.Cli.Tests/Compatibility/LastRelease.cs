@@ -3,8 +3,8 @@ using AgentNet.Cli.Tests.Docs;
 namespace AgentNet.Cli.Tests.Compatibility;
 
 /// <summary>
-/// The files of the folder tests/Compatibility: one line for each thing that programs may use. "SUBJECT requires X" is what the subject demands of its caller.
-/// docs/upgrading.md tells how a release writes them anew.
+/// The files of each release in tests/Compatibility: one line for each thing that programs may use. "SUBJECT requires X" is what the subject demands of its caller.
+/// docs/upgrading.md tells how to add a release.
 /// </summary>
 internal static class LastRelease
 {
@@ -20,10 +20,14 @@ internal static class LastRelease
 
     public static void ShouldBeKept(string file, IEnumerable<string> today)
     {
-        var path = Path.Combine(Page.Repository, "tests", "Compatibility", file);
+        var folder = Path.Combine(Page.Repository, "tests", "Compatibility");
         var lines = today.Distinct().Order(StringComparer.Ordinal).ToList();
-        if (Environment.GetEnvironmentVariable("AGENTNET_RELEASE") == "true") File.WriteAllLines(path, lines);
+        if (Environment.GetEnvironmentVariable("AGENTNET_RELEASE") is { Length: > 0 } name)
+            File.WriteAllLines(Path.Combine(Directory.CreateDirectory(Path.Combine(folder, name)).FullName, file), lines);
 
-        FindBroken(File.ReadAllLines(path), lines).ShouldBeEmpty($"Programs written for the last release use this (tests/Compatibility/{file}). Keep it beside what replaces it.");
+        var releases = Directory.GetDirectories(folder);
+        releases.ShouldNotBeEmpty();
+        releases.SelectMany(release => FindBroken(File.ReadAllLines(Path.Combine(release, file)), lines).Select(broken => $"{Path.GetFileName(release)}: {broken}"))
+            .ShouldBeEmpty($"Programs written for a release use this ({file} in tests/Compatibility). Keep it beside what replaces it.");
     }
 }
