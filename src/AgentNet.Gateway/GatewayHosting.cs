@@ -73,7 +73,7 @@ public static class GatewayHosting
         app.CheckExposure();
         var limit = app.UseRequestLimits();
         app.UseWebSockets();
-        var all = app.MapGroup("").WithGroupName(ApiDescription.Name).CheckPermissions();
+        var all = app.MapGroup("").WithGroupName(ApiDescription.Name).CheckPermissions().WithProblemsForErrors();
         var limited = all.MapGroup("").WithMetadata(limit).WithDecodedPathValues().WithTenant();
         var api = new ApiRoutes(limited).MapGroup("/v1").AddEndpointFilter<ProblemFilter>();
         api.RequireAccess();

@@ -2,6 +2,7 @@ using System.Data.Common;
 using AgentNet.Audit;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Audit;
+using Google.Protobuf;
 
 namespace AgentNet.Gateway;
 
@@ -32,6 +33,8 @@ public sealed class ProblemFilter : IEndpointFilter
 
         // The same code as the coordinator's, which cannot run without its database.
         DbException => new Problem("coordinator-unavailable", $"The database does not answer: {failure.Message}"),
+        PermanentTaskException { Code: "payload-missing" } => new Problem("content-missing", failure.Message),
+        InvalidProtocolBufferException => new Problem("store-damaged", "A row of the store cannot be read. `agentnet audit verify` names the tasks that were changed."),
         BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } => new Problem("payload-too-large", $"{failure.Message} Pass a reference to the data instead, such as the path of a file."),
         BadHttpRequestException => new Problem("invalid-request", failure.Message),
         _ => null,

@@ -67,6 +67,10 @@ public abstract class LivePage : ComponentBase, IDisposable
         {
             return refused.Message;
         }
+        catch (Google.Protobuf.InvalidProtocolBufferException damaged)
+        {
+            return Gateway.ProblemFilter.Explain(damaged)!.Message;
+        }
         catch (OperationCanceledException)
         {
             return null;

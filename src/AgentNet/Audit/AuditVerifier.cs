@@ -13,6 +13,7 @@ public sealed class AuditVerifier
     private readonly List<string> _problems = [];
     private readonly List<(long First, AuditHead Last)> _gaps = [];
     private readonly HashSet<long> _changedTasks = [];
+    private readonly HashSet<long> _tasksWithoutPayload = [];
     private readonly Dictionary<long, (long Row, long EndedAt)> _missingTasks = [];
 
     // What was deleted as planned. A deletion and the row about it are one transaction, so that row is always read after the gap.
@@ -45,6 +46,7 @@ public sealed class AuditVerifier
         _problems.AddRange(_gaps.Where(gap => !_expiredRows.Contains($"{gap.Last}")).Select(gap => gap.First == gap.Last.Number ? $"Row {gap.First} is missing." : $"Rows {gap.First} to {gap.Last.Number} are missing."));
         _problems.AddRange((await _store.FindWithoutTasksAsync(_tasksExpiredBefore, cancellationToken)).Select(row => $"Row {row} has lost the hashes of its tasks."));
         _problems.AddRange((await _store.FindTaskIdsAsync(_changedTasks, cancellationToken)).Select(id => $"Task {id} was changed after it had ended."));
+        _problems.AddRange((await _store.FindTaskIdsAsync(_tasksWithoutPayload, cancellationToken)).Select(id => $"Task {id} has lost its input or result."));
         _problems.AddRange(_missingTasks.Where(task => task.Value.EndedAt >= _tasksExpiredBefore && !_forgottenTasks.Contains(task.Key)).GroupBy(task => task.Value.Row, task => task.Key)
             .Select(missing => $"Row {missing.Key} has tasks that are missing: number {string.Join(", ", missing)}."));
         return new AuditReport(_rows, _tasks, _rows == 0 ? "" : $"{_last}", _problems);
@@ -83,8 +85,10 @@ public sealed class AuditVerifier
         {
             var number = audited.Numbers[index];
             _changedTasks.Remove(number);
+            _tasksWithoutPayload.Remove(number);
             _missingTasks.Remove(number);
             if (!stored.TryGetValue(number, out var hash)) _missingTasks.Add(number, (row.Number, audited.FirstEndedAt));
+            else if (hash is null) _tasksWithoutPayload.Add(number);
             else if (!audited.Hashes.Span.Slice(index * SHA256.HashSizeInBytes, SHA256.HashSizeInBytes).SequenceEqual(hash)) _changedTasks.Add(number);
             else _tasks++;
         }

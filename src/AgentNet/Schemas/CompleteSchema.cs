@@ -39,6 +39,11 @@ internal sealed class CompleteSchema(string text)
         {
             return $"it is not JSON: {error.Message}";
         }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // Some faults of a schema, such as a $ref that leads nowhere, show only when a value reaches them.
+            return $"the schema cannot be applied to it: {error.Message}";
+        }
     }
 
     /// <summary>Whether the schema has alternatives. Then it is unknown which one a missing value will fit.</summary>

@@ -85,10 +85,10 @@ public sealed class AuditStore
         .Where(row => row.At >= since && row.TasksHash != NoHash && !db.GetTable<AuditTasksRow>().Any(tasks => tasks.Number == row.Number))
         .Select(row => row.Number).ToListAsync(cancellationToken));
 
-    /// <summary>Returns the hashes of those of these tasks that are stored, by their numbers; an empty one if a large input or result was changed.</summary>
-    internal Task<Dictionary<long, byte[]>> HashTasksAsync(IEnumerable<long> numbers, CancellationToken cancellationToken) => ReadAsync(async db =>
+    /// <summary>Returns the hashes of those of these tasks that are stored, by their numbers; an empty one if a large input or result was changed, and null if it is missing.</summary>
+    internal Task<Dictionary<long, byte[]?>> HashTasksAsync(IEnumerable<long> numbers, CancellationToken cancellationToken) => ReadAsync(async db =>
     {
-        var hashes = new Dictionary<long, byte[]>();
+        var hashes = new Dictionary<long, byte[]?>();
         foreach (var some in numbers.Chunk(TasksAtOnce))
         {
             // Only the columns that the hash includes: the backup of an earlier version lacks some others.
@@ -98,7 +98,7 @@ public sealed class AuditStore
                 ParentId = row.ParentId, Labels = row.Labels, SubmittedAt = row.SubmittedAt, EndedAt = row.EndedAt, Info = row.Info, Tenant = row.Tenant,
             });
             foreach (var task in await tasks.ToListAsync(cancellationToken))
-                hashes[task.Number] = await AreIntactAsync(db, PayloadsOf(task), cancellationToken) ? HashOf([task]) : [];
+                hashes[task.Number] = await HashWithPayloadsAsync(db, task, cancellationToken);
         }
 
         return hashes;
@@ -194,16 +194,19 @@ public sealed class AuditStore
         }
     }
 
-    /// <summary>Whether payloads fit their names, which are their hashes. Sealed ones cannot be changed unnoticed, and some belong to tasks that have expired.</summary>
-    private static async Task<bool> AreIntactAsync(DataConnection db, IEnumerable<StoredPayload> payloads, CancellationToken cancellationToken)
+    /// <summary>Checks that the payloads of a task fit their names, which are their hashes. Sealed ones cannot be changed unnoticed.</summary>
+    private static async Task<byte[]?> HashWithPayloadsAsync(DataConnection db, TaskRow task, CancellationToken cancellationToken)
     {
-        foreach (var payload in payloads)
+        foreach (var payload in PayloadsOf(task))
         {
             var content = await db.GetTable<PayloadRow>().Where(row => row.Owner == payload.Owner && row.Hash == payload.Hash).Select(row => row.Content).FirstOrDefaultAsync(cancellationToken);
-            if (content is not null && !SealKey.IsSealed(content) && Convert.ToHexStringLower(SHA256.HashData(content)) != payload.Hash) return false;
+
+            // The payload of another task may have expired with that one.
+            if (content is null && payload.Owner == task.Id) return null;
+            if (content is not null && !SealKey.IsSealed(content) && Convert.ToHexStringLower(SHA256.HashData(content)) != payload.Hash) return [];
         }
 
-        return true;
+        return HashOf([task]);
     }
 
     private static Statement Insert(AuditRow row) => Statement.MustChange(

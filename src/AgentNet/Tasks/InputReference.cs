@@ -24,6 +24,10 @@ internal sealed record InputReference(string Place, string TaskId, string Path)
             // The check against the schema reports this error.
             return [];
         }
+        catch (InvalidOperationException wrong)
+        {
+            throw new AgentNetException("invalid-request", $"The input has a text that is not valid Unicode: {wrong.Message}");
+        }
     }
 
     public static IEnumerable<InputReference> FindAll(JsonElement json, string place = "")

@@ -1,4 +1,3 @@
-using Json.Schema;
 using Semver;
 
 namespace AgentNet.Workers;
@@ -93,8 +92,9 @@ internal static class WorkerRules
             {
                 _ = new PayloadSchema(schema);
             }
-            catch (Exception wrong) when (wrong is System.Text.Json.JsonException or JsonSchemaException or ArgumentException)
+            catch (Exception wrong) when (wrong is not OutOfMemoryException)
             {
+                // The library throws many types of exceptions for invalid schemas.
                 throw Invalid($"A schema of '{capability.Name}' is not a JSON Schema: {wrong.Message}");
             }
         }

@@ -70,6 +70,18 @@ public sealed class AuditedTasksTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_missing_result_is_noticed()
+    {
+        var task = Ended(50);
+        task.Result = await new PayloadStore(_database).SaveAsync(task.Request.Id, new byte[20_000]);
+        await _tasks.SaveAsync([task], 20, 21);
+
+        Change("DELETE FROM payloads");
+
+        (await AuditVerifier.VerifyAsync(_audit)).Problems.ShouldBe(["Task order-50 has lost its input or result."]);
+    }
+
+    [Fact]
     public async Task Tasks_that_were_deleted_as_planned_are_not_missing()
     {
         await new ConversationStore(_database).DeleteTasksAsync(["order-4", "order-30"], default);
