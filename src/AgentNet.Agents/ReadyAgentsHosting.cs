@@ -27,6 +27,10 @@ public static class ReadyAgentsHosting
         if (options.LegacyEncoding is { } encoding && LegacyEncoding.Find(encoding) is null)
             throw new AgentNetException("invalid-setting", $"ReadyAgents:LegacyEncoding: there is no encoding '{encoding}'. Write one such as windows-1250 or gb18030.");
 
+        // Wrong roots stop the start, and not the first task.
+        _ = new FolderRoots(options.ReadRoots, nameof(options.ReadRoots));
+        _ = new FolderRoots(options.WriteRoots, nameof(options.WriteRoots));
+
         net.Services
             .AddSingleton(options)
             .AddSingleton<FolderAccess>()

@@ -8,10 +8,13 @@ public sealed class ReadyAgentsOptions
 {
     public const string Section = "ReadyAgents";
 
-    /// <summary>The folders whose documents agents may read, subfolders included. Links that lead out of them are refused. Empty by default.</summary>
+    /// <summary>
+    /// The folders whose documents agents may read, subfolders included. Links that lead out of them are refused. Empty by default. All tenants
+    /// share a folder, unless its last part is {tenant}.
+    /// </summary>
     public IList<string> ReadRoots { get; } = [];
 
-    /// <summary>The folders in which agents may write reports, subfolders included.</summary>
+    /// <summary>The folders in which agents may write reports, subfolders included. The last part of each may be {tenant}.</summary>
     public IList<string> WriteRoots { get; } = [];
 
     /// <summary>

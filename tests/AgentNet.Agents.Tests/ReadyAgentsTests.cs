@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using AgentNet.Tenants;
 using AgentNet.Workflows;
 
 namespace AgentNet.ReadyAgents.Tests;
@@ -23,6 +24,18 @@ public sealed class ReadyAgentsTests(TestNode node) : IClassFixture<TestNode>
         (await Should.ThrowAsync<AgentNetException>(() => node.AskAsync("summarize", new { text = "x", sentences = 0 }))).Code.ShouldBe("schema-violation");
         (await Should.ThrowAsync<AgentNetException>(() => node.AskAsync("report.write", new { folder = node.Folder.Path, report = node.Folder.Path, files = Array.Empty<object>() })))
             .Message.ShouldEndWith("is a folder. Name a file in it for the report.");
+    }
+
+    [Fact]
+    public async Task A_tenant_changes_only_its_own_search_index()
+    {
+        node.Folder.Write("zoo/a.txt", "Zebras are striped.");
+        var folder = node.Folder["zoo"];
+
+        using (Tenant.Use("b")) await node.AskAsync("search.retain", new { collection = folder, files = Array.Empty<object>() });
+
+        foreach (var (tenant, hits) in new[] { ("a", 1), ("B", 1), ("", 1), ("b", 0) })
+            using (Tenant.Use(tenant)) (await node.AskAsync("search.query", new { folder, text = "zebras" }))["hits"]!.AsArray().Count.ShouldBe(hits, tenant);
     }
 
     [Fact]

@@ -1,6 +1,9 @@
+using System.Text;
 using AgentNet.Language;
 using AgentNet.ReadyAgents.Files;
 using AgentNet.ReadyAgents.Models;
+using AgentNet.Tasks;
+using AgentNet.Tenants;
 
 namespace AgentNet.ReadyAgents.Search;
 
@@ -12,6 +15,11 @@ internal sealed class SearchAgent(DocumentReader documents, FolderAccess folders
 
     // Documents often repeat the same text, so the best answer may come after many equal passages.
     private const int PassagesPerQuestion = 200;
+
+    // Tenants may share a folder of documents, but each decides what its index has. The hash keeps "Acme" and "acme" apart on any file system.
+    private string IndexFolder => Tenant.Current.Name is not "" and var tenant
+        ? Path.Combine(options.IndexFolderOf(node), "tenants", $"{tenant}-{TaskIds.Hash(Encoding.UTF8.GetBytes(tenant))}")
+        : options.IndexFolderOf(node);
 
     [Capability("search.index", Description = "Adds files of a folder to its full-text index, unless they are there and unchanged.")]
     public IndexResult Index(IndexRequest request, CancellationToken cancellationToken)
@@ -80,7 +88,7 @@ internal sealed class SearchAgent(DocumentReader documents, FolderAccess folders
     /// <summary>Opens the index that `search.index` has made of the folder. If there is none, updates and opens an automatic index.</summary>
     private SearchIndex OpenFilled(string folder, TaskContext context, CancellationToken cancellationToken)
     {
-        var (indexes, path) = (options.IndexFolderOf(node), folders.ToRead(folder));
+        var (indexes, path) = (IndexFolder, folders.ToRead(folder));
         if (SearchIndex.Exists(indexes, path)) return Open(folder);
 
         var files = lister.List(new ListRequest(folder, [DefaultQuestionsFile]), (done, all) => context.Progress((double)done / all, $"{done} of {all} files"), cancellationToken).Files;
@@ -105,5 +113,5 @@ internal sealed class SearchAgent(DocumentReader documents, FolderAccess folders
         }
     }
 
-    private SearchIndex Open(string folder) => SearchIndex.Open(options.IndexFolderOf(node), folders.ToRead(folder));
+    private SearchIndex Open(string folder) => SearchIndex.Open(IndexFolder, folders.ToRead(folder));
 }

@@ -31,7 +31,7 @@ internal sealed class PushNotifications(TaskClient tasks, PayloadStore payloads,
         if (string.IsNullOrEmpty(config.Id)) config.Id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(config.Url)).AsSpan(0, 8));
         await UnsubscribeAsync(taskId, config.Id, cancellationToken);
 
-        var id = Guid.CreateVersion7().ToString("n");
+        var id = TenantId.Add(Tenant.Current.Name, Guid.CreateVersion7().ToString("n"));
         await payloads.AddAsync(id, Content, JsonSerializer.SerializeToUtf8Bytes(new PushSubscription(taskId, config, address), A2AJson.Options), cancellationToken);
         await tasks.SubmitAsync(
             new TaskRequest
@@ -47,8 +47,11 @@ internal sealed class PushNotifications(TaskClient tasks, PayloadStore payloads,
         return config;
     }
 
-    public async Task<List<PushNotificationConfig>> FindAsync(string taskId, CancellationToken cancellationToken) =>
-        [.. (await Task.WhenAll((await FindTasksAsync(taskId, cancellationToken)).Select(task => ReadAsync(task.Request.Id, cancellationToken)))).Select(one => one.Config)];
+    public async Task<List<PushNotificationConfig>> FindAsync(string taskId, CancellationToken cancellationToken)
+    {
+        var found = await Task.WhenAll((await FindTasksAsync(taskId, cancellationToken)).Select(task => ReadAsync(task.Request.Id, cancellationToken)));
+        return [.. found.OfType<PushSubscription>().Select(one => one.Config)];
+    }
 
     public async Task UnsubscribeAsync(string taskId, string id, CancellationToken cancellationToken)
     {
@@ -56,8 +59,11 @@ internal sealed class PushNotifications(TaskClient tasks, PayloadStore payloads,
             await tasks.CancelAsync(new CancelTasks { TaskId = task.Request.Id, Reason = "The subscription was deleted or replaced." }, cancellationToken);
     }
 
-    public async Task<PushSubscription> ReadAsync(string id, CancellationToken cancellationToken) =>
-        JsonSerializer.Deserialize<PushSubscription>(await payloads.FindAsync(id, Content, cancellationToken), A2AJson.Options)!;
+    /// <summary>Returns null for the subscription of a tenant that an earlier version has stored, since it lacks the tenant.</summary>
+    public async Task<PushSubscription?> ReadAsync(string id, CancellationToken cancellationToken) =>
+        await payloads.FindAsync(TenantId.Add(Tenant.Current.Name, id), Content, cancellationToken) is { } content
+            ? JsonSerializer.Deserialize<PushSubscription>(content, A2AJson.Options)
+            : null;
 
     public async Task NotifyAsync(PushNotificationConfig config, StreamResponse content, CancellationToken cancellationToken)
     {

@@ -13,6 +13,6 @@ public sealed record StateVersionResource(string? Name, RawJson Value, string No
         DateTimeOffset.FromUnixTimeMilliseconds(version.Written.Version),
         version.Replaced.Append(version.Written).ToDictionary(seen => seen.Node, seen => seen.Version))
     {
-        Writer = Tenant.Current.Leave(version.Writer).OrNull(),
+        Writer = TenantId.RemoveFromAgent(Tenant.Current.Name, version.Writer).OrNull(),
     };
 }

@@ -138,7 +138,7 @@ internal sealed class UplinkHost(
 
             var request = new TaskRequest
             {
-                Id = IdOf(task),
+                Id = TenantId.Add(UplinkTenant.Of(_options.Name, task.TaskId), IdOf(task)),
                 Name = $"{task.Capability} for {task.TaskId}",
                 Capability = UplinkAgent.Capability,
                 Agent = AgentOf(node),
@@ -156,7 +156,10 @@ internal sealed class UplinkHost(
         catch (AgentNetException refused)
         {
             logger.LogWarning("Task {TaskId} of {Url} is refused: {Reason}", task.TaskId, _options.Url, refused.Message);
-            await there.ReportAsync(task.Token, WorkerReport.Fail, new FailureBody(refused.Message, refused.Code, Permanent: true), stop);
+
+            // Waiting here for room would hold up the other tenants, so the other network retries the task.
+            var failure = new FailureBody(refused.Message, refused.Code, Permanent: refused.Code != "tenant-full");
+            await there.ReportAsync(task.Token, WorkerReport.Fail, failure, stop);
         }
     }
 
@@ -170,7 +173,8 @@ internal sealed class UplinkHost(
                 await tasks.SubmitAsync(request, CancellationToken.None);
                 return;
             }
-            catch (Exception unavailable) when (unavailable is System.Data.Common.DbException or AgentNetException { Code: "coordinator-unavailable" or "coordinator-timeout" or "queue-full" or "store-behind" })
+            catch (Exception unavailable) when (unavailable is System.Data.Common.DbException
+                or AgentNetException { Code: "coordinator-unavailable" or "coordinator-timeout" or "queue-full" or "store-behind" or "update-unfinished" })
             {
                 await Task.Delay(TryAgainAfter, stop);
             }

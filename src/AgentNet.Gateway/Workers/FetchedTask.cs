@@ -9,6 +9,9 @@ public sealed record FetchedTask(
     /// <summary>The id of the network that has the task.</summary>
     public string? Network { get; init; }
 
+    /// <summary>The customer whose task this is; missing if it has none. Keep the data of different tenants apart.</summary>
+    public string? Tenant { get; init; }
+
     /// <summary>What a worker of the same name has remembered when the task fell asleep.</summary>
     public RawJson? Memory { get; init; }
 
@@ -19,6 +22,7 @@ public sealed record FetchedTask(
         $"{new WorkToken(run.AgentId, run.Attempt)}", run.Task.Id, run.Task.Capability, new RawJson(input), run.Number,
         run.Task.Timeout == 0 ? null : run.Task.Timeout, run.Task.Labels.Count == 0 ? null : run.Task.Labels, run.Task.TraceParent.OrNull())
     {
+        Tenant = TenantId.TenantOf(run.Task.Id).OrNull(),
         Memory = RawJson.Of(run.Memory?.Content),
         Signals = run.Memory is not { Signals.Count: > 0 } memory ? null : memory.Received.ToDictionary(signal => signal.Key, signal => RawJson.Of(signal.Value)!),
     };

@@ -22,5 +22,6 @@ public sealed partial class AgentMessage
         CorrelationId = CorrelationId,
         Kind = MessageKind.Response,
         TraceParent = TraceParent,
+        Tenant = Tenant,
     };
 }

@@ -24,7 +24,7 @@ public sealed partial class FindTasks
             && (States.Count == 0 || States.Contains(task.State))
             && (!Held || task.IsHeld)
             && (Capability == "" || Capability == request.Capability)
-            && (Agent == "" || Agent == agentId || Agent == AgentId.PoolOf(agentId) || (Agent[0] == '@' && agentId.EndsWith(Agent, StringComparison.Ordinal)))
+            && (Agent == "" || Agent == agentId || Agent == AgentId.PoolOf(agentId) || (Agent[0] == '@' && agentId == AgentId.PoolOf(agentId) + Agent))
             && (BatchId == "" || BatchId == request.BatchId)
             && (ParentId == "" || ParentId == request.ParentId)
             && (Tenant == "" || Tenant == TenantId.TenantOf(request.Id))

@@ -17,7 +17,7 @@ public sealed class ConversationClient(TaskClient tasks, AgentRegions regions, C
     {
         var tenant = Tenant.Current;
         var found = await store.FindAsync(agent, tenant.EnterAgent(after), before, limit, tenant.Name, cancellationToken);
-        return [.. found.Select(one => (tenant.Leave(one.Id), one.LastAt))];
+        return [.. found.Select(one => (tenant.LeaveAgent(one.Id), one.LastAt))];
     }
 
     /// <summary>Deletes a conversation such as "writer@alice" everywhere but in backups. Returns the number of its turns.</summary>
@@ -26,7 +26,7 @@ public sealed class ConversationClient(TaskClient tasks, AgentRegions regions, C
         if (!AgentId.IsConversation(conversation))
             throw new AgentNetException("invalid-request", $"'{conversation}' is not a conversation. Name one like writer@alice.");
 
-        return await ForgetAsync([Tenant.Current.EnterAgent(conversation)], cancellationToken);
+        return await ForgetAsync([Tenant.Current.EnterReceiver(conversation)], cancellationToken);
     }
 
     /// <summary>Deletes many conversations at hardly the cost of one. Can be repeated if it fails.</summary>

@@ -57,7 +57,8 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
         var group = await GetAsync(id, cancellationToken);
         if (group.HasEnded) throw new AgentNetException("group-ended", $"The group '{id}' has ended and takes no messages. Create another one.");
 
-        return await Task.WhenAll(group.Members.Where(member => member.AgentId != message.Sender).Select(async member =>
+        var sender = Tenant.Current.LeaveAgent(message.Sender);
+        return await Task.WhenAll(group.Members.Where(member => member.AgentId != sender).Select(async member =>
         {
             var copy = message.Clone();
             (copy.AgentId, copy.IsCopy) = (member.AgentId, true);

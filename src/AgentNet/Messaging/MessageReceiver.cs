@@ -99,8 +99,8 @@ public sealed class MessageReceiver(
             May = message.May,
         };
         if (message.HasPriority) request.Priority = message.Priority;
-        AddLabel("sender", Tenant.Current.Leave(message.Sender));
-        AddLabel("reply-to", Tenant.Current.Leave(message.ReplyTo));
+        AddLabel("sender", Tenant.Current.LeaveAgent(message.Sender));
+        AddLabel("reply-to", Tenant.Current.LeaveAgent(message.ReplyTo));
         if (message.CorrelationId != message.Id) AddLabel("correlation-id", message.CorrelationId);
         var ended = await tasks.RunAsync(request);
         return (ended.Result, ended.Problem);

@@ -28,11 +28,14 @@ public sealed class ConversationStore(Database database)
     {
         // No LIKE with names: it would ignore case in SQLite, and read some characters as wildcards.
         var start = agent == "" ? Prefix : $"{Prefix}{agent}@";
+
+        // Only the first '@' is followed by the tenant. Clients choose the rest of the name.
+        var firstAt = database.IsPostgres ? "strpos(persistence_id, '@')" : "instr(persistence_id, '@')";
         var rows = await database.ReadAsync(db => db.QueryToListAsync<Row>(
-            """
+            $"""
             SELECT persistence_id AS id, MAX(created) AS last_at FROM journal
             WHERE persistence_id > @after AND substr(persistence_id, 1, length(@start)) = @start AND persistence_id LIKE '%@%'
-                AND (@tenant = '' OR replace(persistence_id, @tenant, '') <> persistence_id)
+                AND (@tenant = '' OR substr(persistence_id, {firstAt}, length(@tenant)) = @tenant)
             GROUP BY persistence_id HAVING MAX(created) < @before ORDER BY persistence_id LIMIT @limit
             """,
             new { start, tenant = tenant == "" ? "" : $"@{tenant}~", after = after == "" ? start : Prefix + after, before = before?.UtcTicks ?? long.MaxValue, limit },

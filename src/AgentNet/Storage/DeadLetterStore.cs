@@ -39,11 +39,13 @@ public sealed class DeadLetterStore(Database database, AgentNetOptions options, 
     public Task<int> DeleteAsync(IEnumerable<DeadLetter> letters, CancellationToken cancellationToken = default) =>
         database.WriteAsync([.. letters.Select(letter => (Statement)$"DELETE FROM dead_letters WHERE id = {letter.Id} AND at = {letter.At}")], cancellationToken);
 
-    // The names are for deleting a conversation. PostgreSQL has no place for U+0000, which no conversation has.
+    // The names are for deleting a conversation, and a client names the sender without its tenant. PostgreSQL has no place for U+0000.
+    private static string NameOf(DeadLetter letter, string agentId) => TenantId.AddToAgent(letter.Message.Tenant, agentId).Replace("\0", "");
+
     private static Statement Insert(DeadLetter letter) =>
         $"""
         INSERT INTO dead_letters(id, at, agent, sender, content)
-        VALUES ({letter.Id}, {letter.At}, {letter.Message.AgentId.Replace("\0", "")}, {letter.Message.Sender.Replace("\0", "")}, {letter.ToByteArray()})
+        VALUES ({letter.Id}, {letter.At}, {NameOf(letter, letter.Message.AgentId)}, {NameOf(letter, letter.Message.Sender)}, {letter.ToByteArray()})
         ON CONFLICT (id) DO UPDATE SET at = excluded.at, agent = excluded.agent, sender = excluded.sender, content = excluded.content
         """;
 }

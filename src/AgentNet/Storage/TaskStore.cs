@@ -212,7 +212,11 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         if (query.States.Count > 0 && query.States.All(state => state < TaskState.Completed)) rows = rows.Where(row => row.WakeAt != 0);
         if (query.States.Count > 0) rows = rows.Where(row => row.State.In(query.States.Select(state => (int)state)));
         if (query.Capability != "") rows = rows.Where(row => row.Capability == query.Capability);
-        if (query.Agent.StartsWith('@')) rows = rows.Where(row => row.Agent.EndsWith(query.Agent, StringComparison.Ordinal));
+
+        // "@alice" must not find "writer@bob@alice", which has one '@' more.
+        var ats = query.Agent.Count(c => c == '@');
+        if (query.Agent.StartsWith('@'))
+            rows = rows.Where(row => row.Agent.EndsWith(query.Agent, StringComparison.Ordinal) && row.Agent.Length - row.Agent.Replace("@", "").Length == ats);
         else if (AgentId.IsConversation(query.Agent)) rows = rows.Where(row => row.Agent == query.Agent);
         else if (query.Agent != "") rows = rows.Where(row => row.Agent == query.Agent || IsOfPool(row.Agent, query.Agent));
         if (query.BatchId != "") rows = rows.Where(row => row.BatchId == query.BatchId && row.BatchId != "");

@@ -13,6 +13,13 @@ public sealed partial class Tenant
 
     internal string EnterAgent(string agentId) => TenantId.AddToAgent(Name, agentId);
 
+    /// <summary>Does the same as <see cref="EnterAgent"/>, but refuses "writer@": without a name, it would be the same conversation for all tenants.</summary>
+    internal string EnterReceiver(string agentId) => Name != "" && agentId != "" && agentId.IndexOf('@') == agentId.Length - 1
+        ? throw new AgentNetException("invalid-request", $"'{agentId}' is not a conversation. Write it like 'greeter@alice'.")
+        : EnterAgent(agentId);
+
+    internal string LeaveAgent(string agentId) => TenantId.RemoveFromAgent(Name, agentId);
+
     /// <summary>Changes the request itself.</summary>
     internal void Enter(TaskRequest task)
     {
@@ -32,7 +39,7 @@ public sealed partial class Tenant
     /// <summary>Changes the message itself.</summary>
     internal void Enter(AgentMessage message)
     {
-        if (Name != "") (message.Tenant, message.AgentId, message.ReplyTo) = (Name, EnterAgent(message.AgentId), EnterAgent(message.ReplyTo));
+        if (Name != "") (message.Tenant, message.AgentId, message.ReplyTo) = (Name, EnterReceiver(message.AgentId), EnterReceiver(message.ReplyTo));
     }
 
     /// <summary>Removes the tenant from the ids in a text.</summary>
@@ -42,17 +49,19 @@ public sealed partial class Tenant
 
     internal SubmittedTask Leave(SubmittedTask task) => Name == "" ? task : new SubmittedTask(task) { Id = Leave(task.Id) };
 
-    internal TaskEnded Leave(TaskEnded ended) => Name == "" ? ended : new TaskEnded(ended) { AgentId = Leave(ended.AgentId), Problem = Leave(ended.Problem) };
+    internal TaskEnded Leave(TaskEnded ended) =>
+        Name == "" ? ended : new TaskEnded(ended) { AgentId = LeaveAgent(ended.AgentId), Problem = Leave(ended.Problem) };
 
-    internal AgentReply Leave(AgentReply reply) => Name == "" ? reply : new AgentReply(reply) { AgentId = Leave(reply.AgentId), Problem = Leave(reply.Problem) };
+    internal AgentReply Leave(AgentReply reply) =>
+        Name == "" ? reply : new AgentReply(reply) { AgentId = LeaveAgent(reply.AgentId), Problem = Leave(reply.Problem) };
 
     internal Group Leave(Group group)
     {
         if (Name == "") return group;
 
         var own = new Group(group) { Id = Leave(group.Id) };
-        foreach (var member in own.Members) member.AgentId = Leave(member.AgentId);
-        foreach (var happened in own.History) (happened.GroupId, happened.AgentId) = (own.Id, Leave(happened.AgentId));
+        foreach (var member in own.Members) member.AgentId = LeaveAgent(member.AgentId);
+        foreach (var happened in own.History) (happened.GroupId, happened.AgentId) = (own.Id, LeaveAgent(happened.AgentId));
         return own;
     }
 
@@ -61,10 +70,10 @@ public sealed partial class Tenant
         if (Name == "") return task;
 
         var own = task.Clone();
-        Change(own.Request, Leave, Leave);
-        Change(own.DeclinedBy, Leave);
+        Change(own.Request, LeaveId, LeaveAgent);
+        Change(own.DeclinedBy, LeaveAgent);
         own.Problem = Leave(own.Problem);
-        foreach (var attempt in own.Attempts) (attempt.AgentId, attempt.Problem) = (Leave(attempt.AgentId), Leave(attempt.Problem));
+        foreach (var attempt in own.Attempts) (attempt.AgentId, attempt.Problem) = (LeaveAgent(attempt.AgentId), Leave(attempt.Problem));
         return own;
     }
 
@@ -80,16 +89,18 @@ public sealed partial class Tenant
         }
     }
 
+    private string LeaveId(string id) => TenantId.RemoveFromId(Name, id);
+
     private TaskEvent Leave(TaskEvent happened)
     {
         var own = happened.Clone();
         (own.Id, own.TaskId) = (happened.Id, Leave(own.TaskId));
-        if (own.Submitted is { } request) Change(request, Leave, Leave);
-        if (own.Assigned is { } assigned) assigned.AgentId = Leave(assigned.AgentId);
+        if (own.Submitted is { } request) Change(request, LeaveId, LeaveAgent);
+        if (own.Assigned is { } assigned) assigned.AgentId = LeaveAgent(assigned.AgentId);
         if (own.AttemptEnded is { } attempt) attempt.Problem = Leave(attempt.Problem);
         if (own.Woken is { } woken) woken.Task = null;
         if (own.Ended is { } ended) own.Ended = Leave(ended);
-        if (own.LateResult is { } late) (late.Attempt.TaskId, late.AgentId, late.Problem) = (own.TaskId, Leave(late.AgentId), Leave(late.Problem));
+        if (own.LateResult is { } late) (late.Attempt.TaskId, late.AgentId, late.Problem) = (own.TaskId, LeaveAgent(late.AgentId), Leave(late.Problem));
         return own;
     }
 

@@ -29,8 +29,8 @@ internal sealed class WorkflowRun(
 
     public async Task<JsonNode?> RunAsync()
     {
-        // The feed starts before the first submission, so no end of a task is missed.
-        _lastTurn = (await Retry.WhileUnavailableAsync(() => tasks.GetStatisticsAsync(cancellationToken), cancellationToken)).LastTurn;
+        // The feed starts before the first submission, so no end of a task is missed. The statistics of a tenant have no last turn.
+        _lastTurn = (await Retry.WhileUnavailableAsync(() => tasks.AskAsync<Statistics>(new GetStatistics(), cancellationToken), cancellationToken)).LastTurn;
         while (!await AdvanceAsync())
         {
             if (_open.Count > 0) await FollowTasksAsync();

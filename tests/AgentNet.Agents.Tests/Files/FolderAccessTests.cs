@@ -1,4 +1,5 @@
 using AgentNet.ReadyAgents.Files;
+using AgentNet.Tenants;
 
 namespace AgentNet.ReadyAgents.Tests.Files;
 
@@ -103,6 +104,45 @@ public sealed class FolderAccessTests : IDisposable
     [InlineData("")]
     [InlineData("a\0b")]
     public void Invalid_paths_are_refused(string path) => ShouldRefuse(() => _access.ToRead(path));
+
+    [Fact]
+    public void A_tenant_has_its_own_folder_and_no_other_even_below_a_shared_one()
+    {
+        var options = new ReadyAgentsOptions { ReadRoots = { _folder["open"], _folder["open/of/{tenant}"] }, WriteRoots = { _folder["open/of/{tenant}"] } };
+        var access = new FolderAccess(options, new AgentNetOptions { DataFolder = _folder["data"] });
+        _folder.Write("open/of/b/b.txt", "of b");
+        _folder.Write("open/of/a/a.txt", "of a");
+        File.CreateSymbolicLink(_folder["open/of/a/link"], _folder["open/of/b/b.txt"]);
+        access.ToRead(_folder["open/of/b/b.txt"]);
+
+        using (Tenant.Use("a"))
+        {
+            access.ToRead(_folder["open/a.txt"]);
+            access.ToRead(_folder["open/of/a/a.txt"]);
+            access.ToWrite(_folder["open/of/a/report.md"]);
+            foreach (var path in new[] { "open/of", "open/of/b/b.txt", "open/of/ab", "open/of/a/link" }) ShouldRefuse(() => access.ToRead(_folder[path]));
+            ShouldRefuse(() => access.ToWrite(_folder["open/of/b/report.md"]));
+            access.IsPrivate(_folder["open/of/b"]).ShouldBeTrue();
+        }
+
+        foreach (var tenant in new[] { ".", ".." })
+            using (Tenant.Use(tenant)) ShouldRefuse(() => access.ToRead(_folder["open/of/b/b.txt"]));
+    }
+
+    [Fact]
+    public void A_grant_opens_nothing_to_tenants()
+    {
+        new FileGrant([_folder["secret"]], []).TrySave(_folder["data"], "run");
+
+        using (Tenant.Use("a")) ShouldRefuse(() => _access.ToRead(_folder["secret/c.txt"]));
+    }
+
+    [Theory]
+    [InlineData("/data/{tenant}/docs")]
+    [InlineData("/data/of-{tenant}")]
+    [InlineData("/data/{Tenant}")]
+    [InlineData("/{tenant}/{tenant}")]
+    public void The_tenant_must_be_the_last_part_of_a_root(string root) => Should.Throw<AgentNetException>(() => AccessTo(root)).Code.ShouldBe("invalid-setting");
 
     private FolderAccess AccessTo(string root) =>
         new(new ReadyAgentsOptions { ReadRoots = { root } }, new AgentNetOptions { DataFolder = _folder["data"] });
