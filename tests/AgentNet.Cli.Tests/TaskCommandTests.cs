@@ -78,7 +78,7 @@ public sealed class TaskCommandTests(TestNode node)
         said.ShouldBe(new Outcome(0, "{\"text\":\"Hello, Ada!\"}\n", ""));
         (await node.RunAsync("chat", "tester", "Ada")).Error.ShouldContain("--capability");
 
-        (await node.RunAsync("forget", "tester@alice")).Output.ShouldContain("with 1 turn and");
+        (await node.RunAsync("forget", "tester@alice")).Output.ShouldMatch("(?s)with 1 turn and all its tasks. This may remain:.*Backups");
         (await node.RunAsync("forget", "tester@alice")).Output.ShouldContain("There is no conversation tester@alice.");
         (await node.RunAsync("forget", "tester")).Error.ShouldContain("(invalid-request)");
     }

@@ -37,9 +37,9 @@ internal static class AgentEndpoints
         api.MapGet("/conversations", FindConversationsAsync).ForTenants()
             .WithSummary("Lists conversations by id, with ?agent only those of one agent. ?after is the last one of the page before.");
         api.MapPost("/agents/{id}/forget", async (string id, ConversationClient conversations, CancellationToken stop) =>
-                new ForgottenResource(id, await conversations.ForgetAsync(id, stop)))
+                ForgottenResource.Of(id, await conversations.ForgetAndReportAsync(id, stop)))
             .ForTenants()
-            .WithSummary("Deletes a conversation such as writer@alice with its tasks, everywhere but in backups.");
+            .WithSummary("Deletes a conversation such as writer@alice with its tasks. The answer lists what remains, such as backups.");
 
         RouteHandlerBuilder MapCommand(string verb, string summary, Func<string, HttpContext, AgentClient, Task<IReadOnlyList<RegisteredAgent>>> command) => api
             .MapPost($"/agents/{{id}}/{verb}", async (string id, HttpContext http, AgentClient agents, AgentRegistry registry, DescriptorStore descriptors) =>
@@ -144,4 +144,13 @@ public sealed record HealthCheckResource(DateTimeOffset? At, bool IsHealthy, lon
 public sealed record ConversationResource(string Id, DateTimeOffset LastAt);
 
 /// <summary>A deleted conversation, and the number of turns that it had.</summary>
-public sealed record ForgottenResource(string AgentId, int Turns);
+public sealed record ForgottenResource(string AgentId, int Turns)
+{
+    /// <summary>The number of deleted tasks, with failed ones and sub-tasks.</summary>
+    public int Tasks { get; init; }
+
+    /// <summary>Each place that may still have its text or name, in words. Earlier versions do not list them.</summary>
+    public IReadOnlyList<string>? Remains { get; init; }
+
+    internal static ForgottenResource Of(string id, ForgetResult result) => new(id, result.Turns) { Tasks = result.Tasks, Remains = result.Remains };
+}

@@ -1,3 +1,4 @@
+using AgentNet.Tasks;
 using Google.Protobuf;
 
 namespace AgentNet.Messages;
@@ -34,34 +35,13 @@ public sealed partial class Turn
 
     public bool Mentions(HashSet<string> taskIds) => Events.Any(happened => taskIds.Contains(happened.TaskId));
 
-    /// <summary>Returns the same events without the inputs, results and texts of these tasks.</summary>
+    /// <summary>Returns the same events without the inputs, results, texts and conversation names of these tasks.</summary>
     public Turn Without(HashSet<string> taskIds)
     {
         if (!Mentions(taskIds)) return this;
 
         var turn = Clone();
-        foreach (var happened in turn.Events.Where(happened => taskIds.Contains(happened.TaskId)))
-        {
-            if (happened.Submitted is { } submitted)
-            {
-                (submitted.Input, submitted.Name) = (null, "");
-                submitted.Labels.Clear();
-            }
-
-            if (happened.Progressed is { } progressed) (progressed.Message, progressed.Details) = ("", null);
-            if (happened.Part is not null) happened.Part = new Payload();
-            if (happened.AttemptEnded is { Problem: { } reason }) reason.Message = "";
-            if (happened.Ended is { } ended) (ended.Result, ended.Problem) = (null, ended.Problem is null ? null : new Problem { Code = ended.Problem.Code });
-            if (happened.Slept is { } slept) slept.Memory = null;
-            if (happened.Woken is { Task: { } woken })
-            {
-                (woken.Request.Input, woken.Request.Name, woken.Progress, woken.Memory) = (null, "", null, null);
-                woken.Request.Labels.Clear();
-            }
-
-            if (happened.LateResult is { } late) (late.Output, late.Problem) = (null, null);
-        }
-
+        foreach (var happened in turn.Events.Where(happened => taskIds.Contains(happened.TaskId))) TaskEraser.Erase(happened);
         return turn;
     }
 }

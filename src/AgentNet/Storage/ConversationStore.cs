@@ -1,8 +1,10 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;
 using LinqToDB.Mapping;
+using Microsoft.Data.Sqlite;
 
 namespace AgentNet.Storage;
 
@@ -15,6 +17,9 @@ public sealed class ConversationStore(Database database)
     private const string CleanedEntry = "cleaned-entry";
     private const int RowsAtOnce = 500;
     private const int EntriesAtOnce = 5_000;
+
+    // All writes wait while the file is written anew.
+    private const int MaxRewrittenBytes = 16 << 20;
 
     private readonly AuditStore _audit = new(database);
 
@@ -182,16 +187,42 @@ public sealed class ConversationStore(Database database)
     }
 
     /// <summary>Empties SQLite's write-ahead log, which still contains deleted data.</summary>
-    public Task EmptyLogAsync(CancellationToken cancellationToken) => database.IsPostgres ? Task.CompletedTask : database.ReadAsync(async db =>
+    public Task EmptyLogAsync(CancellationToken cancellationToken) => database.IsPostgres ? Task.CompletedTask : TryEmptyLogAsync(cancellationToken);
+
+    /// <summary>Removes deleted data from the files of the database, as far as that is possible while it runs. Returns where it may remain.</summary>
+    internal async Task<List<string>> WipeAsync(CancellationToken cancellationToken)
     {
-        // The checkpoint waits for readers, and all writers wait for it. So each attempt gives up quickly.
-        await db.ExecuteAsync<int>("PRAGMA busy_timeout = 200", cancellationToken);
-        var attempt = 0;
-        while (attempt++ < 50 && await db.ExecuteAsync<int>("PRAGMA wal_checkpoint(TRUNCATE)", cancellationToken) != 0) await Task.Delay(100, cancellationToken);
-        return attempt;
+        if (database.IsPostgres) return ["PostgreSQL's files, write-ahead log and standbys, until it reuses the space. No query finds it there."];
+
+        var isRewritten = database.IsLocal && await TryRewriteAsync(cancellationToken);
+        var isLogEmpty = await TryEmptyLogAsync(cancellationToken);
+        if (!database.IsLocal) return ["The log and the files of each replica, until later writes replace it. No query finds it there."];
+
+        List<string> remains = [];
+        if (!isRewritten) remains.Add("Fragments in unused parts of agentnet.db. To remove them, stop the nodes and run: sqlite3 agentnet.db VACUUM");
+        if (!isLogEmpty) remains.Add("The file agentnet.db-wal, which a long query was using. Repeat this request.");
+        return remains;
+    }
+
+    /// <summary>Returns the conversations in which these tasks were turns.</summary>
+    internal Task<List<string>> FindConversationsAsync(IEnumerable<string> taskIds, CancellationToken cancellationToken) => database.ReadAsync(async db =>
+    {
+        var agents = new HashSet<string>();
+        foreach (var some in taskIds.Chunk(RowsAtOnce))
+            agents.UnionWith(await db.GetTable<TaskRow>().Where(row => row.Id.In(some)).Select(row => row.Agent).ToListAsync(cancellationToken));
+        return agents.Where(AgentId.IsConversation).ToList();
     });
 
-    /// <summary>Removes the content of these tasks from the coordinator's journal. Their events stay, since the coordinator restores its state from them.</summary>
+    /// <summary>Returns the ended tasks of these conversations that the coordinator's journal has, with their sub-tasks. Their rows may have expired.</summary>
+    internal async Task<HashSet<string>> FindInJournalAsync(IEnumerable<string> agentIds, CancellationToken cancellationToken)
+    {
+        var tasks = new JournalTasks();
+        await foreach (var row in ReadJournalAsync("snapshot", "snapshot", cancellationToken)) tasks.Add(CoordinatorSnapshot.Parser.ParseFrom(row.Content));
+        await foreach (var row in ReadJournalAsync("journal", "message", cancellationToken)) tasks.Add(Turn.Parser.ParseFrom(row.Content));
+        return tasks.FindEnded(agentIds);
+    }
+
+    /// <summary>Removes content and names of these tasks from the coordinator's journal. Their events stay, since it restores its state from them.</summary>
     public async Task CleanJournalAsync(HashSet<string> taskIds, CancellationToken cancellationToken)
     {
         await CleanAsync("journal", "message", CleanTurn, (number, content) => $"UPDATE journal SET message = {content} WHERE persistence_id = {Coordinator} AND sequence_number = {number}");
@@ -212,25 +243,63 @@ public sealed class ConversationStore(Database database)
             var turns = snapshot.RecentTurns.Select(turn => turn.Without(taskIds)).ToList();
             snapshot.RecentTurns.Clear();
             snapshot.RecentTurns.Add(turns);
-            foreach (var task in tasks) (task.Request.Input, task.Progress, task.Result) = (null, null, null);
+            foreach (var task in tasks) TaskEraser.Erase(task);
             return snapshot;
         }
 
         async Task CleanAsync(string table, string column, Func<byte[], IMessage?> clean, Func<long, byte[], Statement> update)
         {
-            var numbers = await database.ReadAsync(db => db.QueryToListAsync<long>($"SELECT sequence_number FROM {table} WHERE persistence_id = '{Coordinator}'", cancellationToken));
-            foreach (var number in numbers)
-            {
-                var content = await database.ReadAsync(db =>
-                    db.ExecuteAsync<byte[]?>($"SELECT {column} FROM {table} WHERE persistence_id = '{Coordinator}' AND sequence_number = {number}", cancellationToken));
-                if (content is not null && clean(content) is { } cleaned) await DeleteAsync([update(number, cleaned.ToByteArray())], cancellationToken);
-            }
+            await foreach (var (number, content) in ReadJournalAsync(table, column, cancellationToken))
+                if (clean(content) is { } cleaned) await DeleteAsync([update(number, cleaned.ToByteArray())], cancellationToken);
         }
     }
 
-    /// <summary>Deletes content and overwrites it, since SQLite otherwise leaves it in its file.</summary>
+    /// <summary>Reads the coordinator's turns or snapshots in their order, one at a time, since each can be large.</summary>
+    private async IAsyncEnumerable<(long Number, byte[] Content)> ReadJournalAsync(
+        string table, string column, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var rows = $"FROM {table} WHERE persistence_id = '{Coordinator}'";
+        foreach (var number in await database.ReadAsync(db => db.QueryToListAsync<long>($"SELECT sequence_number {rows} ORDER BY 1", cancellationToken)))
+        {
+            var content = await database.ReadAsync(db => db.ExecuteAsync<byte[]?>($"SELECT {column} {rows} AND sequence_number = {number}", cancellationToken));
+            if (content is not null) yield return (number, content);
+        }
+    }
+
+    /// <summary>Writes a small file anew. SQLite overwrites deleted rows, but not every copy that it has left behind when it moved them.</summary>
+    private Task<bool> TryRewriteAsync(CancellationToken cancellationToken) => database.ReadAsync(async db =>
+    {
+        var size = await db.ExecuteAsync<long>("SELECT page_count * page_size FROM pragma_page_count, pragma_page_size", cancellationToken);
+        if (size > MaxRewrittenBytes) return false;
+
+        try
+        {
+            await database.RewriteFileAsync(cancellationToken);
+            return true;
+        }
+        catch (SqliteException)
+        {
+            // For example, the disk has no room for the copy. The answer says what remains.
+            return false;
+        }
+    });
+
+    private Task<bool> TryEmptyLogAsync(CancellationToken cancellationToken) => database.ReadAsync(async db =>
+    {
+        // The checkpoint waits for readers, and all writers wait for it. So each attempt gives up quickly.
+        await db.ExecuteAsync<int>("PRAGMA busy_timeout = 200", cancellationToken);
+        for (var attempt = 0; attempt < 50; attempt++)
+        {
+            if (await db.ExecuteAsync<int>("PRAGMA wal_checkpoint(TRUNCATE)", cancellationToken) == 0) return true;
+            await Task.Delay(100, cancellationToken);
+        }
+
+        return false;
+    });
+
+    /// <summary>Deletes content. Replicas of earlier versions overwrite it only when they are asked to.</summary>
     private Task DeleteAsync(Statement[] statements, CancellationToken cancellationToken = default) =>
-        database.WriteAsync(database.IsPostgres ? statements : [$"PRAGMA secure_delete = ON", .. statements, $"PRAGMA secure_delete = OFF"], cancellationToken);
+        database.WriteAsync(database.IsPostgres ? statements : [$"PRAGMA secure_delete = ON", .. statements], cancellationToken);
 
     private sealed class Entry
     {

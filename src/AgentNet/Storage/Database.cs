@@ -39,6 +39,9 @@ public sealed class Database
     // By default the provider sleeps for 150 ms whenever another connection is writing.
     internal const string WaitForLock = "PRAGMA busy_timeout = 30000";
 
+    // Without secure_delete, old entries of the journal stay in the file after they are deleted, where forgetting a conversation cannot find them.
+    internal const string PrepareConnection = $"{WaitForLock}; PRAGMA secure_delete = ON";
+
     private readonly SqliteWriteQueue? _sqlite;
     private readonly DataOptions? _sqliteOptions;
     private readonly string _connectionString;
@@ -65,7 +68,7 @@ public sealed class Database
 
         _sqlite = new SqliteWriteQueue(new SqliteWriter(_connectionString));
         _sqliteOptions = new DataOptions().UseConnectionString(ProviderName.SQLiteMS, _connectionString).UseBeforeConnectionOpened(_ => { }, YieldAsync)
-            .UseAfterConnectionOpened(connection => Execute(connection, WaitForLock));
+            .UseAfterConnectionOpened(connection => Execute(connection, PrepareConnection));
     }
 
     public bool IsPostgres { get; }
@@ -162,6 +165,13 @@ public sealed class Database
 
     /// <summary>Does the same as <see cref="WriteAsync"/>, for methods that are not asynchronous.</summary>
     internal int Write(IReadOnlyList<Statement> statements) => Task.Run(() => WriteAsync(statements)).GetAwaiter().GetResult();
+
+    /// <summary>Writes the SQLite file of a local store anew, without its unused space. No row changes, and all writes wait meanwhile.</summary>
+    internal async Task RewriteFileAsync(CancellationToken cancellationToken)
+    {
+        await using var db = Open();
+        await db.ExecuteAsync("VACUUM", cancellationToken);
+    }
 
     /// <summary>Waits up to a minute for a database server that does not answer, since it may be starting too.</summary>
     public void WaitUntilAvailable(CancellationToken cancellationToken)

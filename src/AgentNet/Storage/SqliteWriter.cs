@@ -7,7 +7,7 @@ namespace AgentNet.Storage;
 /// Writes to the SQLite file, one transaction after the other. The connection stays open, and statements that insert rows are parsed only once:
 /// for small writes, both would take longer than the write itself.
 /// </summary>
-internal sealed class SqliteWriter(string connectionString, string prepare = Database.WaitForLock) : IDisposable
+internal sealed class SqliteWriter(string connectionString, string prepare = Database.PrepareConnection) : IDisposable
 {
     // SQLite has one writer at a time. The others would block a thread each, and it might take one of them 10 s to get its turn, even if that is the journal.
     private readonly SemaphoreSlim _turn = new(1);

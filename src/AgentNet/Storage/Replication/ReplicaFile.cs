@@ -16,7 +16,7 @@ internal sealed class ReplicaFile : IStateMachine, IDisposable
     public const long MaxLog = 64 << 20;
 
     // The log repeats what the file has lost in a power failure.
-    private const string Prepare = $"{Database.WaitForLock}; PRAGMA synchronous = NORMAL";
+    private const string Prepare = $"{Database.PrepareConnection}; PRAGMA synchronous = NORMAL";
 
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(1);
 

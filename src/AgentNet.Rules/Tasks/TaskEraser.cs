@@ -1,0 +1,61 @@
+using AgentNet.Agents;
+using AgentNet.Messages;
+
+namespace AgentNet.Tasks;
+
+/// <summary>Removes what a task has of a person: content, texts and the names of conversations. The coordinator can still replay the rest.</summary>
+internal static class TaskEraser
+{
+    public static void Erase(TaskEvent happened)
+    {
+        if (happened.Submitted is { } submitted) Erase(submitted);
+        if (happened.Assigned is { } assigned) assigned.AgentId = WithoutName(assigned.AgentId);
+        if (happened.Progressed is { } progressed) (progressed.Message, progressed.Details) = ("", null);
+        if (happened.Part is not null) happened.Part = new Payload();
+        if (happened.Step is { } step) step.What = "";
+        if (happened.AttemptEnded is { Problem: { } reason }) reason.Message = "";
+        if (happened.Woken is { Task: { } woken }) Erase(woken);
+        if (happened.Slept is { } slept)
+        {
+            slept.Memory = null;
+            slept.AwaitedSignals.Clear();
+        }
+
+        if (happened.Ended is { } ended)
+        {
+            ended.Result = null;
+            ended.Problem = WithoutText(ended.Problem);
+            ended.AgentId = WithoutName(ended.AgentId);
+        }
+
+        if (happened.LateResult is { } late)
+        {
+            (late.Output, late.Problem, late.Memory) = (null, null, null);
+            late.AgentId = WithoutName(late.AgentId);
+            late.AwaitedSignals.Clear();
+        }
+    }
+
+    public static void Erase(TaskInfo task)
+    {
+        Erase(task.Request);
+        (task.Progress, task.Result, task.Memory) = (null, null, null);
+        task.Problem = WithoutText(task.Problem);
+        task.AwaitedSignals.Clear();
+        foreach (var step in task.Steps) step.What = "";
+        foreach (var attempt in task.Attempts) (attempt.AgentId, attempt.Problem) = (WithoutName(attempt.AgentId), WithoutText(attempt.Problem));
+        for (var index = 0; index < task.DeclinedBy.Count; index++) task.DeclinedBy[index] = WithoutName(task.DeclinedBy[index]);
+    }
+
+    private static void Erase(TaskRequest request)
+    {
+        (request.Input, request.Name, request.RetryFrom) = (null, "", "");
+        request.Agent = WithoutName(request.Agent);
+        request.Labels.Clear();
+    }
+
+    /// <summary>Turns "writer@alice" into "writer@", which no task can name, and which still counts as a conversation of the same pool.</summary>
+    private static string WithoutName(string agentId) => AgentId.IsConversation(agentId) ? $"{AgentId.PoolOf(agentId)}@" : agentId;
+
+    private static Problem? WithoutText(Problem? problem) => problem is null ? null : new Problem { Code = problem.Code };
+}

@@ -1,0 +1,32 @@
+using AgentNet.Messages;
+using AgentNet.Storage;
+
+namespace AgentNet.Tests.Storage;
+
+public sealed class JournalTasksTests
+{
+    [Fact]
+    public void Only_ended_tasks_of_the_conversation_are_found_with_their_sub_tasks()
+    {
+        var tasks = new JournalTasks();
+        tasks.Add(new CoordinatorSnapshot { OpenTasks = { new TaskInfo { Request = new TaskRequest { Id = "old", Agent = "writer@ada" } } } });
+        tasks.Add(new Turn
+        {
+            Events =
+            {
+                Submit("call", "", parent: "old"), End("call"), End("old"),
+                End("older", "writer@ada"),
+                Submit("open", "writer@ada"),
+                Submit("other", "writer@bob"), End("other"),
+                Submit("reused", "writer@ada"), End("reused"), Submit("reused", "writer@bob"),
+            },
+        });
+
+        tasks.FindEnded(["writer@ada"]).ShouldBe(["old", "call", "older"], ignoreOrder: true);
+    }
+
+    private static TaskEvent Submit(string id, string agent, string parent = "") =>
+        new() { TaskId = id, Submitted = new TaskRequest { Id = id, Agent = agent, ParentId = parent } };
+
+    private static TaskEvent End(string id, string agent = "") => new() { TaskId = id, Ended = new TaskEnded { AgentId = agent } };
+}
