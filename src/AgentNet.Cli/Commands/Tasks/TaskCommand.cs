@@ -4,6 +4,7 @@ using AgentNet.Cli.Output;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Messages;
+using AgentNet.Signals;
 
 namespace AgentNet.Cli.Commands.Tasks;
 
@@ -99,7 +100,8 @@ internal static class TaskCommand
         ("used", task.Usage is null ? null : UsageOf(task.Usage, task.Budget)),
         ("may use", task.Only is null ? null : task.Only.Count == 0 ? "nothing" : $"only {string.Join(", ", task.Only)}"),
         ("refused", RefusalsOf(task)),
-        .. WarningsOf(task).Select(step => ("warning", (string?)$"{step.What} ({TaskStep.FindWarningCode(step.Name)})")).Distinct(),
+        .. WarningsOf(task).Where(step => task.IsHeld != true || task.Problem?.Message.StartsWith(step.What, StringComparison.Ordinal) != true)
+            .Select(step => ("warning", (string?)$"{step.What} ({TaskStep.FindWarningCode(step.Name)})")).Distinct(),
         ("attempts", task.Attempt > 1 ? $"{task.Attempt}, of which {task.Failures} failed and {task.Crashes} died with their process" : null),
         ("next attempt", task.RetryAt is null || task.AsleepSince is not null ? null : Format.Time(task.RetryAt)),
         ("submitted", Format.Time(task.SubmittedAt)),
@@ -179,7 +181,10 @@ internal static class TaskCommand
                 : $"{Format.Word(other.State)}, see task {other.Id}"));
         }
 
-        if (task.RetryAt is { } retry) events.Add((retry, task.AsleepSince is null ? "next attempt" : "wakes", null, WaitingReason.OfSleep(task)));
+
+        // Only the time of day is shown, so a time in a hundred years would look like one of today.
+        if (task.RetryAt is { } retry && SignalRules.EndOfWait(retry, DateTimeOffset.UtcNow) is not null)
+            events.Add((retry, task.AsleepSince is null ? "next attempt" : "wakes", null, WaitingReason.OfSleep(task)));
         if (task.FinishedAt is { } finished && task.Attempts.LastOrDefault()?.EndedAt != finished) events.Add((finished, Format.Word(task.State), null, task.Problem?.Message));
         return events.OrderBy(one => one.At).Select(one => new[]
         {

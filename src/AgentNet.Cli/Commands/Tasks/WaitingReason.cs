@@ -13,6 +13,8 @@ internal static class WaitingReason
     public static string? OfSleep(TaskResource task) => task is not { AsleepSince: not null, RetryAt: { } until } ? null : task switch
     {
         { AwaitedSignals: { } signals } => $"waits for {string.Join(" or ", signals)}{(until < DateTimeOffset.UtcNow + (SignalRules.LongestWait / 2) ? $" until {PlainTime.Describe(until)}" : "")}",
+        { AsksPersonSince: not null } when SignalRules.EndOfWait(until, DateTimeOffset.UtcNow) is null => "waits for a person",
+        _ when SignalRules.EndOfWait(until, DateTimeOffset.UtcNow) is null => "sleeps without a limit",
         { Attempt: 0 } => $"starts on {PlainTime.Describe(until)}",
         _ => $"sleeps until {PlainTime.Describe(until)}",
     };
