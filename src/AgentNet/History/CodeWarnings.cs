@@ -4,6 +4,14 @@ namespace AgentNet.History;
 internal static class CodeWarnings
 {
     public const string CallChangedCode = "call-changed";
+    public const string MismatchCode = "stored-data-mismatch";
+
+    /// <summary>Returns why a task is held, and what lets it go on. A correction of the code cannot take back a call that is stored.</summary>
+    public static Problem ExplainHold(CodeWarning warning) => new(Problem.Held, warning.Code == CallChangedCode
+        ? $"{warning.Message} This task then needs `agentnet retry ID` with --reuse if it is the same call, or with --again if it is another one. ({warning.Code})"
+        : $"{warning.Message} ({warning.Code})");
+
+    public static bool IsHeldFor(Problem reason, string code) => reason.Message.EndsWith($"({code})", StringComparison.Ordinal);
 
     public static CodeWarning CallChanged(string capability, IEnumerable<string> fields) => new(
         CallChangedCode,
@@ -24,10 +32,11 @@ internal static class CodeWarnings
     public static CodeWarning ResultUnreadable(string step, string loss) => new(
         "result-unreadable",
         step,
-        $"The result of the step '{step}' is not the same when the method runs again: {loss} Return a record, or give the properties setters.");
+        $"The result of '{step}' is not the same when it is read from JSON: {loss} "
+        + "Return a record as its own type, or give the properties setters.");
 
     public static CodeWarning StoredDataMismatch(string subject, string what, string problem) => new(
-        "stored-data-mismatch",
+        MismatchCode,
         subject,
         $"The stored {what} no longer fits the code: {problem.TrimEnd('.')}. Run a version that accepts it, and the task goes on by itself.");
 
@@ -36,6 +45,18 @@ internal static class CodeWarnings
         step,
         $"'{step}' runs again although the code had caught its failure and gone on, because the method threw another exception later. "
         + "With AgentNet:Tasks:ChangedCalls=hold, a caught failure stays.");
+
+    public static CodeWarning ReactionOutdated(string failed, string reaction) => new(
+        "failure-retried",
+        failed,
+        $"'{failed}' has succeeded in a new attempt, but '{reaction}', which followed its failure, stays done. "
+        + "After work that undoes something, such as a refund, end the task with a PermanentTaskException.");
+
+    public static CodeWarning WorkReplaced(string earlier, string now) => new(
+        "work-replaced",
+        earlier,
+        $"The method has left out '{earlier}' of an earlier run, and has begun '{now}' instead. "
+        + "Unless an update intends that, read what decides between them in a step, and keep the names of steps and signals the same in each run.");
 
     public static CodeWarning HistoryLong(string capability, int operations) => new(
         "history-long",

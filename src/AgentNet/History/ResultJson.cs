@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 
 namespace AgentNet.History;
@@ -7,6 +9,8 @@ namespace AgentNet.History;
 internal static class ResultJson
 {
     private const BindingFlags AnyInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    private static readonly ConcurrentDictionary<Type, bool> ReadOnlyTypes = [];
 
     private static readonly JsonSerializerOptions Options = new(AgentJson.Options)
     {
@@ -19,22 +23,25 @@ internal static class ResultJson
     public static bool IsMismatch(Exception error) =>
         error is JsonException or NotSupportedException or InvalidOperationException or PermanentTaskException { Code: "signal-mismatch" };
 
-    /// <summary>Returns in a sentence what a value loses when it is read back from its JSON, or null if it loses nothing.</summary>
-    public static string? FindLoss(object? value, byte[] json, Type type)
+    /// <summary>Returns in a sentence what the JSON of a value lacks, or null if it lacks nothing that can be seen.</summary>
+    public static string? FindUnstored(object? value, Type type)
     {
-        if (value is null || type == typeof(string) || type.IsPrimitive || value is JsonElement or JsonNode or byte[]) return null;
+        if (value is null || IsPlain(value) || Options.GetTypeInfo(value.GetType()) is not { Kind: JsonTypeInfoKind.Object } info) return null;
+
+        var declared = Nullable.GetUnderlyingType(type) ?? type;
+        if (declared != info.Type && Options.GetTypeInfo(declared).PolymorphismOptions is null) return $"a {info.Type.Name} is stored as a {declared.Name}.";
+        return info.Properties.Count == 0 && info.Type.GetFields(AnyInstance) is [var field, ..] ? $"its field {field.Name} is not stored." : null;
+    }
+
+    /// <summary>Returns in a sentence what gets lost when JSON is read into a type, or null if nothing does.</summary>
+    public static string? FindUnreadable(object? value, ReadOnlyMemory<byte> json, Type type)
+    {
+        if (value is null || IsPlain(value)) return null;
 
         try
         {
-            var copy = Read(json, type);
-            if (Options.GetTypeInfo(value.GetType()) is { Kind: JsonTypeInfoKind.Object } info)
-            {
-                if (copy?.GetType() != value.GetType()) return $"a {value.GetType().Name} is read back as a {copy?.GetType().Name}.";
-                if (info.Properties.Count == 0 && type.GetFields(AnyInstance) is [var field, ..]) return $"its field {field.Name} is not stored.";
-            }
-
-            var again = JsonSerializer.SerializeToUtf8Bytes(copy, type, AgentJson.Options);
-            return again.AsSpan().SequenceEqual(json) || JsonFields.FindDiffering(JsonFields.Hash(json), JsonFields.Hash(again)) is not [_, ..] lost
+            var again = JsonSerializer.SerializeToUtf8Bytes(Read(json.Span, type), type, AgentJson.Options);
+            return json.Span.SequenceEqual(again) || JsonFields.FindDiffering(JsonFields.Hash(json), JsonFields.Hash(again)) is not [_, ..] lost
                 ? null
                 : $"{string.Join(", ", lost.Take(5))} cannot be read back.";
         }
@@ -44,6 +51,13 @@ internal static class ResultJson
             return unreadable.Message;
         }
     }
+
+    /// <summary>Whether a type has a property that keeps a value, and that JSON cannot set. Only such results of calls are worth a check.</summary>
+    public static bool HasReadOnlyProperty(Type type) => ReadOnlyTypes.GetOrAdd(type, static type => Options.GetTypeInfo(type).Properties.Any(property =>
+        property is { Get: not null, Set: null, AssociatedParameter: null, AttributeProvider: PropertyInfo { GetMethod: { } getter } }
+        && getter.IsDefined(typeof(CompilerGeneratedAttribute))));
+
+    private static bool IsPlain(object value) => value is string or JsonElement or JsonNode or byte[] || value.GetType().IsPrimitive;
 
     private static void UsePrivateMembers(JsonTypeInfo type)
     {

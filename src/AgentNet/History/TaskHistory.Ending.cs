@@ -111,6 +111,13 @@ internal sealed partial class TaskHistory
             ReopenFailures(error);
             Append(new HistoryEntry { ClosedAttempt = Run.Number });
         }
+        else if (error is null)
+        {
+            ReportLeftOut();
+
+            // Nothing needs the last entries, but people who read the history would take these calls for open ones.
+            if (_stored.NextRow > 0 || _writer.Written > 0) _ = WriteAsync();
+        }
 
         Close();
         Abort();

@@ -38,7 +38,7 @@ internal sealed partial class TaskHistory
 
         // Earlier versions cannot release a task, so it tries again by itself while they run.
         var until = Clock.GetUtcNow() + (Services.Format.CanUse(Feature.History) ? SignalRules.LongestWait : TimeSpan.FromMinutes(1));
-        Pause = new AttemptPause(until, new AttemptResult { Sleeps = CanSleep, Problem = new Problem(Problem.Held, $"{warning.Message} ({warning.Code})") });
+        Pause = new AttemptPause(until, new AttemptResult { Sleeps = CanSleep, Problem = CodeWarnings.ExplainHold(warning) });
         _waitsForSteps = true;
         Close();
         Kick();

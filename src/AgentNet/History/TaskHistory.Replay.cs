@@ -1,4 +1,3 @@
-using System.Globalization;
 using AgentNet.History.Operations;
 
 namespace AgentNet.History;
@@ -22,7 +21,8 @@ internal sealed partial class TaskHistory
     // Unknown operations wait for the end of the replay, since a known one may still come first.
     private readonly List<Operation> _parked = [];
     private readonly List<int> _seen = [];
-    private int? _firstReopenedAfter;
+    private RecordedOperation? _firstReopened;
+    private Operation? _firstAdded;
     private int _departures;
     private bool _hasDeparted;
 
@@ -47,7 +47,7 @@ internal sealed partial class TaskHistory
             else if (record.Begun.Kind is OperationKind.Call or OperationKind.Delay) Enqueue(_expected, (record.Begun.Kind, record.Begun.Name), record);
         }
 
-        _firstReopenedAfter = _stored.Operations.Where(record => record.End is null).Min(record => record.FailedAfter);
+        _firstReopened = _stored.Operations.Where(record => record is { End: null, FailedAfter: not null, IsDropped: false }).MinBy(record => record.FailedAfter);
     }
 
     private static void Enqueue<TKey>(Dictionary<TKey, Queue<RecordedOperation>> queues, TKey key, RecordedOperation record)
@@ -97,9 +97,8 @@ internal sealed partial class TaskHistory
         if (operation.Begun is not { Kind: OperationKind.Delay, Name: "" } delay || !IsReplaying()) return null;
         if (_replay.Peek() is not { End: null, Operation: { Begun: { Kind: OperationKind.Delay, Name: "" } next } record }) return null;
 
-        // A new delay of another branch may end at nearly the same time, but has not become shorter.
-        var shortenedBy = TimeSpan.Parse(next.Identity, CultureInfo.InvariantCulture) - TimeSpan.FromMilliseconds(delay.Until - Now);
-        return TimeSpan.FromMilliseconds(next.Until - delay.Until).Duration() <= SameTime && shortenedBy > 2 * SameTime ? record : null;
+        // A new delay of another branch may end at nearly the same time. Only a clear case need not wait for that branch.
+        return HasSameEnd(next, delay) && DelayOperation.LengthOf(next) - DelayOperation.LengthOf(delay) > 2 * SameTime ? record : null;
     }
 
     private bool IsReplaying()
@@ -115,8 +114,9 @@ internal sealed partial class TaskHistory
 
         if (_hasDeparted && FindTwin(operation) is var (twin, fields))
         {
+            // An input whose fields are all equal only has them in another order.
             var decision = _stored.FindDecision(CodeWarnings.CallChangedCode, twin.Begun.Name);
-            if (decision == true)
+            if (decision == true || (fields.Count == 0 && CallOperation.DiffersOnlyInInput(twin.Begun, operation.Begun)))
             {
                 Match(operation, twin);
                 return true;
@@ -133,27 +133,38 @@ internal sealed partial class TaskHistory
         }
 
         operation.IsAdded = IsReplaying();
+        if (operation is { IsAdded: true, Begun: { Kind: not OperationKind.Delay, HasKey: false } }) _firstAdded ??= operation;
         Start(operation);
         if (operation is DelayOperation { IsAdded: true } delay && delay.Until <= Now) Finish(delay, Outcome.Of(null));
         return true;
     }
 
     /// <summary>
-    /// A delay of another length, such as a random one, is the next stored delay. After an update it may be a new one before that: it then ends at the
-    /// same time, and the stored one can still be recognized.
+    /// A delay with the same end or a similar length, such as a random one, is a stored delay. Any other may replace the next stored one or come before it.
+    /// The task has passed this point, so it counts from the same moment and ends no later. The stored one can still be recognized.
     /// </summary>
     private bool TryMatchOtherLength(Operation delay)
     {
-        var stored = FindUnmatched(_expected, (OperationKind.Delay, ""))
-            .FirstOrDefault(record => record.Begun.Parent == delay.Begun.Parent && !_excused.Contains(record));
-        if (stored?.Begun.Version == _version)
+        var left = FindUnmatched(_expected, (OperationKind.Delay, "")).Where(record => record.Begun.Parent == delay.Begun.Parent && !_excused.Contains(record));
+        if (left.FirstOrDefault() is not { } next) return false;
+
+        var (length, storedLength) = (DelayOperation.LengthOf(delay.Begun), DelayOperation.LengthOf(next.Begun));
+        var isSimilar = next.Begun.Version == _version && length <= 2 * storedLength && storedLength <= 2 * length;
+        if ((left.FirstOrDefault(record => HasSameEnd(record.Begun, delay.Begun)) ?? (isSimilar ? next : null)) is { } stored)
         {
             Match(delay, stored);
             return true;
         }
 
-        if (stored is not null && IsReplaying() && _excused.Add(stored)) delay.Begun.Until = stored.Begun.Until;
+        if (IsReplaying() && _excused.Add(next)) delay.Begun.Until = next.Begun.Until + (long)Math.Min(0, (length - storedLength).TotalMilliseconds);
         return false;
+    }
+
+    /// <summary>Whether a delay is a stored one whose length the code computes from the clock. It has become shorter by the time since then.</summary>
+    private static bool HasSameEnd(OperationBegun stored, OperationBegun delay)
+    {
+        var difference = TimeSpan.FromMilliseconds(stored.Until - delay.Until).Duration();
+        return difference <= SameTime && DelayOperation.LengthOf(stored) - DelayOperation.LengthOf(delay) > 2 * difference;
     }
 
     /// <summary>Finds an earlier call that the code has not repeated, and that this one most likely repeats with another input.</summary>
@@ -202,6 +213,19 @@ internal sealed partial class TaskHistory
         return true;
     }
 
+    /// <summary>Reports finished work that this attempt has left out, if it has done other work instead. That shows only at the end of the attempt.</summary>
+    private void ReportLeftOut()
+    {
+        if (_stored.NextRow == 0) return;
+
+        var leftOut = _stored.Order.Select(mark => mark.Operation).Where(record => record is { Live: null, IsWithdrawn: false }
+            && (record.Begun.Kind == OperationKind.Signal || (record.IsCompleted && record.Begun.Kind != OperationKind.Delay))).ToList();
+        if (_firstReopened is { IsCompleted: true } retried && leftOut.Find(record => record.Number > retried.FailedAfter) is { } reaction)
+            Report(CodeWarnings.ReactionOutdated(retried.Begun.Name, reaction.Begun.Name));
+        else if (_firstAdded is { } added && leftOut.Find(record => !_excused.Contains(record)) is { } replaced)
+            Report(CodeWarnings.WorkReplaced(replaced.Begun.Name, added.Begun.Name));
+    }
+
     /// <summary>Leaves out the beginnings up to the next outcome for which the code waits. They can still be recognized later.</summary>
     private void SkipUnmatched()
     {
@@ -211,7 +235,7 @@ internal sealed partial class TaskHistory
             if (next.End is not null) next.Operation.IsEndQueued = false;
 
             // What a catch block did after a failure is not expected when the step is tried again.
-            if (next.Operation.Number > _firstReopenedAfter) _excused.Add(next.Operation);
+            if (next.Operation.Number > _firstReopened?.FailedAfter) _excused.Add(next.Operation);
         }
     }
 }

@@ -138,6 +138,7 @@ internal sealed partial class TaskHistory
             AwaitedQuestions = { questions.Select(question => question.SubTaskId!) },
         };
         if (_stored.Operations.Count >= LongHistory) Report(CodeWarnings.HistoryLong(Run.Task.Capability, _stored.Operations.Count));
+        ReportLeftOut();
         if (_hasDeparted) Append(new HistoryEntry { Order = new OperationOrder { Marks = { _seen } } });
 
         // Of several waits none may throw, since Task.WhenAny would take it for the one that is over.

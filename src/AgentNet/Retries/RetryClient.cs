@@ -1,3 +1,5 @@
+using AgentNet.History;
+
 namespace AgentNet.Retries;
 
 /// <summary>
@@ -92,7 +94,13 @@ public sealed class RetryClient
         if (!string.IsNullOrEmpty(options.From) || options.Budget is not null)
             throw new AgentNetException("invalid-request", $"Task '{id}' is held. Leave out 'from' and 'budget', which are for failed tasks.");
 
-        TaskOperation[] again = options.Again ? [new(0, "call", "the call that has changed", TaskOperation.Completed, Note: task.Problem.Message)] : [];
+        if ((options.Reuse || options.Again) && CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.MismatchCode))
+            throw new AgentNetException("invalid-request", $"Task '{id}' cannot go on with this version of its code. {task.Problem.Message}");
+        if (options.Again && !CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.CallChangedCode))
+            throw new AgentNetException("invalid-request", $"Task '{id}' has no call that could run again. With 'reuse' it goes on despite this: {task.Problem.Message}");
+
+        // The reason begins with the capability, in quotes.
+        TaskOperation[] again = options.Again ? [new(0, "call", task.Problem.Message.Split('\'')[1], TaskOperation.Completed, Note: "with its new input")] : [];
         return new RetryPlan(id, id) { IsHeld = true, Again = again };
     }
 

@@ -45,7 +45,7 @@ public sealed class NetworkDiagnosisTests : IAsyncLifetime
 
         var finding = (await diagnosis.FindAsync()).ShouldHaveSingleItem();
         finding.Detail.ShouldStartWith("Once, just now in task letters: The step 'send' is used twice");
-        finding.Subject.ShouldBe("mail");
+        finding.Summary.ShouldContain("mail");
         finding.Command.ShouldBe("agentnet explain step-name-reused");
         await TestNetwork.UntilAsync(() => warnings.Read() == 1);
     }

@@ -59,6 +59,26 @@ public sealed class FailureTests(HistoryNode node) : IClassFixture<HistoryNode>
     }
 
     [Fact]
+    public async Task A_step_that_succeeds_after_its_failure_was_compensated_gets_a_warning()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            try
+            {
+                return await context.Steps.OnceAsync("ship", () => task.Runs == 1 ? throw new IOException() : task.DoAsync("ship"));
+            }
+            catch (IOException)
+            {
+                await context.Steps.OnceAsync("refund", () => task.DoAsync("refund"));
+                throw;
+            }
+        });
+
+        await task.ResultAsync();
+        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldStartWith("failure-retried: 'ship' has succeeded in a new attempt, but 'refund'");
+    }
+
+    [Fact]
     public async Task A_caught_failure_that_the_code_may_have_replaced_is_tried_again_with_a_warning()
     {
         var task = await node.StartAsync(async (context, task) =>

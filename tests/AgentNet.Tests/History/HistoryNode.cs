@@ -75,6 +75,9 @@ public class HistoryNode : IAsyncLifetime
         [Capability("work")]
         public Task<string> WorkAsync(Job job, TaskContext context) => Scenarios[job.Scenario].WorkAsync(job.What, context);
 
+        [Capability("basket")]
+        public ReplayTests.Basket GetBasket() => new() { Items = { "tea" } };
+
         [Capability("mail")]
         public Task<string> MailAsync(Job job, TaskContext context) => WorkAsync(job, context);
     }

@@ -99,9 +99,18 @@ public sealed class HoldTests(HoldingNode node) : IClassFixture<HoldingNode>
 
         (await task.UntilHeldAsync()).ShouldEndWith("(result-unreadable)");
         (await node.Network.Get<HistoryStore>().ReadAsync(task.Id, default)).Summarize().ShouldAllBe(operation => operation.State == "completed");
+        await task.ReleaseAsync();
         await task.ReleaseAsync(reuse: true);
         await task.ResultAsync();
         task.Effects.ShouldBe(["slow"]);
+    }
+
+    [Fact]
+    public async Task The_result_of_a_call_that_loses_a_field_holds_the_task()
+    {
+        var task = await node.StartAsync(async (context, _) => (await context.CallAsync<ReplayTests.Basket>("basket", null)).Items.Count);
+
+        (await task.UntilHeldAsync()).ShouldContain("$.items cannot be read back");
     }
 
     [Fact]

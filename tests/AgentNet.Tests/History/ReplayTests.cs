@@ -87,7 +87,39 @@ public sealed class ReplayTests(HistoryNode node) : IClassFixture<HistoryNode>
         await task.WakeAsync(update: true);
         await task.WakeAsync();
 
-        await task.ShouldCompleteAsync("a", "old", "b", "new");
+        await task.ResultAsync();
+        task.Effects.ShouldBe(["a", "old", "b", "new"]);
+        (await task.GetWarningsAsync()).ShouldAllBe(warning => warning.StartsWith("work-replaced"));
+    }
+
+    [Fact]
+    public async Task The_fields_of_an_input_may_change_their_order()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            await task.CallAsync(context, "charge", task.IsUpdated ? new { Id = 1, Note = "a" } : (object)new { Note = "a", Id = 1 });
+            await task.SleepAsync(context);
+            return null;
+        });
+        await task.WakeAsync(update: true);
+
+        await task.ShouldCompleteAsync("charge");
+    }
+
+    [Fact]
+    public async Task A_method_that_takes_another_way_gets_a_warning()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            var way = task.Runs == 1 ? "ship" : "cancel";
+            await context.Steps.OnceAsync(way, () => task.DoAsync(way));
+            await task.SleepAsync(context);
+            return null;
+        });
+        await task.WakeAsync();
+
+        await task.ResultAsync();
+        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldStartWith("work-replaced: The method has left out 'ship' of an earlier run, and has begun 'cancel' instead.");
     }
 
     [Fact]
@@ -186,7 +218,7 @@ public sealed class ReplayTests(HistoryNode node) : IClassFixture<HistoryNode>
         await task.WakeAsync();
 
         (await task.ResultAsync()).ShouldBe("ch_1");
-        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldStartWith("result-unreadable: The result of the step 'basket' is not the same when the method runs again: $.items");
+        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldStartWith("result-unreadable: The result of 'basket' is not the same when it is read from JSON: $.items");
     }
 
     [Fact]
@@ -241,7 +273,7 @@ public sealed class ReplayTests(HistoryNode node) : IClassFixture<HistoryNode>
         public static Charge Of(string id) => new() { Id = id };
     }
 
-    private sealed class Basket
+    internal sealed class Basket
     {
         public List<string> Items { get; } = [];
     }

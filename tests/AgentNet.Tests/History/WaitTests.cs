@@ -88,6 +88,28 @@ public sealed class WaitTests(HistoryNode node) : IClassFixture<HistoryNode>
     }
 
     [Fact]
+    public async Task A_delay_that_is_added_where_a_task_has_been_does_not_keep_it_longer()
+    {
+        var shorter = await node.StartAsync(async (context, task) =>
+        {
+            if (task.IsUpdated) await context.DelayAsync(TimeSpan.FromMilliseconds(10));
+            await Task.WhenAny(task.SleepAsync(context), context.DelayAsync(Scenario.Day));
+            return null;
+        });
+        var longer = await node.StartAsync(async (context, task) =>
+        {
+            if (task.IsUpdated) await context.DelayAsync(Scenario.Day);
+            await context.DelayAsync(TimeSpan.FromMilliseconds(10));
+            await task.SleepAsync(context);
+            return null;
+        });
+        await Task.WhenAll(shorter.WakeAsync(update: true), longer.WakeAsync(update: true));
+
+        await shorter.ShouldCompleteAsync();
+        await longer.ShouldCompleteAsync();
+    }
+
+    [Fact]
     public async Task A_wait_without_a_limit_waits_for_its_signal()
     {
         var task = await node.StartAsync(async (context, task) =>

@@ -34,6 +34,10 @@ internal sealed class CallOperation : Operation
 
     public override bool HasFixedSlot => _ownId is not null;
 
+    /// <summary>Whether two calls have no key, and name the same agent and id. These follow the hash in their identities.</summary>
+    public static bool DiffersOnlyInInput(OperationBegun one, OperationBegun other) =>
+        !one.HasKey && !other.HasKey && one.Identity.Split(' ').Skip(1).SequenceEqual(other.Identity.Split(' ').Skip(1));
+
     public static string SlotOf(string hash, int count) => count == 1 ? hash : TaskIds.Below(hash, count);
 
     public override string SlotOf(int count) => _ownId ?? SlotOf(_hash, count);
@@ -56,7 +60,7 @@ internal sealed class CallOperation : Operation
 
     public override async Task<Outcome> RecallAsync(OperationEnded end)
     {
-        if (!end.Result.IsEmpty) return Read(() => ResultJson.Read(end.Result.Span, _resultType), wasRead: true, What);
+        if (!end.Result.IsEmpty) return Read(end.Result.Memory, wasRead: true);
 
         SubTaskId = end.TaskId;
         return await Services.FindAsync(end.TaskId, History.CancellationToken) is { } task
@@ -113,6 +117,14 @@ internal sealed class CallOperation : Operation
         }
     }
 
+    private Outcome Read(ReadOnlyMemory<byte> content, bool wasRead)
+    {
+        var outcome = Read(() => ResultJson.Read(content.Span, _resultType), wasRead, What);
+        return !outcome.IsMismatch && ResultJson.HasReadOnlyProperty(_resultType) && ResultJson.FindUnreadable(outcome.Value, content, _resultType) is { } loss
+            ? outcome with { Warning = CodeWarnings.ResultUnreadable(Begun.Name, loss) }
+            : outcome;
+    }
+
     private async Task<Outcome> ReadAsync(TaskEnded ended, bool wasRead)
     {
         Outcome outcome;
@@ -123,7 +135,7 @@ internal sealed class CallOperation : Operation
         else
         {
             var content = await Services.Payloads.ReadAsync(ended.Result, History.CancellationToken);
-            outcome = Read(() => ResultJson.Read(content.Span, _resultType), wasRead, What);
+            outcome = Read(content, wasRead);
 
             // The answer of a conversation is not copied, so that it is gone when the conversation is deleted.
             if (content.Length <= PayloadStore.MaxInlineSize && !AgentId.IsConversation(_request.Agent))

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace AgentNet.History.Operations;
 
 /// <summary>A wait for a time. It is recognized by its name, or else by its length.</summary>
@@ -5,6 +7,9 @@ internal sealed class DelayOperation : WaitOperation
 {
     public DelayOperation(TimeSpan time, string name, DateTimeOffset now)
         : base(OperationKind.Delay, name, name == "" ? Limit(time).ToString("c") : "") => Begun.Until = (now + Limit(time)).ToUnixTimeMilliseconds();
+
+    /// <summary>Returns the length of a delay without a name.</summary>
+    public static TimeSpan LengthOf(OperationBegun delay) => TimeSpan.Parse(delay.Identity, CultureInfo.InvariantCulture);
 
     public override string SlotOf(int count) => TaskSteps.SlotOf($"delay {count}");
 

@@ -28,8 +28,10 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
         try
         {
             var content = JsonSerializer.SerializeToUtf8Bytes(value, resultType, AgentJson.Options);
-            var warning = Check(value, content);
-            return new Outcome(new OperationEnded { IsLossy = warning is not null }, value) { SlotContent = content, Warning = warning };
+            var end = new OperationEnded { Loss = ResultJson.FindUnstored(value, resultType) ?? "" };
+            var warning = Check(end, value, content);
+            end.IsLossy = warning is not null;
+            return new Outcome(end, value) { SlotContent = content, Warning = warning };
         }
         catch (Exception wrong) when (wrong is JsonException or NotSupportedException or ArgumentException)
         {
@@ -41,7 +43,7 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     {
         var content = await History.ReadValueAsync(Slot);
         var outcome = Read(() => ResultJson.Read(content, resultType), wasRead: true, What);
-        return end.IsLossy && !outcome.IsMismatch ? outcome with { Warning = Check(outcome.Value, content) } : outcome;
+        return end.IsLossy && !outcome.IsMismatch ? outcome with { Warning = Check(end, outcome.Value, content) } : outcome;
     }
 
     protected abstract Task<object?> RunAsync();
@@ -52,6 +54,6 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
         return await code();
     }
 
-    private CodeWarning? Check(object? value, byte[] content) =>
-        ResultJson.FindLoss(value, content, resultType) is { } loss ? CodeWarnings.ResultUnreadable(Begun.Name, loss) : null;
+    private CodeWarning? Check(OperationEnded end, object? value, byte[] content) =>
+        (end.Loss != "" ? end.Loss : ResultJson.FindUnreadable(value, content, resultType)) is { } loss ? CodeWarnings.ResultUnreadable(Begun.Name, loss) : null;
 }
