@@ -11,19 +11,26 @@ public sealed class RandomProgramTests(ITestOutputHelper output) : IAsyncLifetim
 {
     private const int ProgramsAtOnce = 30;
 
+    // The runner takes a test of over three minutes for one that hangs.
+    private const int ProgramsPerTest = 150;
+
     // A replay never waits for its timeout here, unless the machine is busy.
     private readonly HistoryNode _node = new()
     {
         Times = new HistoryTimes { LongestWaitInPlace = TimeSpan.FromMilliseconds(200), QuietAfterOutcome = TimeSpan.FromMilliseconds(300), ReplayTimeout = TimeSpan.FromSeconds(10) },
     };
 
+    public static IEnumerable<object[]> Seeds => Enumerable.Range(Read("AGENTNET_SEED", 0), Read("AGENTNET_PROGRAMS", ProgramsAtOnce))
+        .Chunk(ProgramsPerTest).Select(seeds => new object[] { seeds[0], seeds.Length });
+
     public Task InitializeAsync() => _node.InitializeAsync();
 
     public Task DisposeAsync() => _node.DisposeAsync();
 
-    [Fact]
-    public async Task No_effect_is_repeated_and_no_decision_changes() =>
-        (await RunAsync(Read("AGENTNET_SEED", 0), Read("AGENTNET_PROGRAMS", ProgramsAtOnce), forgetsHistory: false)).ShouldBeEmpty();
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task No_effect_is_repeated_and_no_decision_changes(int firstSeed, int count) =>
+        (await RunAsync(firstSeed, count, forgetsHistory: false)).ShouldBeEmpty();
 
     [Fact]
     public async Task Without_the_history_they_do() => (await RunAsync(0, ProgramsAtOnce, forgetsHistory: true)).ShouldNotBeEmpty();
@@ -45,7 +52,7 @@ public sealed class RandomProgramTests(ITestOutputHelper output) : IAsyncLifetim
             }
             else
             {
-                using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+                using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
                 var ended = await _node.Tasks.WaitAsync(task.Id, limit.Token).ContinueWith(_ => task.GetAsync(), TaskScheduler.Default).Unwrap();
                 if (ended.State != AgentNet.Messages.TaskState.Completed) program.Faults.Enqueue($"the task is {ended}");
                 foreach (var warning in await task.GetWarningsAsync()) program.Faults.Enqueue(warning);
