@@ -12,13 +12,13 @@ public sealed partial class TaskContext
 
     private Dictionary<string, int>? _calls;
 
-    /// <summary>Gives a sub-task to another agent and waits for its result. When the method runs again, a call with the same input gets the same result.</summary>
+    /// <summary>Runs a sub-task and waits for its result. When the method runs again, a call with the same input gets the same result.</summary>
     /// <exception cref="SubTaskException">The sub-task was not completed.</exception>
     [OverloadResolutionPriority(1)]
     public Task<TResult> CallAsync<TResult>(string capability, object? input, Action<TaskRequest>? configure = null) =>
         RunCallAsync<TResult>(capability, input, key: null, configure);
 
-    /// <summary>Gives a sub-task to another agent and waits for its result. When the method runs again, a call with the same key gets the same result.</summary>
+    /// <summary>Runs a sub-task and waits for its result. When the method runs again, a call with the same key gets the same result.</summary>
     /// <param name="key">Tells this call from the others of the same capability, such as the id of an order. The input may then differ from run to run.</param>
     /// <exception cref="SubTaskException">The sub-task was not completed.</exception>
     public Task<TResult> CallAsync<TResult>(string capability, object? input, string key, Action<TaskRequest>? configure = null)
