@@ -19,8 +19,8 @@ internal sealed class CodeThreads(TimeProvider clock)
 
     private readonly List<Visit> _visits = [];
 
-    /// <summary>Whether this thread is in the code of any task. It needs no lock, so the network's own threads never wait for one.</summary>
-    public static bool IsCurrentInAny => _ownVisits > 0;
+    /// <summary>Whether this thread has to report that it leaves the code of a task. It needs no lock, so other threads never wait for one.</summary>
+    public static bool MustReportLeaving => _ownVisits > 0;
 
     public bool IsEmpty => _visits.Count == 0;
 
@@ -38,7 +38,7 @@ internal sealed class CodeThreads(TimeProvider clock)
         if (FindCurrent() is not { } visit)
         {
             _visits.Add(visit = new Visit(Thread.CurrentThread, cause));
-            _ownVisits++;
+            if (cause is null) _ownVisits++;
         }
 
         visit.Since = clock.GetTimestamp();
@@ -50,7 +50,7 @@ internal sealed class CodeThreads(TimeProvider clock)
     {
         if (FindCurrent() is not { } visit || (visit.Cause is not null && !endsDelivery)) return false;
 
-        _ownVisits--;
+        if (visit.Cause is null) _ownVisits--;
         return _visits.Remove(visit);
     }
 

@@ -77,7 +77,7 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
         var (row, values) = (new HistoryRow { Writer = (ulong)Random.Shared.NextInt64() }, new List<NamedValue>());
         for (var bytes = 0; bytes < MaxRowBytes && items.TryDequeue(out var item);)
         {
-            if (item.Input is { } input) item.Entry.Begun.Fields.Add(JsonFields.Hash(input));
+            if (item.Input is { } input) item.Entry.Begun.Fields = new FieldHashes { ByPath = { JsonFields.Hash(input) } };
             if (item.Value is { } value) values.Add(value);
             row.Entries.Add(item.Entry);
             bytes += item.Entry.CalculateSize() + (item.Value?.Content.Length ?? 0);

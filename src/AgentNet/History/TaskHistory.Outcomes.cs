@@ -20,7 +20,7 @@ internal sealed partial class TaskHistory
     /// <summary>Called when a thread leaves the code of the task.</summary>
     public void LeaveCode()
     {
-        if (!CodeThreads.IsCurrentInAny) return;
+        if (!CodeThreads.MustReportLeaving) return;
 
         lock (_lock)
             if (_threads.Leave(endsDelivery: false) && HasPendingWork) Kick();
@@ -96,18 +96,18 @@ internal sealed partial class TaskHistory
     /// <summary>Delivers outcomes until there is none that the code may have now.</summary>
     private void Pump()
     {
-        while (TakeNext() is { } operation)
+        for (var operation = TakeNext(endsDelivery: false); operation is not null; operation = TakeNext(endsDelivery: true))
         {
             if (operation.Outcome!.Error is { } error) operation.Done.TrySetException(error);
             else operation.Done.TrySetResult(operation.Outcome.Value);
-            lock (_lock) _threads.Leave(endsDelivery: true);
         }
     }
 
-    private Operation? TakeNext()
+    private Operation? TakeNext(bool endsDelivery)
     {
         lock (_lock)
         {
+            if (endsDelivery) _threads.Leave(endsDelivery);
             try
             {
                 if (_isClosed) LeaveWhenStepsHaveEnded();

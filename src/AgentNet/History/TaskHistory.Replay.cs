@@ -173,12 +173,13 @@ internal sealed partial class TaskHistory
         if (call.Input is null) return null;
 
         var twins = FindUnmatched(_expected, (OperationKind.Call, call.Begun.Name))
-            .Where(record => !_excused.Contains(record) && (record.FailedAfter is null || record.IsCompleted) && !(record.Begun.HasKey && call.Begun.HasKey))
+            .Where(record => record.Begun.Fields is not null && !_excused.Contains(record) && (record.FailedAfter is null || record.IsCompleted))
+            .Where(record => !(record.Begun.HasKey && call.Begun.HasKey))
             .Take(MaxComparedTwins).ToList();
         if (twins.Count == 0) return null;
 
         var fields = JsonFields.Hash(call.Input);
-        return twins.Select(twin => (Twin: twin, Fields: JsonFields.FindDiffering(twin.Begun.Fields, fields))).MinBy(found => found.Fields.Count);
+        return twins.Select(twin => (Twin: twin, Fields: JsonFields.FindDiffering(twin.Begun.Fields.ByPath, fields))).MinBy(found => found.Fields.Count);
     }
 
     /// <summary>Returns whether any parked operation has started.</summary>
