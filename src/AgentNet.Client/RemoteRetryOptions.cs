@@ -3,13 +3,13 @@ namespace AgentNet;
 /// <summary>How a failed or held task continues. By default it continues where it stopped.</summary>
 public sealed class RemoteRetryOptions
 {
-    /// <summary>For a failed task: the name or number of the step, call or stage from which all work is done again.</summary>
+    /// <summary>The name or number of the step, call or stage from which a failed task does all work again.</summary>
     public string? From { get; init; }
 
-    /// <summary>For a held task: the call whose input has changed gets the earlier result.</summary>
+    /// <summary>Gives the changed call of a held task its earlier result.</summary>
     public bool Reuse { get; init; }
 
-    /// <summary>For a held task: the call whose input has changed runs again.</summary>
+    /// <summary>Makes the changed call of a held task again.</summary>
     public bool Again { get; init; }
 
     /// <summary>Allows what <see cref="RemoteRetry.Again"/> and <see cref="RemoteRetry.AfterFailure"/> list.</summary>

@@ -165,7 +165,7 @@ public sealed class RetryCommandTests : IClassFixture<ShopNode>
     private string CountEffects() =>
         string.Join(", ", _node.Effects.CountBy(effect => effect.Split(' ')[0]).Select(same => $"{same.Key} {same.Value}").Order());
 
-    /// <summary>Runs a command that would wait for ever, and interrupts it as soon as it has printed a text.</summary>
+    /// <summary>Runs a command that would never end, and interrupts it as soon as it has printed a text.</summary>
     private async Task<string> RunUntilAsync(string text, params string[] command)
     {
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));

@@ -47,7 +47,8 @@ internal sealed partial class TaskHistory
             else if (record.Begun.Kind is OperationKind.Call or OperationKind.Delay) Enqueue(_expected, (record.Begun.Kind, record.Begun.Name), record);
         }
 
-        _firstReopened = _stored.Operations.Where(record => record is { End: null, FailedAfter: not null, IsDropped: false }).MinBy(record => record.FailedAfter);
+        _firstReopened = _stored.Operations.Where(record => record is { End: null, FailedAfter: not null, IsDropped: false })
+            .MinBy(record => record.FailedAfter);
     }
 
     private static void Enqueue<TKey>(Dictionary<TKey, Queue<RecordedOperation>> queues, TKey key, RecordedOperation record)

@@ -17,10 +17,10 @@ internal sealed class RetrySummary
     /// <summary>The number of tasks that were skipped because their root is retried instead.</summary>
     public int SubTasks { get; set; }
 
-    /// <summary>With --wait: the number of retries that have completed.</summary>
+    /// <summary>The number of retries that have completed, with --wait.</summary>
     public int? Completed { get; set; }
 
-    /// <summary>With --wait: the retries that have failed or are held.</summary>
+    /// <summary>The retries that have failed or are held, with --wait.</summary>
     public List<Refusal>? Failed { get; set; }
 
     internal sealed record Refusal(string TaskId, Problem Problem);

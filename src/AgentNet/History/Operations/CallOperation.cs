@@ -82,7 +82,7 @@ internal sealed class CallOperation : Operation
     private string IdOf(string parentId, int retries) =>
         _ownId is null ? TaskIds.OfCall(parentId, Slot, 1) : retries == 0 ? _ownId : TaskIds.Below(_ownId, $"retry-{retries}");
 
-    /// <summary>Returns the same call of a task that the parent continues, if it was completed there. If it has failed, the new sub-task continues it.</summary>
+    /// <summary>Returns the same call of a task that the parent continues, if it has completed. A failed one is continued.</summary>
     private async Task<TaskInfo?> FindInFailedTasksAsync()
     {
         var failed = History.Run.Task.RetryOf;
