@@ -40,6 +40,7 @@ public static class TestNetworkHosting
             .AddSingleton(new TaskResults(TimeProvider.System))
             .AddSingleton<Timeline>()
             .AddSingleton<TestNode>()
+            .AddSingleton<IJobObserver>(provider => provider.GetRequiredService<TestNode>())
             .AddSingleton<TimeSkipper>()
             .AddSingleton(provider => new TestNetwork(provider, options))
             .AddActor<Coordinator>(node => node.ReceiveAtCoordinator)

@@ -10,6 +10,7 @@ namespace AgentNet.Testing.Runtime;
 /// happens under one lock, so <see cref="IsIdle"/> is exact.
 /// </summary>
 internal sealed partial class TestNode(IServiceProvider services, TestClock clock, Timeline timeline, AgentNetOptions options, ActorSystem system)
+    : IJobObserver
 {
     private readonly Lock _lock = new();
     private readonly string _id = NodeId.Of(Cluster.Get(system).SelfUniqueAddress);
@@ -74,6 +75,16 @@ internal sealed partial class TestNode(IServiceProvider services, TestClock cloc
         _loop.LookForSleepers();
         WakeHistories();
     });
+
+    public void BeginJob()
+    {
+        lock (_lock) _jobs++;
+    }
+
+    public void EndJob()
+    {
+        lock (_lock) _jobs--;
+    }
 
     /// <summary>Whether nothing happens until the clock moves or the test acts.</summary>
     public bool IsIdle()

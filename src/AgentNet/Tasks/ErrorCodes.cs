@@ -36,6 +36,8 @@ using AgentNet;
     "Try again in a moment. If this lasts, `agentnet doctor` says what is wrong: most likely the database does not answer, or its disk is full.")]
 [assembly: ErrorCode("coordinator-timeout", 503, "The coordinator does not answer",
     "Repeat the request with the same id. If this lasts, see `agentnet cluster` and `agentnet doctor`.")]
+[assembly: ErrorCode("outbox-unconfirmed", 409, "An entry of the outbox may have been sent longer ago than the network keeps ids",
+    "Retry the entry if its work was not done, and delete it otherwise.")]
 [assembly: ErrorCode("events-expired", 410, "These events are no longer kept",
     "Read the current state, then follow the events from now on.")]
 [assembly: ErrorCode("unknown-task", 404, "There is no such task",

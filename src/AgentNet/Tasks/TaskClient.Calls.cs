@@ -66,7 +66,7 @@ public sealed partial class TaskClient
 
     internal static TaskRequest CreateRequest(TypedCall call, TaskCallOptions? options) => CreateRequest(call.Capability, call.Input, call.InputType, options);
 
-    private static TaskRequest CreateRequest(string capability, object? input, Type inputType, TaskCallOptions? options)
+    internal static TaskRequest CreateRequest(string capability, object? input, Type inputType, TaskCallOptions? options)
     {
         var content = JsonSerializer.SerializeToUtf8Bytes(input, inputType, AgentJson.Options);
         var request = new TaskRequest { Capability = capability, Input = PayloadStore.ToInline(content) };

@@ -25,6 +25,7 @@ public sealed class CodeTests
     [InlineData("docs/calls.md")]
     [InlineData("docs/existing-app.md")]
     [InlineData("docs/models.md")]
+    [InlineData("docs/outbox.md")]
     [InlineData("docs/tutorial.md")]
     [InlineData("src/AgentNet/README.md")]
     [InlineData("src/AgentNet.Agents/README.md")]
@@ -32,6 +33,7 @@ public sealed class CodeTests
     [InlineData("src/AgentNet.Client/README.md")]
     [InlineData("src/AgentNet.Dashboard/README.md")]
     [InlineData("src/AgentNet.Embeddings/README.md")]
+    [InlineData("src/AgentNet.EntityFrameworkCore/README.md")]
     [InlineData("src/AgentNet.Gateway/README.md")]
     public void The_code_of_a_page_compiles(string page)
     {

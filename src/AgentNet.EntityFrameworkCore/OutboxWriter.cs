@@ -1,0 +1,107 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Text.Json;
+using AgentNet.Agents;
+using AgentNet.Messages;
+using AgentNet.Schemas;
+using AgentNet.Sealing;
+using AgentNet.Storage;
+using AgentNet.Tasks;
+using AgentNet.Tenants;
+using Google.Protobuf;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+
+namespace AgentNet.EntityFrameworkCore;
+
+/// <summary>Checks tasks and signals, and adds their entries to a context. It never waits for the network, so a commit does not depend on it.</summary>
+internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, AgentNetOptions options, PayloadSeal seal)
+{
+    private static readonly OutboxWriter WithoutNode =
+        new(TimeProvider.System, new AgentCatalog(), new AgentNetOptions(), new PayloadSeal(new AgentNetOptions()));
+
+    private static long _lastPosition;
+
+    private readonly ConcurrentDictionary<string, PayloadSchema> _schemas = [];
+    private readonly SealKey? _firstKey = options.Seal.ReadKeys().FirstOrDefault();
+
+    /// <summary>Returns the writer of the context's program. A program without a node can write entries too.</summary>
+    public static OutboxWriter Of(DbContext db)
+    {
+        RequireTable(db);
+        return db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider?.GetService<OutboxWriter>() ?? WithoutNode;
+    }
+
+    public static void RequireTable(DbContext db)
+    {
+        if (db.Model.FindEntityType(typeof(OutboxEntry)) is null)
+            throw new InvalidOperationException($"{db.GetType().Name} has no outbox. Call AddAgentNetOutbox() in OnModelCreating, and add a migration.");
+    }
+
+    public string AddTask(DbContext db, TaskRequest request)
+    {
+        var entry = Create(OutboxEntryKind.Task, request.Capability, request.Id);
+        request.Id = entry.TargetId;
+        request.TraceParent = Activity.Current?.Id ?? "";
+
+        // The stored request has no tenant in its ids: the relay submits it as that tenant.
+        var entered = request.Clone();
+        Tenant.Current.Enter(entered);
+        if (TaskRequestRules.Check(entered) is { } wrong) throw new AgentNetException(Tenant.Current.Leave(wrong)!);
+        CheckInput(request);
+        return Add(db, entry, request.ToByteArray());
+    }
+
+    public string AddSignal(DbContext db, string name, string key, object? content, string? id, bool forAll, TimeSpan? keepFor)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        SignalRules.TopicOf(name, key);
+        var entry = Create(OutboxEntryKind.Signal, name, id);
+        var json = JsonSerializer.SerializeToUtf8Bytes(content, AgentJson.Options);
+        SignalRules.Check(Tenant.Current, Tenant.Current.Enter(entry.TargetId), json, keepFor ?? options.Signals.KeepFor);
+        var signal = new OutboxSignal(key, JsonSerializer.Deserialize<JsonElement>(json, AgentJson.Options), forAll, keepFor, Activity.Current?.Id ?? "");
+        return Add(db, entry, signal.ToBytes());
+    }
+
+    private void CheckInput(TaskRequest request)
+    {
+        if (request.Capability.Length > OutboxEntry.MaxNameLength || request.Capability.Contains('\0'))
+            throw new AgentNetException("invalid-request", "The name of the capability is not valid. `agentnet agents` lists the capabilities.");
+        if (request.Input.Inline.Length > PayloadStore.MaxSize)
+            throw new AgentNetException("payload-too-large", $"The input has more than {PayloadStore.MaxSize} bytes. Pass a reference to the data instead.");
+
+        // Only the network knows the schemas of other programs and versions.
+        if (request.VersionRange != "") return;
+
+        var references = request is { HasUsesResults: true, UsesResults: false } ? [] : InputReference.FindAll(request.Input);
+        var violations = catalog.Agents.SelectMany(agent => agent.Descriptor.Capabilities).Where(offered => offered.Name == request.Capability)
+            .Select(offered => _schemas.GetOrAdd(offered.InputSchema, text => new PayloadSchema(text)).FindViolation(request.Input.Inline.Memory, references))
+            .ToList();
+        if (violations.Count > 0 && !violations.Contains(null))
+            throw new AgentNetException("schema-violation", $"The input of '{request.Capability}' does not fit its schema: {violations[0]}");
+    }
+
+    private OutboxEntry Create(OutboxEntryKind kind, string name, string? targetId)
+    {
+        var id = NewTaskId.Create();
+        return new OutboxEntry
+        {
+            Id = id,
+            Kind = kind,
+            Name = name,
+            TargetId = string.IsNullOrEmpty(targetId) ? id : targetId,
+            Tenant = Tenant.Current.Name is "" ? null : Tenant.Current.Name,
+            CreatedAt = clock.GetUtcNow(),
+            Position = Interlocked.Increment(ref _lastPosition),
+        };
+    }
+
+    private string Add(DbContext db, OutboxEntry entry, byte[] content)
+    {
+        // Until the node has opened its store, it does not know which of its keys is the current one.
+        entry.Content = seal.TrySeal(entry.Id, content) ?? _firstKey?.Seal(entry.Id, content) ?? content;
+        entry.Sequence = $"{db.ContextId.InstanceId:n}-{db.ContextId.Lease}";
+        db.Add(entry);
+        CommitInterceptor.Watch(db);
+        return entry.TargetId;
+    }
+}

@@ -1,0 +1,222 @@
+using System.Diagnostics;
+using System.Text;
+using System.Transactions;
+using AgentNet.Tenants;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace AgentNet.EntityFrameworkCore.Tests;
+
+public sealed class CommitTests : Shop
+{
+    [Theory]
+    [InlineData("scoped")]
+    [InlineData("pool")]
+    [InlineData("factory")]
+    [InlineData("pooled factory")]
+    public async Task A_task_starts_right_after_SaveChanges_and_not_before(string registration)
+    {
+        var db = await StartAsync(services => _ = registration switch
+        {
+            "scoped" => services.AddDbContext<ShopDb>(Database.Use),
+            "pool" => services.AddDbContextPool<ShopDb>(Database.Use),
+            "factory" => services.AddDbContextFactory<ShopDb>(Database.Use),
+            _ => services.AddPooledDbContextFactory<ShopDb>(Database.Use),
+        });
+
+        var id = db.SubmitTask("ship", new Order(17));
+        (await FindTaskIdsAsync()).ShouldBeEmpty();
+        await db.SaveChangesAsync();
+
+        (await Network.GetTask<string>(id).ResultAsync()).ShouldBe("Shipped 17");
+        (await Database.ReadOutboxAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Only_the_task_of_a_committed_transaction_starts()
+    {
+        var db = await StartAsync();
+        using (db.Database.BeginTransaction())
+        {
+            db.SubmitTask("ship", new Order(1));
+            db.SaveChanges();
+        }
+
+        using var transaction = db.Database.BeginTransaction();
+        var id = db.SubmitTask("ship", new Order(2));
+        db.SaveChanges();
+        await Network.AdvanceAsync(TimeSpan.FromMinutes(1));
+        (await FindTaskIdsAsync()).ShouldBeEmpty();
+        transaction.Commit();
+
+        (await FindTaskIdsAsync()).ShouldBe([id]);
+    }
+
+    [Fact]
+    public async Task A_SaveChanges_that_fails_starts_no_task()
+    {
+        var db = await StartAsync();
+        db.Orders.Add(new Order(1));
+        await db.SaveChangesAsync();
+
+        var second = OpenContext();
+        second.SubmitTask("ship", second.Orders.Add(new Order(1)).Entity);
+        await Should.ThrowAsync<DbUpdateException>(() => second.SaveChangesAsync());
+        await Network.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        (await FindTaskIdsAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task The_end_of_a_TransactionScope_wakes_the_relay()
+    {
+        // SQLite does not enlist, so there it has committed before the scope ends.
+        var db = await StartAsync(services => services.AddDbContext<ShopDb>(options =>
+            Database.Use(options.ConfigureWarnings(warnings => warnings.Ignore(RelationalEventId.AmbientTransactionWarning)))));
+
+        string id;
+        using (var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+        {
+            id = db.SubmitTask("ship", new Order(1));
+            await db.SaveChangesAsync();
+            scope.Complete();
+        }
+
+        (await FindTaskIdsAsync()).ShouldBe([id]);
+    }
+
+    [Fact]
+    public async Task A_transaction_that_an_execution_strategy_repeats_starts_one_task()
+    {
+        var db = await StartAsync(services => services.AddDbContext<ShopDb>(options =>
+            Database.Use(options.ReplaceService<IExecutionStrategyFactory, RetryingStrategyFactory>())));
+
+        var attempts = 0;
+        var id = await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            db.ChangeTracker.Clear();
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            var id = db.SubmitTask("ship", new Order(1));
+            await db.SaveChangesAsync();
+            if (++attempts < 3) throw new TimeoutException();
+            await transaction.CommitAsync();
+            return id;
+        });
+
+        (await FindTaskIdsAsync()).ShouldBe([id]);
+    }
+
+    [Fact]
+    public async Task The_relay_polls_for_entries_of_a_program_without_a_node_and_logs_nothing_while_idle()
+    {
+        await StartAsync();
+        await Network.AdvanceAsync(TimeSpan.FromSeconds(5));
+        Log.ShouldNotContain(line => line.Contains("AgentNetOutbox"));
+
+        await using var other = Database.Open();
+        var id = other.SubmitTask("ship", new Order(1));
+        await other.SaveChangesAsync();
+        await Network.AdvanceAsync(TimeSpan.FromSeconds(5));
+
+        (await FindTaskIdsAsync()).ShouldBe([id]);
+    }
+
+    [Fact]
+    public async Task A_typed_call_keeps_its_options_and_the_same_id_is_one_task()
+    {
+        var db = await StartAsync();
+        var options = new TaskCallOptions { Id = "ship-17", Priority = 9 };
+
+        db.SubmitTask((Shipper shipper) => shipper.Ship(new Order(17)), options).ShouldBe("ship-17");
+        db.SubmitTask("ship", new Order(17), options);
+        await db.SaveChangesAsync();
+
+        (await FindTaskIdsAsync()).ShouldBe(["ship-17"]);
+        (await Tasks.GetAsync("ship-17")).Request.Priority.ShouldBe(9);
+        (await Database.ReadOutboxAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_signal_reaches_the_task_of_the_same_commit()
+    {
+        var db = await StartAsync();
+
+        var id = db.SubmitTask("await-payment", new Order(17));
+        db.SendSignal("payment", "17", "80 euros");
+        await db.SaveChangesAsync();
+
+        (await Network.GetTask<string>(id).ResultAsync()).ShouldBe("80 euros");
+    }
+
+    [Fact]
+    public async Task The_entries_of_a_context_keep_their_order()
+    {
+        var db = await StartAsync();
+
+        // The ids descend, and the entries are more than one batch.
+        var ids = Enumerable.Range(0, 250).Select(number => db.SubmitTask("ship", new Order(number), new() { Id = $"{999 - number}" })).ToList();
+        await db.SaveChangesAsync();
+
+        (await FindTaskIdsAsync()).ShouldBe(ids);
+    }
+
+    [Fact]
+    public async Task Tasks_and_signals_belong_to_the_tenant_of_the_call()
+    {
+        var db = await StartAsync();
+
+        foreach (var tenant in (string[])["acme", "globex"])
+        {
+            using var scope = Tenant.Use(tenant);
+            db.SubmitTask("await-payment", new Order(17), new() { Id = "order" }).ShouldBe("order");
+            db.SendSignal("payment", "17", $"from {tenant}");
+        }
+
+        await db.SaveChangesAsync();
+
+        (await FindTaskIdsAsync()).ShouldBe(["acme~order", "globex~order"], ignoreOrder: true);
+        using (Tenant.Use("globex")) (await Network.GetTask<string>("order").ResultAsync()).ShouldBe("from globex");
+    }
+
+    [Fact]
+    public async Task A_task_continues_the_trace_of_the_call()
+    {
+        var db = await StartAsync();
+
+        using var request = new Activity("request").Start();
+        var id = db.SubmitTask("ship", new Order(1));
+        request.Stop();
+        await db.SaveChangesAsync();
+        await SettleAsync();
+
+        (await Tasks.GetAsync(id)).Request.TraceParent.ShouldContain($"{request.TraceId}");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_content_in_the_table_is_encrypted_if_the_network_seals(bool seals)
+    {
+        var db = await StartAsync(settings: seals ? [("AgentNet:Seal:Keys:0", Convert.ToBase64String(new byte[32]))] : []);
+
+        await using var transaction = await db.Database.BeginTransactionAsync();
+        var id = db.SubmitTask("await-payment", new Order(17), new() { Name = "a secret" });
+        db.SendSignal("payment", "17", "a secret");
+        await db.SaveChangesAsync();
+        var stored = await db.Set<OutboxEntry>().Select(entry => EF.Property<byte[]>(entry, "Content")).ToListAsync();
+        await transaction.CommitAsync();
+
+        stored.Select(content => Encoding.UTF8.GetString(content).Contains("a secret")).ShouldBe([!seals, !seals]);
+        (await Network.GetTask<string>(id).ResultAsync()).ShouldBe("a secret");
+    }
+
+    private sealed class RetryingStrategyFactory(ExecutionStrategyDependencies dependencies) : IExecutionStrategyFactory
+    {
+        public IExecutionStrategy Create() => new RetryingStrategy(dependencies);
+    }
+
+    private sealed class RetryingStrategy(ExecutionStrategyDependencies dependencies) : ExecutionStrategy(dependencies, maxRetryCount: 3, TimeSpan.Zero)
+    {
+        protected override bool ShouldRetryOn(Exception exception) => exception is TimeoutException;
+    }
+}
