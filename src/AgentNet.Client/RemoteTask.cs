@@ -56,6 +56,9 @@ public sealed record RemoteTask(
     /// <summary>The name of the client that submitted the task, if it has signed in with a name.</summary>
     public string? Client { get; init; }
 
+    /// <summary>The person to whom the task belongs.</summary>
+    public string? Person { get; init; }
+
     /// <summary>All that agents may use for the task, if that is limited.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 

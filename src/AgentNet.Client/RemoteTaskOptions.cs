@@ -9,6 +9,9 @@ public sealed class RemoteTaskOptions
     /// <summary>The agent to use: a single one such as writer-1, any of a pool such as writer, or a conversation such as writer@alice.</summary>
     public string? Agent { get; init; }
 
+    /// <summary>The person to whom the task belongs, with its sub-tasks and its conversation.</summary>
+    public string? Person { get; init; }
+
     /// <summary>A title for people.</summary>
     public string? Name { get; init; }
 

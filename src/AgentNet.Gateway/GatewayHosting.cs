@@ -50,6 +50,7 @@ public static class GatewayHosting
         var services = builder.Services.AddSingleton(options).AddSingleton<MappedRoutes>().AddSingleton<IStartupFilter, ApplicationStart>();
         builder.AddAccess(options);
         services.AddOpenApi(ApiDescription.Name, ApiDescription.Configure);
+        services.AddPersonAccess();
         services.AddMcp();
         services.AddFindings();
         services.AddToolConnections();
@@ -106,7 +107,7 @@ public static class GatewayHosting
         var limit = app.Services.GetRequiredService<RequestLimit>();
         app.Use(limit.InvokeAsync);
         var all = routes.MapGroup("").AfterApplicationPolicy().WithGroupName(ApiDescription.Name).CheckPermissions().WithProblemsForErrors();
-        var limited = all.MapGroup("").WithMetadata(limit).WithDecodedPathValues().WithTenant();
+        var limited = all.MapGroup("").WithMetadata(limit).WithDecodedPathValues().WithPerson().WithTenant();
         if (parts.HasFlag(AgentNetRoutes.Api))
         {
             MapApi(new ApiRoutes(limited).MapGroup("/v1").AddEndpointFilter<ProblemFilter>());
@@ -120,7 +121,7 @@ public static class GatewayHosting
         if (hasClients) open.MapProtectedResource(app.Services.GetRequiredService<GatewayOptions>());
         if (parts.HasFlag(AgentNetRoutes.OpenApi)) open.MapApiDescription();
         if (parts.HasFlag(AgentNetRoutes.Metrics))
-            app.Services.GetRequiredService<MetricsEndpoint>().Map(all).Requires(Permission.Read).WithTenant().RequireAccess();
+            app.Services.GetRequiredService<MetricsEndpoint>().Map(all).Requires(Permission.Read).WithPerson().WithTenant().RequireAccess();
         if (parts.HasFlag(AgentNetRoutes.Health)) all.MapHealth();
         return routes;
     }

@@ -47,6 +47,22 @@ public sealed class GatewayOptions : IValidatableObject
     /// </summary>
     public string[] JwtScopes { get; set; } = [];
 
+    /// <summary>The agents that people can use with a token that has neither the role full nor read-only. If this is empty, such tokens are refused.</summary>
+    public string[] JwtPeople { get; set; } = [];
+
+    /// <summary>The claim with the tenant of the application's signed-in users. If this is set, users without that claim are refused.</summary>
+    public string? UserTenantClaim { get; set; }
+
+    /// <summary>The sites whose pages may call the routes for people with a token, such as https://shop.example.com.</summary>
+    public string[] AllowedOrigins { get; set; } = [];
+
+    /// <summary>The longest lifetime that a short token can be given.</summary>
+    public TimeSpan MaxTokenLifetime { get; set; } = TimeSpan.FromHours(1);
+
+    /// <summary>The maximum number of requests per second for each person, on each node.</summary>
+    [Range(1, int.MaxValue)]
+    public int RequestsPerSecondOfPerson { get; set; } = 100;
+
     /// <summary>Whether a proxy in front of this node encrypts the connections. Then plain HTTP is accepted from other machines.</summary>
     public bool BehindProxy { get; set; }
 
@@ -82,6 +98,9 @@ public sealed class GatewayOptions : IValidatableObject
 
     private bool IsEntra => JwtAuthority is { IsAbsoluteUri: true } && EntraDomains.Any($".{JwtAuthority.Host}".EndsWith);
 
+    private static bool IsOrigin(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Host != "" && $"{url.Scheme}://{url.Authority}".Equals(text, StringComparison.OrdinalIgnoreCase);
+
     IEnumerable<ValidationResult> IValidatableObject.Validate(ValidationContext validationContext)
     {
         foreach (var (name, client) in Clients)
@@ -89,6 +108,9 @@ public sealed class GatewayOptions : IValidatableObject
             if (!ClientOptions.IsValidName(name)) yield return new($"The client '{name}' has a name that cannot be used. {ClientOptions.NameAdvice}");
             if (client.FindProblem() is { } problem) yield return new($"Gateway:Clients:{name} {problem}");
         }
+
+        foreach (var origin in AllowedOrigins.Where(origin => !IsOrigin(origin)))
+            yield return new($"Gateway:AllowedOrigins cannot contain '{origin}'. Name each site without a path, such as https://shop.example.com.");
 
         // Scopes are sent in a header, between quotes.
         if (Array.Find(Scopes, scope => scope.Any(character => character is < '!' or > '~' or '"' or '\\')) is { } wrong)

@@ -91,12 +91,14 @@ public sealed partial class TestNetwork : IAsyncDisposable
     /// <summary>Sends a signal, and lets the task that waits for it go on. If no task does, the signal is kept.</summary>
     public async Task SignalAsync(string name, string key, object? content = null)
     {
+        using var scope = CurrentPerson.Suppress();
         _timeline.AddSignal(name, key);
         await Services.GetRequiredService<SignalClient>().SendAsync(name, key, content);
         await SettleAsync();
     }
 
     /// <summary>Answers the oldest question to a person, and returns that question. If none is open, the time skips until an agent asks one.</summary>
+    /// <remarks>Inside <see cref="CurrentPerson.Use(string, string[])"/>, this answers only questions that are addressed to that person.</remarks>
     /// <exception cref="TestNetworkException">No agent will ask a question.</exception>
     public async Task<OpenQuestion> AnswerAsync(string answer, string? by = null)
     {
@@ -141,10 +143,13 @@ public sealed partial class TestNetwork : IAsyncDisposable
     {
         if (WaitObserver.Current is Work) throw new InvalidOperationException("Only the test can skip time. An agent or a fake would wait for itself.");
 
+        // The timers of the network run on this thread, and must not act as the person of the test.
+        var caller = Tenant.Current;
+        using var scope = caller.WithoutPerson();
         using var timeout = new CancellationTokenSource(_options.Timeout);
         try
         {
-            return await _skipper.RunUntilAsync(isDone, limit, timeout.Token);
+            return await _skipper.RunUntilAsync(IsDoneAsync, limit, timeout.Token);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
@@ -152,6 +157,11 @@ public sealed partial class TestNetwork : IAsyncDisposable
                 ? $"Still busy: {busy}. Time skips only for the context's own waits, and for Task.Delay(time, clock) with the network's TimeProvider."
                 : "There is always something due, such as a schedule or a loop, while the test waits for something else.";
             throw Fail($"The test has waited for {_options.Timeout} of real time. {advice}");
+        }
+
+        async Task<bool> IsDoneAsync()
+        {
+            using (caller.Resume()) return await isDone();
         }
     }
 

@@ -43,7 +43,7 @@ public sealed class TestTask<TResult>
     /// <summary>Cancels the task and its sub-tasks.</summary>
     public async Task CancelAsync()
     {
-        using (Tenant.Use("")) await _network.Tasks.CancelAsync(new CancelTasks { TaskId = Id });
+        using (Tenant.UseTrusted("")) await _network.Tasks.CancelAsync(new CancelTasks { TaskId = Id });
         await _network.SettleAsync();
     }
 
@@ -51,11 +51,11 @@ public sealed class TestTask<TResult>
     public async Task<string> ExportAsync()
     {
         await _network.SettleAsync();
-        using (Tenant.Use(TenantId.TenantOf(Id))) return await _network.Services.GetRequiredService<HistoryExporter>().ExportAsync(Id, CancellationToken.None);
+        using (Tenant.UseTrusted(TenantId.TenantOf(Id))) return await _network.Services.GetRequiredService<HistoryExporter>().ExportAsync(Id, CancellationToken.None);
     }
 
     private async Task<TaskInfo> FindAsync()
     {
-        using (Tenant.Use("")) return await _network.Tasks.GetAsync(Id);
+        using (Tenant.UseTrusted("")) return await _network.Tasks.GetAsync(Id);
     }
 }

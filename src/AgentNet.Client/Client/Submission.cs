@@ -16,6 +16,8 @@ internal sealed class Submission(string capability, JsonElement? input, RemoteTa
 
     public string? Agent => options.Agent;
 
+    public string? Person => options.Person;
+
     public int? Priority => options.Priority;
 
     public IReadOnlyList<string>? Dependencies => options.Dependencies;

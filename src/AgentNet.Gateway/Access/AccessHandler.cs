@@ -10,7 +10,7 @@ namespace AgentNet.Gateway.Access;
 
 /// <summary>Authenticates the clients of the API by a key or a token. If none are set up, all programs on this machine have full access.</summary>
 internal sealed class AccessHandler(
-    GatewayOptions access, ClientKeys keys, ClientBlocks blocks, WorkerHost host, SignInSchemes schemes,
+    GatewayOptions access, ClientKeys keys, ClientBlocks blocks, WorkerHost host, SignInSchemes schemes, ShortTokens tokens,
     IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder)
     : AuthenticationHandler<AuthenticationSchemeOptions>(options, logger, encoder)
 {
@@ -27,14 +27,29 @@ internal sealed class AccessHandler(
 
     private ClaimsPrincipal? _blocked;
 
+    public static Problem ClosedToPeople => new("not-allowed", "A person reaches only their own tasks, questions and conversations. This request needs a key.");
+
     protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
     {
         var isLocal = IsLocal(Context.Connection);
         if (!isLocal && !Request.IsHttps && !access.BehindProxy)
             return Refuse("https-required", "Use HTTPS, or set Gateway:BehindProxy if a proxy in front of this node encrypts.");
 
+        try
+        {
+            return await SignInAsync(KeyOf(Request), isLocal);
+        }
+        catch (AgentNetException refused)
+        {
+            return AuthenticateResult.Fail(refused);
+        }
+    }
+
+    private async Task<AuthenticateResult> SignInAsync(string key, bool isLocal)
+    {
+        if (ShortTokens.IsToken(key)) return Admit(SignIn(await tokens.ReadAsync(key, Context)));
+
         // The programs of hosted workers have keys that only this node accepts.
-        var key = KeyOf(Request);
         var worker = host.Find(key) is { } instance ? new KnownClient(instance.Worker, new ClientOptions { Role = Roles.Worker }) : null;
         if (!access.HasSignIn)
         {
@@ -47,6 +62,15 @@ internal sealed class AccessHandler(
         var signedIn = (worker ?? keys.Find(key)) is { } client ? SignIn(client)
             : access.JwtAuthority is null ? AuthenticateResult.NoResult()
             : await Context.AuthenticateAsync(schemes.TokenScheme);
+        var admitted = Admit(signedIn);
+        if (admitted.Principal is not { Identity.AuthenticationType: not SchemeName } subject) return admitted;
+
+        PersonSignIn.OfHeader(Request, client: null);
+        return access.JwtPeople.Length > 0 && subject.FindMissingRole() is not null ? SignIn(PersonSignIn.OfToken(Context, subject, access.JwtPeople)) : admitted;
+    }
+
+    private AuthenticateResult Admit(AuthenticateResult signedIn)
+    {
         if (signedIn.Principal is not { } user || blocks.TryAdmit(Context, user)) return signedIn;
 
         _blocked = user;
@@ -69,7 +93,8 @@ internal sealed class AccessHandler(
 
     /// <summary>Explains which role a client needs.</summary>
     public static Problem Refuse(ClaimsPrincipal? client, Permission permission) =>
-        client.FindMissingRole() is { } missing ? new("not-allowed", missing)
+        PersonIdentity.Of(client) is not null ? ClosedToPeople
+        : client.FindMissingRole() is { } missing ? new("not-allowed", missing)
         : client.May(Permission.Use)
             ? new("not-allowed", $"The role of this client does not allow this. Use the key of a client with the role {Roles.With(permission)}.")
         : new("read-only", $"This client can read, but not change anything. Use one of Gateway:ApiKeys, or a token with the role '{Roles.Full}'.");
@@ -105,5 +130,9 @@ internal sealed class AccessHandler(
 
     private static AuthenticateResult Refuse(string code, string message) => AuthenticateResult.Fail(new AgentNetException(code, message));
 
-    private static AuthenticateResult SignIn(KnownClient client) => AuthenticateResult.Success(new AuthenticationTicket(client.ToPrincipal(), SchemeName));
+    private static AuthenticateResult SignIn(PersonIdentity person) => SignIn(new ClaimsPrincipal(person));
+
+    private static AuthenticateResult SignIn(ClaimsPrincipal client) => AuthenticateResult.Success(new AuthenticationTicket(client, SchemeName));
+
+    private AuthenticateResult SignIn(KnownClient client) => PersonSignIn.OfHeader(Request, client) is { } person ? SignIn(person) : SignIn(client.ToPrincipal());
 }

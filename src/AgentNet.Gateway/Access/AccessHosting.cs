@@ -13,12 +13,12 @@ namespace AgentNet.Gateway.Access;
 internal static class AccessHosting
 {
     public static AuthorizationPolicy Policy { get; } = new AuthorizationPolicyBuilder(AccessHandler.SchemeName)
-        .RequireAssertion(access => access.Resource is HttpContext http && RequiredPermission.Of(http) is { } permission && access.User.May(permission))
+        .RequireAssertion(access => access.Resource is HttpContext http && RequiredPermission.Of(http) is { } permission && access.User.MayForOwn(permission))
         .Build();
 
     public static void AddAccess(this WebApplicationBuilder builder, GatewayOptions options)
     {
-        builder.Services.AddHostedService<PermissionCheck>().AddSingleton<ClientKeys>()
+        builder.Services.AddHostedService<PermissionCheck>().AddSingleton<ClientKeys>().AddSingleton<ShortTokens>()
             .AddSingleton<ClientBlocks>().AddHostedService(services => services.GetRequiredService<ClientBlocks>())
             .AddSingleton<ClientRefusals>().AddHostedService(services => services.GetRequiredService<ClientRefusals>());
 

@@ -32,6 +32,9 @@ public sealed class ClientOptions
     /// <summary>The capabilities that the client may use and, as a worker, offer. If the list is empty, these are all.</summary>
     public string[] May { get; set; } = [];
 
+    /// <summary>Whether the client may create short tokens, and act as a person by the header X-AgentNet-Person or X-OpenWebUI-User-Id.</summary>
+    public bool SpeaksForPeople { get; set; }
+
     /// <summary>Returns the value of <see cref="KeyHash"/> for a key.</summary>
     public static string HashOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
 
@@ -42,5 +45,6 @@ public sealed class ClientOptions
     internal string? FindProblem() =>
         Key == "" == (KeyHash == "") ? "needs either a Key or a KeyHash. `agentnet clients create` prints both."
         : KeyHash != "" && !(KeyHash.Length == HashLength && KeyHash.All(char.IsAsciiHexDigit)) ? $"has a KeyHash that is not a SHA-256 in {HashLength} hexadecimal digits."
+        : SpeaksForPeople && Role == Roles.ReadOnly ? "cannot speak for people with the role read-only. Give it the role user."
         : null;
 }

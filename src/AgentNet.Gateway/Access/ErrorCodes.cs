@@ -21,3 +21,5 @@ using AgentNet;
     "Call the node as localhost.")]
 [assembly: ErrorCode("origin-refused", 403, "A web page of another site made the request",
     "Call from a program, or from a page of this node.")]
+[assembly: ErrorCode("token-expired", 401, "The short token of the person has expired",
+    "Get a new one from the application's backend, and repeat the request. Tasks that have begun go on.")]

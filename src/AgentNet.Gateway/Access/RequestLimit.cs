@@ -18,17 +18,30 @@ internal sealed class RequestLimit(GatewayOptions options, TimeProvider clock)
     public Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
         // A node without keys has no limit: it serves only programs on its own machine, which could also stop it.
-        if (!options.HasSignIn || http.GetEndpoint()?.Metadata.GetMetadata<RequestLimit>() is null || TryCount(ClientOf(http))) return next(http);
+        // People are counted later, each on their own.
+        var isCounted = options.HasSignIn && http.GetEndpoint()?.Metadata.GetMetadata<RequestLimit>() is not null && PersonIdentity.Of(http.User) is null;
+        return !isCounted || TryCount(ClientOf(http)) ? next(http) : RefuseAsync(http, options.RequestsPerSecond);
+    }
 
+    /// <summary>Applies <see cref="GatewayOptions.RequestsPerSecondOfPerson"/>.</summary>
+    public Task InvokeForPersonAsync(HttpContext http, string person, RequestDelegate next) =>
+        TryCountUpTo($"person\n{http.User.Tenant()}\n{person}", options.RequestsPerSecondOfPerson)
+            ? next(http)
+            : RefuseAsync(http, options.RequestsPerSecondOfPerson);
+
+    private static Task RefuseAsync(HttpContext http, int limit)
+    {
         http.RequestServices.GetRequiredService<ClientRefusals>().Count(http.User);
         http.Response.Headers.RetryAfter = $"{Second.TotalSeconds}";
         var problem = new Problem(
-            "too-many-requests", $"You have made more than {options.RequestsPerSecond} requests in a second. Wait for a second, and submit many tasks as a batch.");
+            "too-many-requests", $"You have made more than {limit} requests in a second. Wait for a second, and submit many tasks as a batch.");
         return Answer(MappedRoutes.Of(http).Below(http.Request.Path), problem).ExecuteAsync(http);
     }
 
     /// <summary>Counts a request, and returns whether the client is within its limit.</summary>
-    internal bool TryCount(string client)
+    internal bool TryCount(string client) => TryCountUpTo(client, options.RequestsPerSecond);
+
+    private bool TryCountUpTo(string client, int limit)
     {
         lock (_requests)
         {
@@ -38,7 +51,7 @@ internal sealed class RequestLimit(GatewayOptions options, TimeProvider clock)
                 _countedSince = clock.GetTimestamp();
             }
 
-            return (_requests[client] = _requests.GetValueOrDefault(client) + 1) <= options.RequestsPerSecond;
+            return (_requests[client] = _requests.GetValueOrDefault(client) + 1) <= limit;
         }
     }
 

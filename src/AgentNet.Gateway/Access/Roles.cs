@@ -34,4 +34,8 @@ public static class Roles
     /// <summary>Whether a client has a permission. A client without a known role has none.</summary>
     internal static bool May(this ClaimsPrincipal? client, Permission permission) =>
         client is not null && Permissions.Any(role => role.Value.Contains(permission) && client.IsInRole(role.Key));
+
+    /// <summary>Does the same as <see cref="May"/> for requests that run as the person of their client, who can read and use what is theirs.</summary>
+    internal static bool MayForOwn(this ClaimsPrincipal? client, Permission permission) =>
+        PersonIdentity.Of(client) is null ? client.May(permission) : permission is Permission.Read or Permission.Use;
 }

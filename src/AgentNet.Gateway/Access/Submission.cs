@@ -13,9 +13,13 @@ internal static class Submission
         if (client.HasLimitedCapabilities())
             foreach (var capability in CapabilitiesOf(task).Where(capability => capability != Question.Capability)) client.RequireCapability(capability);
 
+        PersonIdentity.Of(client)?.Limit(task);
         (task.Client, task.May) = (client?.Identity?.Name ?? "", LimitOf(client));
         return task;
     }
+
+    /// <summary>Refuses a person whose token was made for another agent.</summary>
+    public static void RequireAgent(this ClaimsPrincipal client, string agent) => PersonIdentity.Of(client)?.RequireAgent(agent);
 
     /// <summary>Notes the same on a message, which becomes a task if it names a capability. All other messages go to a method of their agent.</summary>
     public static AgentMessage SentBy(this AgentMessage message, HttpContext http)

@@ -8,6 +8,7 @@ namespace AgentNet.Gateway.Access;
 internal static class TokenClaims
 {
     private const string MissingRoleType = "agentnet:missing-role";
+    private const string PersonRoleType = "agentnet:person-role";
 
     private static readonly string[] NameClaims = ["name", "preferred_username", ClaimTypes.Name, "sub", ClaimTypes.NameIdentifier];
 
@@ -24,6 +25,7 @@ internal static class TokenClaims
 
         var roles = Read(options.JwtRoleClaim, identity.RoleClaimType);
         Replace(identity, identity.RoleClaimType, roles.Intersect(Roles.OfTokens));
+        Replace(identity, PersonRoleType, roles);
         Replace(identity, MissingRoleType, roles.Intersect(Roles.OfTokens).Any() ? [] : [ExplainRoles(roles, payload.RootElement, options)]);
 
         var tenants = Read(options.JwtTenantClaim, ClientClaims.TenantType);
@@ -45,6 +47,9 @@ internal static class TokenClaims
 
     /// <summary>Returns why the token of this client gives it no role; null if it has one, or has no token.</summary>
     public static string? FindMissingRole(this ClaimsPrincipal? client) => client?.FindFirst(MissingRoleType)?.Value;
+
+    /// <summary>Returns all roles of a token, including those that mean nothing to the node.</summary>
+    public static string[] RolesOfPerson(this ClaimsPrincipal client) => [.. client.FindAll(PersonRoleType).Select(claim => claim.Value)];
 
     private static string ExplainRoles(List<string> roles, JsonElement payload, GatewayOptions options)
     {

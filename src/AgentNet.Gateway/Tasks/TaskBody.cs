@@ -11,6 +11,9 @@ public sealed record TaskBody(
     /// <summary>The strategy that chooses the agent, such as round-robin. The default is that of the capability.</summary>
     public string? Strategy { get; init; }
 
+    /// <summary>The person to whom the task belongs.</summary>
+    public string? Person { get; init; }
+
     /// <summary>All that agents may use for the task and its sub-tasks: names of capabilities, or of an agent's own functions. An empty list allows nothing.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 
@@ -29,6 +32,7 @@ public sealed record TaskBody(
         {
             Id = Id ?? id,
             Name = Name ?? "",
+            Person = Person ?? "",
             Capability = Capability ?? "",
             Input = Input is null ? null : PayloadStore.ToInline(Input.Utf8),
             Agent = Agent ?? Requirements?.AgentId ?? Requirements?.AgentName ?? "",

@@ -16,6 +16,9 @@ public sealed record TaskResource(
     /// <summary>The name of the client that submitted the task, if it has signed in with a name.</summary>
     public string? Client { get; init; }
 
+    /// <summary>The person to whom the task belongs.</summary>
+    public string? Person { get; init; }
+
     /// <summary>All that agents may use for the task, if that is limited.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 
@@ -70,13 +73,14 @@ public sealed record TaskResource(
             request.BatchId.OrNull(),
             request.ParentId.OrNull(),
             request.Dependencies.Count == 0 ? null : request.Dependencies,
-            request.Labels.Count == 0 ? null : ReadLabels(request.Labels),
+            task.Labels.Count == 0 ? null : ReadLabels(task.Labels),
             UsageResource.Of(task.Usage),
             BudgetBody.Of(request.Budget?.Times(1 + task.BudgetExtensions)),
             [.. task.Attempts.Select(AttemptResource.Of)],
             task.Steps.Count == 0 ? null : [.. task.Steps.Select(step => StepResource.Of(step)!)])
         {
             Client = request.Client.OrNull(),
+            Person = request.Person.OrNull(),
             Only = request.Only?.Names,
             Needs = request.Needs.Count == 0 ? null : request.Needs,
             StartAt = request.StartAt.ToTime(),

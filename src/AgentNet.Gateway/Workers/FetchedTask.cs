@@ -13,6 +13,9 @@ public sealed record FetchedTask(
     /// <summary>The customer whose task this is; missing if it has none. Keep the data of different tenants apart.</summary>
     public string? Tenant { get; init; }
 
+    /// <summary>The person to whom the task belongs; missing if it has none.</summary>
+    public string? Person { get; init; }
+
     /// <summary>What a worker of the same name has remembered when the task fell asleep.</summary>
     public RawJson? Memory { get; init; }
 
@@ -24,6 +27,7 @@ public sealed record FetchedTask(
         run.Task.Timeout == 0 ? null : run.Task.Timeout, run.Task.Labels.Count == 0 ? null : run.Task.Labels, run.Task.TraceParent.OrNull())
     {
         Tenant = TenantId.TenantOf(run.Task.Id).OrNull(),
+        Person = run.Task.Person.OrNull(),
         Memory = RawJson.Of(run.Memory?.Content),
         Signals = run.Memory is not { Signals.Count: > 0 } memory ? null : memory.Received.ToDictionary(signal => signal.Key, signal => RawJson.Of(signal.Value)!),
     };

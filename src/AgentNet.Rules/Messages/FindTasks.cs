@@ -30,6 +30,8 @@ public sealed partial class FindTasks
             && (Tenant == "" || Tenant == TenantId.TenantOf(request.Id))
             && (SubmittedAfter == 0 || task.SubmittedAt >= SubmittedAfter)
             && (SubmittedBefore == 0 || task.SubmittedAt < SubmittedBefore)
-            && Labels.All(request.Labels.Contains);
+            && (Person == "" || Person == request.Person)
+            && !(WithoutHidden && request.IsHiddenFromPerson)
+            && (Labels.Count == 0 || Labels.All(task.Labels.Contains));
     }
 }

@@ -5,6 +5,9 @@ public sealed partial class TaskInfo
     /// <summary>Whether the task sleeps until its program is updated or an operator lets it go on. Its <see cref="Problem"/> says why.</summary>
     public bool IsHeld => AsleepSince > 0 && Problem?.Code == Problem.Held;
 
+    /// <summary>The labels of the request, and those that a sub-task has inherited, each as "name=value".</summary>
+    public IReadOnlyList<string> Labels => InheritedLabels.Count == 0 ? Request.Labels : [.. Request.Labels, .. InheritedLabels];
+
     /// <summary>The total time that the task has slept or waited for answers of people, in milliseconds. It does not count towards timeouts and budgets.</summary>
     public long WaitedForPersonUntil(long now)
     {

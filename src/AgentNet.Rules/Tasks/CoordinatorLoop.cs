@@ -241,9 +241,10 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     {
         if (tasks.Find(attempt) is not { Attempt.AgentId: var agentId } task) return;
 
+        var request = task.Info.InheritedLabels.Count == 0 ? task.Request : new TaskRequest(task.Request) { Labels = { task.Info.InheritedLabels } };
         sendToAgent(new RunAttempt
         {
-            AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = task.Request, HasBudget = task.HasBudget,
+            AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = request, HasBudget = task.HasBudget,
             Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory, IsFirstSend = isFirst,
         });
     }

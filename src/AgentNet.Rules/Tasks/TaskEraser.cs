@@ -42,6 +42,7 @@ internal static class TaskEraser
         (task.Progress, task.Result, task.Memory) = (null, null, null);
         task.Problem = WithoutText(task.Problem);
         task.AwaitedSignals.Clear();
+        task.InheritedLabels.Clear();
         foreach (var step in task.Steps) step.What = "";
         foreach (var attempt in task.Attempts) (attempt.AgentId, attempt.Problem) = (WithoutName(attempt.AgentId), WithoutText(attempt.Problem));
         for (var index = 0; index < task.DeclinedBy.Count; index++) task.DeclinedBy[index] = WithoutName(task.DeclinedBy[index]);
@@ -51,6 +52,7 @@ internal static class TaskEraser
     {
         (request.Input, request.Name, request.RetryFrom) = (null, "", "");
         request.Agent = WithoutName(request.Agent);
+        request.Person = "";
         request.Labels.Clear();
     }
 

@@ -35,7 +35,7 @@ public sealed partial class TaskQueue
         _lastEventAt = happened.At;
         _statistics.Count(happened, happened.Step is null ? null : _open.GetValueOrDefault(happened.TaskId));
         if (happened.CoordinatorStarted is { } started) ApplyEpoch(started);
-        else if (happened.Submitted is { } request) Open(new OpenTask(new TaskInfo { Request = request, Number = ++_lastNumber, SubmittedAt = happened.At }));
+        else if (happened.Submitted is { } request) ApplySubmitted(request, happened.At);
         else if (happened.LateResult is not null) KeepLateResult(happened);
         else if (happened.Woken is { } woken) ApplyWoken(happened.TaskId, woken, happened.At);
         else ApplyToTask(happened, _open[happened.TaskId]);
@@ -102,6 +102,14 @@ public sealed partial class TaskQueue
         if (request.Dependencies.Count > 0) WaitForOthers(task);
         if (task.OpenDependencies > 0) info.State = TaskState.Waiting;
         if (info.State is TaskState.Assigned or TaskState.InProgress) OpenAttempt(task, info.Attempts[^1], info.Attempts[^1].AssignedAt);
+    }
+
+    private void ApplySubmitted(TaskRequest request, long at)
+    {
+        var info = new TaskInfo { Request = request, Number = ++_lastNumber, SubmittedAt = at };
+        if (request.ParentId != "" && _open.GetValueOrDefault(request.ParentId)?.Info is { Labels.Count: > 0 } parent)
+            info.InheritedLabels.Add(TaskLabels.Inherit(parent, request));
+        Open(new OpenTask(info));
     }
 
     private void WaitForOthers(OpenTask task)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Tenants;
 using Google.Protobuf.Collections;
 using Semver;
@@ -28,6 +29,8 @@ public static class TaskRequestRules
             return new Problem("invalid-id", $"'{request.Id}' is not a task id. Use 1 to {MaxIdLength} letters, digits, '.', '_' and '-'.");
         if (request.Capability == "")
             return new Problem("invalid-request", "The task names no capability. `agentnet agents` lists them.");
+        if (request.Person != "" && !PersonId.IsValid(request.Person))
+            return new Problem("invalid-request", PersonId.Advice);
         if (request.HasPriority && request.Priority is < 0 or > 10)
             return new Problem("invalid-request", $"The priority is {request.Priority}. Use 0 to 10; larger comes first.");
         if (request.HasMaxRetries && request.MaxRetries < 0)

@@ -27,6 +27,7 @@ public static class Feature
     internal const int DashboardKeys = 9;  // under an owner that no task can have
     internal const int DataBesideResults = 9;   // {"$from":"ada@example.com"} in an input that also refers to a result
     public const int History = 9;        // tasks that are held, retried, start over, or sleep until a person answers
+    public const int People = 9;         // earlier versions would neither pass the person on to sub-tasks, nor store it for searches
 }
 
 /// <summary>The list of formats. A test compares the constants in this file with it, and docs/upgrading.md tells how to add one.</summary>

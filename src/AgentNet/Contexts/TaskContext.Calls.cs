@@ -7,14 +7,13 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 
 namespace AgentNet;
 
 /// <summary>Sub-tasks, questions to people, and results of other tasks.</summary>
 public sealed partial class TaskContext
 {
-    private const string Yes = "yes";
-
     private Dictionary<string, int>? _calls;
 
     /// <summary>Runs a sub-task and waits for its result. When the method runs again, a call with the same input gets the same result.</summary>
@@ -48,8 +47,21 @@ public sealed partial class TaskContext
     public Task<Answer> AskPersonAsync(string question, params string[] choices) =>
         CallAsync<Answer>(Question.Capability, new Question(question, choices.Length == 0 ? null : choices));
 
-    /// <summary>Asks a person for approval, as <see cref="AskPersonAsync"/> does.</summary>
-    public async Task<bool> ApproveAsync(string what) => (await AskPersonAsync(what, Yes, "no")).Text == Yes;
+    /// <summary>Asks a person for approval, as <see cref="AskPersonAsync(string, string[])"/> does.</summary>
+    public async Task<bool> ApproveAsync(string what) => (await AskPersonAsync(what, Question.Yes, Question.No)).Text == Question.Yes;
+
+    /// <summary>Asks the person of the task or the staff with a role, and waits for the answer. Clients with keys can answer too.</summary>
+    /// <param name="choices">The possible answers; without any, the person can write anything.</param>
+    /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
+    public Task<Answer> AskPersonAsync(Addressee to, string question, params string[] choices)
+    {
+        ArgumentNullException.ThrowIfNull(to);
+        var addressee = to == Addressee.Person && Person is null ? "" : to.ToString();
+        return RunCallAsync<Answer>(Question.Capability, new Question(question, choices.Length == 0 ? null : choices), null, null, addressee: addressee);
+    }
+
+    /// <summary>Asks the person of the task or the staff with a role for approval.</summary>
+    public async Task<bool> ApproveAsync(Addressee to, string what) => (await AskPersonAsync(to, what, Question.Yes, Question.No)).Text == Question.Yes;
 
     /// <summary>Waits for the result of another task, such as one that this task depends on.</summary>
     public async Task<TResult?> ResultOfAsync<TResult>(string taskId)
@@ -58,17 +70,18 @@ public sealed partial class TaskContext
         return (TResult?)await TaskHistory.RunAsync(new RequestOperation(name, HashOf(name, []), typeof(TResult), ReadResultAsync));
 
         async Task<ReadOnlyMemory<byte>> ReadResultAsync(string slot, CancellationToken stop) =>
-            await _payloads.ReadAsync((await _tasks.WaitAsync(taskId, stop)).Result, stop);
+            await _payloads.ReadAsync((await _tasks.WaitAsync(_run.Task.FindStoredId(taskId), stop)).Result, stop);
     }
 
     /// <param name="inputType">The declared type of the input of a typed call; null for any other call.</param>
-    private async Task<TResult> RunCallAsync<TResult>(string capability, object? input, string? key, Action<TaskRequest>? configure, Type? inputType = null)
+    private async Task<TResult> RunCallAsync<TResult>(
+        string capability, object? input, string? key, Action<TaskRequest>? configure, Type? inputType = null, string addressee = "")
     {
         if (key is not null) ArgumentException.ThrowIfNullOrEmpty(key);
         var content = JsonSerializer.SerializeToUtf8Bytes(input, inputType ?? typeof(object), AgentJson.Options);
 
         // No JSON begins with "key", so a key never stands for an input.
-        var hash = HashOf(capability, key is null ? content : Encoding.UTF8.GetBytes($"key {key}"));
+        var hash = HashOf(addressee == "" ? capability : $"{capability} {addressee}", key is null ? content : Encoding.UTF8.GetBytes($"key {key}"));
         var id = configure is null ? "" : TaskIds.OfCall(TaskId, hash, Count(hash));
         var request = new TaskRequest
         {
@@ -76,14 +89,19 @@ public sealed partial class TaskContext
             Capability = capability,
             Input = PayloadStore.ToInline(content),
             ParentId = TaskId,
+            Addressee = addressee,
             TraceParent = Activity.Current?.Id ?? _run.Task.TraceParent,
         };
         configure?.Invoke(request);
+        if (request.Person == "") request.Person = _run.Task.Person;
         await CheckAsync(request.Capability);
         Limit(request);
 
         var hasOwnId = request.Id != id && request.Id != "";
         var call = new CallOperation(request, hash, hasKey: key is not null, hasOwnId, typeof(TResult)) { Input = content, IsTyped = inputType is not null };
+
+        // The agent's code may act as a person, who could not submit a sub-task.
+        using var scope = Tenant.Current.IsRestricted ? Tenant.UseFor(_run.Task) : null;
         return (TResult)(await TaskHistory.RunAsync(call))!;
     }
 

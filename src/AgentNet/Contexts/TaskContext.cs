@@ -53,7 +53,10 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>1 for the first attempt.</summary>
     public int Attempt => _run.Number;
 
-    /// <summary>The labels of the task, each as "name=value".</summary>
+    /// <summary>The person to whom the task belongs, or null. Take the customer from here, never from the input or from a model.</summary>
+    public string? Person => _run.Task.Person == "" ? null : _run.Task.Person;
+
+    /// <summary>The labels of the task with those that it has inherited, each as "name=value".</summary>
     public IReadOnlyList<string> Labels => _run.Task.Labels;
 
     /// <summary>The time at which the task was due, if a schedule has submitted it. It may start later.</summary>

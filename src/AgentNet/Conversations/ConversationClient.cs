@@ -30,7 +30,7 @@ public sealed class ConversationClient(TaskClient tasks, AgentRegions regions, C
         string agent = "", string after = "", DateTimeOffset? before = null, int limit = 100, CancellationToken cancellationToken = default)
     {
         var tenant = Tenant.Current;
-        var found = await store.FindAsync(agent, tenant.EnterAgent(after), before, limit, tenant.Name, cancellationToken);
+        var found = await store.FindAsync(agent, tenant.EnterAgent(after), before, limit, OwnerOf(tenant), cancellationToken);
         return [.. found.Select(one => (tenant.LeaveAgent(one.Id), one.LastAt))];
     }
 
@@ -46,6 +46,7 @@ public sealed class ConversationClient(TaskClient tasks, AgentRegions regions, C
 
         var tenant = Tenant.Current;
         var id = tenant.EnterReceiver(conversation);
+        using var scope = tenant.WithoutPerson();
         var ended = await EndAllTasksAsync([id], cancellationToken);
         var callers = (await store.FindCallsAsync(id, cancellationToken)).Select(calls => calls.Key).Except(ended).Select(tenant.Leave).ToList();
         var called = (await store.FindConversationsAsync(ended, cancellationToken)).Except([id]).Select(tenant.LeaveAgent).ToList();
@@ -54,7 +55,7 @@ public sealed class ConversationClient(TaskClient tasks, AgentRegions regions, C
         List<string> remains = [];
 
         // An operator who has left out the tenant would otherwise believe that nothing is stored about the person.
-        if (tenant.Name == "" && turns + ended.Count == 0 && await store.FindOfTenantsAsync(id, cancellationToken) is { Count: > 0 } namesakes)
+        if (tenant is { Name: "", Person: "" } && turns + ended.Count == 0 && await store.FindOfTenantsAsync(id, cancellationToken) is { Count: > 0 } namesakes)
             remains.Add($"Conversations of tenants with this name, which were not deleted: {NamesOf(namesakes)}. Forget the one that you mean.");
         if (called.Count > 0) remains.Add($"The memory of conversations that it called: {NamesOf(called)}. Forget these too.");
         if (callers.Count > 0) remains.Add($"The tasks that called it and their retries, with its name and what they kept, until they expire: {NamesOf(callers)}.");
@@ -86,6 +87,9 @@ public sealed class ConversationClient(TaskClient tasks, AgentRegions regions, C
 
         return false;
     }
+
+    /// <summary>Returns the beginning of all stored names that the current code gives to conversations.</summary>
+    private static string OwnerOf(Tenant tenant) => tenant.EnterAgent("@a")[..^1] is not "@" and var start ? start : "";
 
     private static string NamesOf(List<string> ids) =>
         string.Join(", ", ids.Order(StringComparer.Ordinal).Take(NamesInAnswer)) + (ids.Count > NamesInAnswer ? $" and {ids.Count - NamesInAnswer} more" : "");

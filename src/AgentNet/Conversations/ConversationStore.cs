@@ -31,23 +31,23 @@ public sealed class ConversationStore(Database database)
     /// <summary>See <see cref="ConversationClient.FindAsync"/>.</summary>
     public Task<IReadOnlyList<(string Id, DateTimeOffset LastAt)>> FindAsync(
         string agent, string after, DateTimeOffset? before, int limit, CancellationToken cancellationToken = default) =>
-        FindAsync(agent, after, before, limit, tenant: "", cancellationToken);
+        FindAsync(agent, after, before, limit, owner: "", cancellationToken);
 
+    /// <param name="owner">The beginning of all names of a tenant or a person, such as "@acme~"; empty for all conversations.</param>
     internal async Task<IReadOnlyList<(string Id, DateTimeOffset LastAt)>> FindAsync(
-        string agent, string after, DateTimeOffset? before, int limit, string tenant, CancellationToken cancellationToken)
+        string agent, string after, DateTimeOffset? before, int limit, string owner, CancellationToken cancellationToken)
     {
         // No LIKE with names: it would ignore case in SQLite, and read some characters as wildcards.
         var start = agent == "" ? Prefix : $"{Prefix}{agent}@";
 
         // Only the first '@' is followed by the tenant. Clients choose the rest of the name.
         var indexOf = new SqlName(database.IsPostgres ? "strpos" : "instr");
-        var tenantMark = tenant == "" ? "" : $"@{tenant}~";
         var last = after == "" ? start : Prefix + after;
         var rows = await database.ReadAsync(db => db.ReadListAsync<Row>(
             $"""
             SELECT persistence_id AS id, MAX(created) AS last_at FROM journal
             WHERE persistence_id > {last} AND substr(persistence_id, 1, length({start})) = {start} AND persistence_id LIKE '%@%'
-                AND ({tenantMark} = '' OR substr(persistence_id, {indexOf}(persistence_id, '@'), length({tenantMark})) = {tenantMark})
+                AND ({owner} = '' OR substr(persistence_id, {indexOf}(persistence_id, '@'), length({owner})) = {owner})
             GROUP BY persistence_id HAVING MAX(created) < {before?.UtcTicks ?? long.MaxValue} ORDER BY persistence_id LIMIT {limit}
             """,
             cancellationToken));

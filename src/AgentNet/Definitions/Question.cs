@@ -11,6 +11,9 @@ public sealed record Question(string Text, IReadOnlyList<string>? Choices = null
 {
     public const string Capability = OpenTask.QuestionCapability;
 
+    /// <summary>The choices of an approval.</summary>
+    internal const string Yes = "yes", No = "no";
+
     /// <summary>The description that language models get, and the schemas of question and answer.</summary>
     public static Capability Offer { get; } = new()
     {

@@ -86,5 +86,9 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
         return tenant.Leave(await AskAsync<Group>(change, cancellationToken));
     }
 
-    private Task<T> AskAsync<T>(IMessage command, CancellationToken cancellationToken) => manager.ActorRef.AskSingletonAsync<T>(command, cancellationToken);
+    private Task<T> AskAsync<T>(IMessage command, CancellationToken cancellationToken)
+    {
+        Tenant.Current.RefusePerson("use groups");
+        return manager.ActorRef.AskSingletonAsync<T>(command, cancellationToken);
+    }
 }

@@ -147,7 +147,7 @@ public sealed class GroupManager : ReceivePersistentActor, IWithTimers
 
         var invitation = new GroupEvent { GroupId = group.Id, Change = GroupChange.Joined, AgentId = able.Id, Capabilities = { capability } };
         _invitations.Add(invitation);
-        using var tenant = Tenant.Use(TenantId.TenantOf(group.Id));
+        using var tenant = Tenant.UseTrusted(TenantId.TenantOf(group.Id));
         var content = new GroupInvitation(Tenant.Current.Leave(group.Id), Texts.Shorten(group.Purpose), capability);
         _messages.AskAsync<bool>(able.Id, GroupInvitation.MessageType, content, InvitationTimeout).PipeTo(
             Self,

@@ -213,7 +213,7 @@ internal sealed partial class TaskHistory
             {
                 try
                 {
-                    using var tenant = Tenant.Use(TenantId.TenantOf(TaskId));
+                    using var tenant = Tenant.UseFor(Run.Task);
                     await work();
                 }
                 catch (Exception error)

@@ -5,7 +5,7 @@ using AgentNet.Tenants;
 
 namespace AgentNet.People;
 
-/// <summary>Lists and answers the questions that agents ask people, on any node.</summary>
+/// <summary>Lists and answers the questions that agents ask people, on any node. A <see cref="CurrentPerson"/> gets those addressed to them.</summary>
 public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> coordinator)
 {
     private const int BatchSize = 100;
@@ -18,17 +18,33 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
 
     /// <summary>Returns the open questions of a task and of its sub-tasks at any depth, oldest first.</summary>
     public Task<IReadOnlyList<OpenQuestion>> GetAsync(string taskId, CancellationToken cancellationToken = default) =>
-        FindAsync(new FindTasks { BelowIds = { taskId } }, cancellationToken);
+        FindAsync(new FindTasks { BelowIds = { StoredIdsOf(taskId) } }, cancellationToken);
 
     private async Task<IReadOnlyList<OpenQuestion>> FindAsync(FindTasks query, CancellationToken cancellationToken)
     {
+        var caller = Tenant.Current;
+        using var scope = caller.WithoutPerson();
         (query.Capability, query.Limit) = (Question.Capability, int.MaxValue);
         query.States.Add(TaskState.Pending);
+        if (caller is { IsRestricted: true, Roles.Count: 0 }) query.Person = caller.Person;
         var found = new List<OpenQuestion>();
-        foreach (var some in (await tasks.FindAsync(query, cancellationToken)).Reverse().Chunk(BatchSize))
+        foreach (var some in (await tasks.FindAsync(query, cancellationToken)).Where(task => MayAnswer(caller, task.Request)).Reverse().Chunk(BatchSize))
             found.AddRange(await DescribeAsync(some, cancellationToken));
-        return found;
+        return caller.Person == "" ? found : found.ConvertAll(question => question with
+        {
+            Id = caller.LeaveId(question.Id),
+            AgentId = question.AgentId is { } agent ? caller.LeaveAgent(agent) : null,
+            TaskId = question.TaskId is { } task ? caller.LeaveId(task) : null,
+        });
     }
+
+    /// <summary>Nobody approves by role what was asked in their own task.</summary>
+    private static bool MayAnswer(Tenant caller, TaskRequest question) => !caller.IsRestricted || (question.Person == caller.Person
+        ? question.Addressee == TaskRequest.ToPerson
+        : caller.Roles.Any(role => question.Addressee == TaskRequest.ToRole + role));
+
+    /// <summary>A person may name a task of their own, or one of a customer.</summary>
+    private static IEnumerable<string> StoredIdsOf(string taskId) => ((string[])[Tenant.Current.Enter(taskId), TenantId.Add(Tenant.Current.Name, taskId)]).Distinct();
 
     private async Task<OpenQuestion[]> DescribeAsync(TaskInfo[] questions, CancellationToken cancellationToken)
     {
@@ -46,13 +62,29 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
                 asking.GetValueOrDefault(request.ParentId)?.Attempts.LastOrDefault()?.AgentId,
                 request.ParentId == "" ? null : request.ParentId,
                 DateTimeOffset.FromUnixTimeMilliseconds(task.SubmittedAt),
-                request.Deadline == 0 || request.Deadline > LastTime ? null : DateTimeOffset.FromUnixTimeMilliseconds(request.Deadline));
+                request.Deadline == 0 || request.Deadline > LastTime ? null : DateTimeOffset.FromUnixTimeMilliseconds(request.Deadline))
+            {
+                Addressee = Addressee.Read(request.Addressee),
+                Person = request.Person == "" ? null : request.Person,
+                IsApproval = question.Choices is [Question.Yes, Question.No],
+            };
         }));
     }
 
     /// <summary>Answers a question. Only the first answer counts: later ones fail with question-closed.</summary>
+    /// <param name="by">The name that the agent gets with the answer. The default for a person is their id.</param>
     public async Task<Answer> AnswerAsync(string questionId, string text, string? by = null, CancellationToken cancellationToken = default)
     {
+        var caller = Tenant.Current;
+        var named = new FindTasks { Ids = { StoredIdsOf(questionId) }, Capability = Question.Capability, Limit = 2 };
+        using var scope = caller.WithoutPerson();
+        if (caller.IsRestricted)
+        {
+            by ??= caller.Person;
+            questionId = (await tasks.FindAsync(named, cancellationToken)).FirstOrDefault(found => MayAnswer(caller, found.Request))?.Request.Id
+                ?? throw new AgentNetException("unknown-task", $"There is no question '{questionId}' for you. The inbox lists those that are open.");
+        }
+
         var task = await tasks.GetAsync(questionId, cancellationToken);
         if (task.Request.Capability != Question.Capability) throw new AgentNetException("invalid-request", $"Task '{questionId}' is not a question. See `agentnet inbox`.");
         if ((await ReadAsync(task, cancellationToken)).Choices is { Count: > 0 } choices)

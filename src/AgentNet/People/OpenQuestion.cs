@@ -6,4 +6,14 @@ namespace AgentNet.People;
 /// <param name="TaskId">The task that the agent works on.</param>
 /// <param name="AnswerUntil">When the question expires.</param>
 public sealed record OpenQuestion(
-    string Id, string Text, IReadOnlyList<string>? Choices, string? AgentId, string? TaskId, DateTimeOffset AskedAt, DateTimeOffset? AnswerUntil);
+    string Id, string Text, IReadOnlyList<string>? Choices, string? AgentId, string? TaskId, DateTimeOffset AskedAt, DateTimeOffset? AnswerUntil)
+{
+    /// <summary>The people who can answer. If this is null, only clients with keys can.</summary>
+    public Addressee? Addressee { get; init; }
+
+    /// <summary>The person to whom the asking task belongs.</summary>
+    public string? Person { get; init; }
+
+    /// <summary>Whether the answers are "yes" and "no".</summary>
+    public bool IsApproval { get; init; }
+}

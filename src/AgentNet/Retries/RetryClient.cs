@@ -66,8 +66,11 @@ public sealed class RetryClient
     }
 
     /// <summary>Returns the calls, steps and waits of a task in the order in which they began, or the stages of a workflow.</summary>
-    public async Task<IReadOnlyList<TaskOperation>> GetHistoryAsync(string taskId, CancellationToken cancellationToken = default) =>
-        await _planner.ListAsync(await _tasks.GetAsync(taskId, cancellationToken), cancellationToken);
+    public async Task<IReadOnlyList<TaskOperation>> GetHistoryAsync(string taskId, CancellationToken cancellationToken = default)
+    {
+        Tenant.Current.RefusePerson("read the history of a task");
+        return await _planner.ListAsync(await _tasks.GetAsync(taskId, cancellationToken), cancellationToken);
+    }
 
     /// <summary>Returns the retries of those of these tasks that have one, by the id of the failed task.</summary>
     public async Task<IReadOnlyDictionary<string, TaskInfo>> FindRetriesAsync(IEnumerable<TaskInfo> tasks, CancellationToken cancellationToken = default)
@@ -110,6 +113,7 @@ public sealed class RetryClient
 
     private async Task<(RetryPlan Plan, TaskRequest Request)> PrepareAsync(string taskId, RetryOptions options, CancellationToken cancellationToken)
     {
+        Tenant.Current.RefusePerson("retry tasks");
         if (options.Reuse && options.Again)
             throw new AgentNetException("invalid-request", "A call either gets its earlier result or runs again. Choose 'reuse' or 'again'.");
 
@@ -190,6 +194,8 @@ public sealed class RetryClient
         var blocking = new List<string>();
 
         // A task that has begun goes on with the results that it had. The submission adds those in its input as dependencies again.
+        // It could not tell the ids of a person from those of others, so the task of a person keeps them.
+        if (failed.AttemptCount > 0 && request.Person != "") return blocking;
         if (failed.AttemptCount > 0) request.Dependencies.Clear();
         foreach (var id in request.Dependencies.Distinct().ToList())
         {

@@ -55,19 +55,19 @@ internal static class RetryRequests
     /// <summary>Makes a request depend on the retry of a task instead of the task itself, also where its input refers to the result.</summary>
     public static void ReplaceDependency(TaskRequest request, string failedId, string retryId)
     {
+        var references = request.UsesResults ? InputReference.FindAll(request.Input).Where(one => IsFailed(one.TaskId)).ToList() : [];
         request.Dependencies.Remove(failedId);
         if (!request.Dependencies.Contains(retryId)) request.Dependencies.Add(retryId);
-        if (!request.UsesResults) return;
+        if (references.Count == 0) return;
 
         // An operator sees the tenant in all ids, and the input does not have it.
         var tenant = TenantId.TenantOf(failedId);
-        var references = InputReference.FindAll(request.Input).Where(reference => TenantId.Add(tenant, reference.TaskId) == failedId).ToList();
-        if (references.Count == 0) return;
-
         var input = JsonNode.Parse(request.Input.Inline.Span);
         foreach (var reference in references)
             if (JsonPointer.Parse(reference.Place).TryEvaluate(input, out var place))
                 place![ResultOf.Member] = TenantId.Remove(tenant, retryId) + reference.Path;
         request.Input = Payload.FromObject(input);
+
+        bool IsFailed(string namedId) => TenantId.Add(Tenant.Current.Name, request.FindStoredId(namedId)) == Tenant.Current.Enter(failedId);
     }
 }

@@ -56,7 +56,7 @@ public sealed class AgentRunner(
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
     {
-        using var tenant = Tenant.Use(TenantId.TenantOf(run.Task.Id));
+        using var tenant = Tenant.UseFor(run.Task);
         var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now() };
         var timeout = run.Task.Timeout > 0 ? TimeSpan.FromMilliseconds(run.Task.Timeout) : options.Tasks.Timeout;
         using var time = new AttemptTimeout(run.Task.Id, timeout, tasks, clock, cancellationToken);

@@ -30,7 +30,7 @@ public sealed class MessageReceiver(
 
     public async Task<AgentReply> ReceiveAsync(AgentMessage message)
     {
-        using var tenant = Tenant.Use(message.Tenant);
+        using var tenant = Tenant.UseTrusted(message.Tenant);
 
         // Earlier versions set neither.
         if (message.SentAt == 0) (message.SentAt, message.CorrelationId) = (Now, message.Id);

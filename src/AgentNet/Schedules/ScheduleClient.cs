@@ -19,6 +19,7 @@ public sealed class ScheduleClient(ScheduleStore store, TaskClient tasks, TaskAd
     /// <param name="authorize">Refuses if the caller may not change the schedule with this task.</param>
     public async Task<ScheduleInfo> SaveAsync(string name, Schedule schedule, Action<TaskRequest>? authorize = null, CancellationToken cancellationToken = default)
     {
+        Tenant.Current.RefusePerson("use schedules");
         format.Require(Feature.Schedules);
         var id = Tenant.Current.Enter(name);
         schedule = Normalize(name, schedule);
@@ -37,8 +38,11 @@ public sealed class ScheduleClient(ScheduleStore store, TaskClient tasks, TaskAd
     }
 
     /// <summary>Returns all schedules, in the order of their names.</summary>
-    public async Task<IReadOnlyList<ScheduleInfo>> GetAllAsync(CancellationToken cancellationToken = default) =>
-        await ToInfosAsync(await store.FindAllAsync(Tenant.Current.Name, cancellationToken), cancellationToken);
+    public async Task<IReadOnlyList<ScheduleInfo>> GetAllAsync(CancellationToken cancellationToken = default)
+    {
+        Tenant.Current.RefusePerson("use schedules");
+        return await ToInfosAsync(await store.FindAllAsync(Tenant.Current.Name, cancellationToken), cancellationToken);
+    }
 
     public async Task<ScheduleInfo> GetAsync(string name, CancellationToken cancellationToken = default) =>
         await ToInfoAsync(await FindAsync(name, cancellationToken), cancellationToken);
@@ -159,6 +163,7 @@ public sealed class ScheduleClient(ScheduleStore store, TaskClient tasks, TaskAd
 
     private async Task<ScheduleRow> FindAsync(string name, CancellationToken cancellationToken)
     {
+        Tenant.Current.RefusePerson("use schedules");
         if (await store.FindAsync(Tenant.Current.Enter(name), cancellationToken) is { } found) return found;
 
         var known = (await store.FindAllAsync(Tenant.Current.Name, cancellationToken)).ConvertAll(row => Tenant.Current.Leave(row.Id));

@@ -47,6 +47,7 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     public async Task<IReadOnlyList<KeptSignal>> ListAsync(string afterId = "", int limit = 100, CancellationToken cancellationToken = default)
     {
         var tenant = Tenant.Current;
+        tenant.RefusePerson("list signals");
         var rows = await store.ListAsync(tenant.Name, tenant.Enter(afterId), limit, clock.GetUtcNow(), cancellationToken);
         return rows.ConvertAll(row => new KeptSignal(
             tenant.Leave(row.Id), TenantId.RemoveFromId(tenant.Name, row.Topic), row.ForAll > 0, TimeOf(row.SentAt), TimeOf(row.KeptUntil)));
@@ -57,6 +58,7 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     public async Task<IReadOnlyList<WaitingTask>> ListWaitingAsync(long afterNumber = 0, int limit = 100, CancellationToken cancellationToken = default)
     {
         var tenant = Tenant.Current;
+        tenant.RefusePerson("list signals");
         var waits = (await store.ListWaitsAsync(tenant.Name, afterNumber, limit, cancellationToken))
             .GroupBy(wait => (wait.TaskNumber, wait.TaskId), wait => TenantId.RemoveFromId(tenant.Name, wait.Topic)).ToList();
         var found = (await tasks.FindAsync(new FindTasks { Ids = { waits.Select(wait => wait.Key.TaskId) }, Limit = waits.Count }, cancellationToken)).ToDictionary(task => task.Number);
@@ -70,6 +72,7 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     /// <summary>Deletes a signal that is kept.</summary>
     public async Task DeleteAsync(string id, CancellationToken cancellationToken = default)
     {
+        Tenant.Current.RefusePerson("delete signals");
         if (!await store.DeleteAsync(Tenant.Current.Enter(id), cancellationToken))
             throw new AgentNetException("unknown-signal", $"No signal '{id}' is kept. A task may have taken it. `agentnet signals` lists the others.");
     }
@@ -96,6 +99,10 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     private async Task<SentSignal> StoreAsync(
         string name, string key, object? content, string? id, bool forAll, TimeSpan? keepFor, bool comparesContent, CancellationToken cancellationToken)
     {
+        Tenant.Current.RefusePerson("send signals");
+
+        // The tasks of triggers belong to no person, even if the signal comes from the task of one.
+        using var scope = Tenant.Current.WithoutPerson();
         var (tenant, topic, now) = (Tenant.Current, SignalRules.TopicOf(name, key), clock.GetUtcNow());
         var json = JsonSerializer.SerializeToUtf8Bytes(content, AgentJson.Options);
         id = tenant.Enter(string.IsNullOrEmpty(id) ? Guid.CreateVersion7().ToString("n") : id);

@@ -95,8 +95,8 @@ public sealed partial class SharedState(ActorSystem system, StateStore store, St
         var tenant = Tenant.Current;
         var buckets = await Task.WhenAll(BucketKey<StateBucket>.All.Select(key => ReadAsync(key, StateConsistency.Local, cancellationToken)));
         return [.. buckets.SelectMany(bucket => bucket.Entries.Values)
-            .Where(field => tenant.Includes(field.Key) && tenant.Leave(field.Key).StartsWith(prefix, StringComparison.Ordinal))
-            .GroupBy(field => tenant.Leave(field.Key))
+            .Where(field => tenant.Includes(field.Key) && TenantId.Remove(tenant.Name, field.Key).StartsWith(prefix, StringComparison.Ordinal))
+            .GroupBy(field => TenantId.Remove(tenant.Name, field.Key))
             .Select(fields => StateEntry.Of(fields.Key, fields))
             .OfType<StateEntry>()
             .OrderBy(entry => entry.Key, StringComparer.Ordinal)];
@@ -244,7 +244,7 @@ public sealed partial class SharedState(ActorSystem system, StateStore store, St
         where T : class => Replicator.AskOrNullAsync<T>(request, 2 * Patience, cancellationToken);
 
     /// <summary>Returns the key with its tenant.</summary>
-    private static string Check(string key) => Tenant.Current.Enter(key) is var id && TaskRequestRules.IsValidId(id.Replace(':', '.'))
+    private static string Check(string key) => TenantId.Add(Tenant.Current.Name, key) is var id && TaskRequestRules.IsValidId(id.Replace(':', '.'))
         ? id
         : throw new AgentNetException("invalid-id", $"'{key}' is not a key. Use 1 to {TaskRequestRules.MaxIdLength} letters, digits, '.', '_', '-' and ':'.");
 

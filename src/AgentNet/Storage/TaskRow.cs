@@ -27,4 +27,8 @@ internal sealed class TaskRow
     /// <summary>When a sleeping task wakes at the latest; 0 for a task that has ended.</summary>
     [Column("wake_at")] public long WakeAt { get; init; }
     [Column("is_held")] public long IsHeld { get; init; }
+    [Column("person")] public string Person { get; init; } = "";
+
+    /// <summary>1 for a question that the person of the task does not see.</summary>
+    [Column("is_hidden")] public long IsHidden { get; init; }
 }

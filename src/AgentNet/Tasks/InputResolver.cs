@@ -5,7 +5,6 @@ using System.Text.Encodings.Web;
 using AgentNet.Messages;
 using AgentNet.Schemas;
 using AgentNet.Storage;
-using AgentNet.Tenants;
 using Json.Pointer;
 
 namespace AgentNet.Tasks;
@@ -25,7 +24,7 @@ internal sealed class InputResolver(TaskClient tasks, PayloadStore payloads)
         using var json = JsonDocument.Parse(input);
         var results = new Dictionary<string, JsonElement?>();
         foreach (var id in InputReference.FindAll(json.RootElement).Select(reference => reference.TaskId).Distinct())
-            results.Add(id, await ReadResultAsync(TenantId.Add(TenantId.TenantOf(task.Id), id), cancellationToken));
+            results.Add(id, await ReadResultAsync(task.FindStoredId(id), cancellationToken));
 
         var filled = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(filled, AsIs)) Fill(json.RootElement, results, writer);

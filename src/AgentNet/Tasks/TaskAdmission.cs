@@ -26,6 +26,7 @@ public sealed class TaskAdmission(
             throw new AgentNetException("invalid-request", $"The name of the conversation is too long. With that of its agent, it may have up to {journal.MaxAgentIdLength} characters.");
 
         if (TenantId.TenantOf(task.Id) != "") format.Require(Feature.Tenants);
+        if (task.Person != "" || task.Addressee != "") format.Require(Feature.People);
         if (task.RetryOf.Count > 0) format.Require(Feature.History);
         if (task.Budget is not null) format.Require(Feature.Budgets);
         if (task.Only is not null || task.May is not null) format.Require(Feature.Only);
@@ -101,7 +102,7 @@ public sealed class TaskAdmission(
 
         format.Require(InputReference.HasSimilarData(JsonElement.Parse(task.Input.Inline.Span)) ? Feature.DataBesideResults : Feature.ResultsAsInput);
         task.UsesResults = true;
-        task.Dependencies.Add(references.Select(reference => TenantId.Add(TenantId.TenantOf(task.Id), reference.TaskId)).Except(task.Dependencies));
+        task.Dependencies.Add(references.Select(reference => task.FindStoredId(reference.TaskId)).Except(task.Dependencies).ToList());
         return references;
     }
 }

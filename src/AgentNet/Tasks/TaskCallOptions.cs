@@ -11,6 +11,9 @@ public sealed class TaskCallOptions
     /// <summary>The agent to use: a single one such as writer-1, any of a pool such as writer, or a conversation such as writer@alice.</summary>
     public string? Agent { get; init; }
 
+    /// <summary>The person to whom the task belongs, with its sub-tasks and its conversation.</summary>
+    public string? Person { get; init; }
+
     /// <summary>A title for people.</summary>
     public string? Name { get; init; }
 
@@ -72,6 +75,7 @@ public sealed class TaskCallOptions
         if (MaxRetries is { } retries) request.MaxRetries = retries;
         if (LiteralInput) request.UsesResults = false;
         request.Agent = Agent ?? "";
+        request.Person = Person ?? "";
         request.Name = Name ?? "";
         request.Tags.Add(Tags ?? []);
         request.VersionRange = VersionRange ?? "";

@@ -11,7 +11,8 @@ public sealed partial class TaskClient
     public async Task<IAsyncEnumerable<TaskEvent>> FollowAsync(EventId? after = null, CancellationToken cancellationToken = default)
     {
         if (after is { } known && !await turns.IsKeptAsync(known, cancellationToken)) throw TurnReader.EventsExpired(known.Turn);
-        return Tenant.Current.Leave(turns.ReadEventsAsync(after ?? await turns.GetLastEventIdAsync(cancellationToken), cancellationToken));
+        var events = turns.ReadEventsAsync(after ?? await turns.GetLastEventIdAsync(cancellationToken), cancellationToken);
+        return Tenant.Current.Leave(events, await FindOwnIdsAsync(cancellationToken));
     }
 
     /// <summary>Submits a task and returns its events. To continue on any node, repeat the request with the last known event.</summary>
@@ -21,11 +22,11 @@ public sealed partial class TaskClient
         var begin = after ?? await turns.GetLastEventIdAsync(cancellationToken);
         var submitted = await SubmitAsync(task, cancellationToken);
         var ended = submitted.Existing && after is null ? await FindEndAsync(submitted.Id, cancellationToken) : null;
-        return FollowToEndAsync(submitted.Id, begin, ended, cancellationToken);
+        return FollowToEndAsync(Tenant.Current, submitted.Id, begin, ended, cancellationToken);
     }
 
     private async IAsyncEnumerable<TaskEvent> FollowToEndAsync(
-        string taskId, EventId after, TaskEnded? ended, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Tenant tenant, string taskId, EventId after, TaskEnded? ended, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (ended is not null)
         {
@@ -33,7 +34,7 @@ public sealed partial class TaskClient
             yield break;
         }
 
-        await foreach (var happened in Tenant.Current.Leave(turns.ReadEventsAsync(after, cancellationToken)))
+        await foreach (var happened in tenant.Leave(turns.ReadEventsAsync(after, cancellationToken), [tenant.Enter(taskId)]))
         {
             if (happened.TaskId != taskId) continue;
 

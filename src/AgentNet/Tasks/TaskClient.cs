@@ -52,6 +52,7 @@ public sealed partial class TaskClient(
         var tenant = Tenant.Current;
         var requests = tasks.Select(Identify).ToArray();
         foreach (var task in requests) await admission.CheckAsync(task, cancellationToken);
+        if (tenant.IsRestricted) await ResolveDependenciesAsync(requests, cancellationToken);
 
         // The coordinator checks the requests too. Checking them here first keeps invalid ids and inputs out of the store.
         foreach (var task in requests)
@@ -68,13 +69,13 @@ public sealed partial class TaskClient(
             // The coordinator knows only recent tasks. Older ones are in the store.
             var named = new List<string>();
             foreach (var task in tasks)
-                if (task.Id != "") named.Add(tenant.Enter(task.Id));
+                if (task.Id != "") named.Add(tenant.EnterNew(task.Id));
             foreach (var task in requests)
                 if (task.Dependencies.Count > 0) named.AddRange(task.Dependencies);
             if (named.Count > 0) submission.EndedTasks.Add(await _ended.FindAsync(named, cancellationToken));
             if (submission.EndedTasks.Count > 0) size = submission.CalculateSize();
             var accepted = SingletonAnswers.Unwrap<TasksSubmitted>(await _submissions.SendAsync(submission, size).WaitAsync(cancellationToken)).Tasks;
-            return tenant.Name == "" ? accepted : [.. accepted.Select(tenant.Leave)];
+            return tenant.Name == "" && !tenant.IsRestricted ? accepted : [.. accepted.Select(tenant.Leave)];
         }
         catch (AgentNetException refused) when (refused.Code is not ("coordinator-unavailable" or "coordinator-timeout"))
         {
@@ -98,9 +99,10 @@ public sealed partial class TaskClient(
     {
         // This node learns of all tasks that end from now on. If it does not know the result soon, the task may have ended before.
         var tenant = Tenant.Current;
+        var id = await ResolveAsync(taskId, cancellationToken);
         for (var time = isOpen ? PollInterval : FeedTimeout; ; time = PollInterval)
         {
-            if (await results.WaitAsync(tenant.Enter(taskId), time, cancellationToken) is { } ended) return tenant.Leave(ended);
+            if (await results.WaitAsync(id, time, cancellationToken) is { } ended) return tenant.Leave(ended);
             if (await FindEndAsync(taskId, cancellationToken) is { } missed) return missed;
         }
     }
@@ -121,10 +123,10 @@ public sealed partial class TaskClient(
     /// <summary>Returns an open or ended task with all its details.</summary>
     public async Task<TaskInfo> GetAsync(string taskId, CancellationToken cancellationToken = default)
     {
-        var (tenant, id) = (Tenant.Current, Tenant.Current.Enter(taskId));
+        var (tenant, id) = (Tenant.Current, await ResolveAsync(taskId, cancellationToken));
 
         // A sleeping task can wake between both questions.
-        return (await FindOpenAsync() ?? await store.FindAsync(id, cancellationToken) ?? await FindOpenAsync()) is { } found
+        return (await FindOpenAsync() ?? await store.FindAsync(id, cancellationToken) ?? await FindOpenAsync()) is { } found && tenant.Sees(found.Request)
             ? tenant.Leave(found)
             : throw new AgentNetException("unknown-task", $"There is no task '{taskId}'. Ended tasks are deleted after a while. `agentnet tasks` lists those that exist.");
 
@@ -133,11 +135,12 @@ public sealed partial class TaskClient(
     }
 
     /// <summary>Finds open and ended tasks, newest first.</summary>
-    public async Task<IReadOnlyList<TaskInfo>> FindAsync(FindTasks query, CancellationToken cancellationToken = default)
-    {
-        var tenant = Tenant.Current;
-        query = tenant.Enter(query);
+    public async Task<IReadOnlyList<TaskInfo>> FindAsync(FindTasks query, CancellationToken cancellationToken = default) =>
+        [.. (await FindStoredAsync(await EnterAsync(query, cancellationToken), cancellationToken)).Select(Tenant.Current.Leave)];
 
+    /// <summary>Finds tasks by their stored ids, and returns them as they are stored.</summary>
+    private async Task<IEnumerable<TaskInfo>> FindStoredAsync(FindTasks query, CancellationToken cancellationToken)
+    {
         // The coordinator is asked first, so that no task is missed if it ends meanwhile. Such a task can be in both answers.
         var open = await FindOpenAsync(query, cancellationToken);
 
@@ -145,13 +148,20 @@ public sealed partial class TaskClient(
         if (query.BelowIds.Count > 0) query = new FindTasks(query) { BelowIds = { open.Select(task => task.Request.Id) } };
         // The coordinator's copy of a sleeping task is newer than the one in the store.
         var stored = await store.FindAsync(query, cancellationToken);
-        return [.. stored.Where(task => task.EndedAt > 0).Concat(open).Concat(stored).DistinctBy(task => task.Request.Id).OrderByDescending(task => task.Number).Take(query.Limit).Select(tenant.Leave)];
+        return stored.Where(task => task.EndedAt > 0).Concat(open).Concat(stored)
+            .DistinctBy(task => task.Request.Id).OrderByDescending(task => task.Number).Take(query.Limit);
     }
 
     /// <summary>Returns the ids of a task and of its sub-tasks at any depth.</summary>
     public async Task<TaskTree> GetTreeAsync(string taskId, CancellationToken cancellationToken = default)
     {
         var (tenant, id) = (Tenant.Current, Tenant.Current.Enter(taskId));
+        if (tenant.IsRestricted)
+        {
+            var below = await FindAsync(new FindTasks { BelowIds = { taskId }, Limit = int.MaxValue }, cancellationToken);
+            return new TaskTree([tenant.LeaveId(id), .. below.Select(task => task.Request.Id)]);
+        }
+
         var open = await FindOpenAsync(new FindTasks { BelowIds = { id }, Limit = int.MaxValue }, cancellationToken);
         List<string> known = [id, .. open.Select(task => task.Request.Id)];
         return new TaskTree([.. known.Concat(await store.FindIdsBelowAsync(known, cancellationToken)).Select(tenant.Leave)]);
@@ -177,7 +187,7 @@ public sealed partial class TaskClient(
     /// <summary>Returns the number of tasks that match, on all pages. While many tasks end, some of them may be counted twice.</summary>
     public async Task<int> CountAsync(FindTasks query, CancellationToken cancellationToken = default)
     {
-        var all = new FindTasks(Tenant.Current.Enter(query)) { BeforeNumber = 0, Limit = 0 };
+        var all = new FindTasks(await EnterAsync(query, cancellationToken)) { BeforeNumber = 0, Limit = 0 };
 
         // The coordinator of an earlier version would count all its tasks as held.
         if (all.Held && !format.TryUse(Feature.History)) return await store.CountAsync(all, cancellationToken);
@@ -196,7 +206,10 @@ public sealed partial class TaskClient(
     /// <summary>Cancels a task or a batch with all sub-tasks. Returns the number of tasks that were cancelled.</summary>
     public async Task<int> CancelAsync(CancelTasks cancel, CancellationToken cancellationToken = default)
     {
-        var own = new CancelTasks(cancel) { TaskId = Tenant.Current.Enter(cancel.TaskId), BatchId = Tenant.Current.Enter(cancel.BatchId) };
+        var own = new CancelTasks(cancel)
+        {
+            TaskId = await ResolveCancelledAsync(cancel.TaskId, cancellationToken), BatchId = Tenant.Current.EnterNew(cancel.BatchId),
+        };
         for (var count = 0; ;)
         {
             var cancelled = await AskAsync<TasksCancelled>(own, cancellationToken);
@@ -206,12 +219,16 @@ public sealed partial class TaskClient(
     }
 
     /// <summary>Starts a task now that was to start later, or that is held.</summary>
-    public Task StartAsync(string taskId, CancellationToken cancellationToken = default) =>
-        AskAsync<TaskStarting>(new StartTask { TaskId = Tenant.Current.Enter(taskId) }, cancellationToken);
+    public Task StartAsync(string taskId, CancellationToken cancellationToken = default)
+    {
+        Tenant.Current.RefusePerson("start a task before its time");
+        return AskAsync<TaskStarting>(new StartTask { TaskId = Tenant.Current.Enter(taskId) }, cancellationToken);
+    }
 
     /// <summary>Changes the priority of a task and its sub-tasks, from 0 to 10. Tasks with a higher priority start first.</summary>
     public Task ChangePriorityAsync(string taskId, int priority, CancellationToken cancellationToken = default)
     {
+        Tenant.Current.RefusePerson("change priorities");
         format.Require(Feature.ChangedPriorities);
         return AskAsync<PriorityChanged>(new ChangePriority { TaskId = Tenant.Current.Enter(taskId), Priority = priority }, cancellationToken);
     }
@@ -230,7 +247,7 @@ public sealed partial class TaskClient(
     }
 
     /// <summary>Returns the statistics of all tasks. Those of a tenant count only its tasks that are still stored, without latencies and rates.</summary>
-    public Task<Statistics> GetStatisticsAsync(CancellationToken cancellationToken = default) => Tenant.Current.Name == ""
+    public Task<Statistics> GetStatisticsAsync(CancellationToken cancellationToken = default) => Tenant.Current is { Name: "", IsRestricted: false }
         ? AskAsync<Statistics>(new GetStatistics(), cancellationToken)
         : TenantStatistics.CountAsync(this, store, cancellationToken);
 
@@ -241,6 +258,7 @@ public sealed partial class TaskClient(
         request.MergeFrom(task);
         if (request.Id == "") request.Id = NewTaskId.Create();
         request.TraceParent = Activity.Current?.Id ?? request.TraceParent;
+        AssignPerson(request);
         Tenant.Current.Enter(request);
         return request;
     }
@@ -251,7 +269,7 @@ public sealed partial class TaskClient(
         var ids = refused.Where(task => task.Input?.Stored is not null).Select(task => task.Id).ToHashSet();
         if (ids.Count == 0) return;
 
-        foreach (var known in await FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, cancellationToken)) ids.Remove(Tenant.Current.Enter(known.Request.Id));
+        foreach (var known in await FindStoredAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, cancellationToken)) ids.Remove(known.Request.Id);
         foreach (var id in ids) await payloads.DeleteRefusedAsync(id, cancellationToken);
     }
 

@@ -96,11 +96,12 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
 
     private static Statement Insert(TaskRow[] rows) =>
         $"""
-        INSERT INTO tasks(number, id, state, capability, agent, batch_id, parent_id, labels, submitted_at, ended_at, info, tenant, wake_at, is_held)
+        INSERT INTO tasks(
+            number, id, state, capability, agent, batch_id, parent_id, labels, submitted_at, ended_at, info, tenant, wake_at, is_held, person, is_hidden)
         VALUES {rows.Select(object[] (row) =>
         [
             row.Number, row.Id, row.State, row.Capability, row.Agent, row.BatchId, row.ParentId, row.Labels, row.SubmittedAt, row.EndedAt, row.Info,
-            row.Tenant, row.WakeAt, row.IsHeld,
+            row.Tenant, row.WakeAt, row.IsHeld, row.Person, row.IsHidden,
         ])}
         """;
 
@@ -120,7 +121,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         var plain = new TaskRow
         {
             Id = row.Id, Number = row.Number, State = row.State, SubmittedAt = row.SubmittedAt, EndedAt = row.EndedAt, Info = row.Info, Tenant = row.Tenant,
-            WakeAt = row.WakeAt, IsHeld = row.IsHeld,
+            WakeAt = row.WakeAt, IsHeld = row.IsHeld, Person = row.Person, IsHidden = row.IsHidden,
         };
         if (await TryReplaceAsync([plain], turn) is null)
             logger?.LogError("The database refuses to index task {TaskId}: {Reason} The task is stored, but filters do not find it.", row.Id, refusal);
@@ -198,7 +199,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
 
     /// <summary>Whether the store can contain the texts of a query. PostgreSQL fails if a query contains characters that it cannot store.</summary>
     private static bool CanMatch(FindTasks query) =>
-        ((string[])[query.Capability, query.Agent, query.BatchId, query.ParentId, .. query.Labels, .. query.Ids]).All(text => ToColumn(text) == text);
+        ((string[])[query.Capability, query.Agent, query.BatchId, query.ParentId, query.Person, .. query.Labels, .. query.Ids])
+        .All(text => ToColumn(text) == text);
 
     /// <summary>Replaces the characters that PostgreSQL cannot store: U+0000 and unpaired surrogates.</summary>
     private static string ToColumn(string text)
@@ -212,6 +214,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     {
         var rows = db.GetTable<TaskRow>().AsQueryable();
         if (query.Tenant != "") rows = rows.Where(row => row.Tenant == query.Tenant && row.Tenant != "");
+        if (query.Person != "") rows = rows.Where(row => row.Person == query.Person && row.Person != "");
+        if (query.WithoutHidden) rows = rows.Where(row => row.IsHidden == 0);
         if (query.BeforeNumber > 0) rows = rows.Where(row => row.Number < query.BeforeNumber);
         if (query.Ids.Count > 0) rows = rows.Where(row => row.Id.In(query.Ids));
         if (query.States.Count > 0 && !query.States.Contains(TaskState.Completed)) rows = rows.Where(row => row.State != (int)TaskState.Completed);
@@ -263,13 +267,15 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         Agent = ToColumn(task.Attempts.Count > 0 ? task.Attempts[^1].AgentId : task.Request.Agent),
         BatchId = ToColumn(task.Request.BatchId),
         ParentId = task.Request.ParentId,
-        Labels = task.Request.Labels.Count == 0 ? "" : ToColumn($"\n{string.Join('\n', task.Request.Labels)}\n"),
+        Labels = task.Labels.Count == 0 ? "" : ToColumn($"\n{string.Join('\n', task.Labels)}\n"),
         SubmittedAt = task.SubmittedAt,
         EndedAt = task.EndedAt,
         Info = task.ToByteArray(),
         Tenant = TenantId.TenantOf(task.Request.Id),
         WakeAt = task.AsleepSince > 0 ? task.RetryAt : 0,
         IsHeld = task.IsHeld ? 1 : 0,
+        Person = ToColumn(task.Request.Person),
+        IsHidden = task.Request.IsHiddenFromPerson ? 1 : 0,
     };
 
     private sealed record LastWrite(long Turn, AuditRow Audited, long At);

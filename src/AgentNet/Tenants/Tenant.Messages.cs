@@ -1,64 +1,78 @@
 using System.Runtime.CompilerServices;
 using AgentNet.Messages;
+using AgentNet.People;
 using Google.Protobuf.Collections;
 
 namespace AgentNet.Tenants;
 
-/// <summary>Adds the tenant to the ids in requests, and removes it from those in answers. Without a tenant, nothing changes.</summary>
+/// <summary>Adds tenant and person to the ids in requests, and removes them from those in answers. Without both, nothing changes.</summary>
 public sealed partial class Tenant
 {
     /// <summary>Whether a task, group or key belongs to this tenant. Without a tenant, all do.</summary>
     internal bool Includes(string id) => Name == "" || TenantId.TenantOf(id) == Name;
 
-    internal string Enter(string id) => TenantId.Add(Name, id);
+    /// <summary>Returns the stored id. For a person, that is a task which they have submitted, or one of its sub-tasks.</summary>
+    internal string Enter(string id) => IsRestricted && !id.Contains(Mark, StringComparison.Ordinal) ? EnterNew(id) : TenantId.Add(Name, id);
 
-    internal string EnterAgent(string agentId) => TenantId.AddToAgent(Name, agentId);
+    internal string EnterAgent(string agentId) => EnterAgent(agentId, Person);
 
-    /// <summary>Does the same as <see cref="EnterAgent"/>, but refuses "writer@": without a name, it would be the same conversation for all tenants.</summary>
-    internal string EnterReceiver(string agentId) => Name != "" && agentId != "" && agentId.IndexOf('@') == agentId.Length - 1
+    /// <summary>Does the same as <see cref="EnterAgent(string)"/>, but refuses "writer@": without a name, it would be the same conversation for all tenants.</summary>
+    internal string EnterReceiver(string agentId) => !ChangesNothing && agentId != "" && agentId.IndexOf('@') == agentId.Length - 1
         ? throw new AgentNetException("invalid-request", $"'{agentId}' is not a conversation. Write it like 'greeter@alice'.")
         : EnterAgent(agentId);
 
-    internal string LeaveAgent(string agentId) => TenantId.RemoveFromAgent(Name, agentId);
+    internal string LeaveAgent(string agentId)
+    {
+        var inTenant = TenantId.RemoveFromAgent(Name, agentId);
+        return Person != "" && PersonId.RemoveFromAgent(Mark, inTenant) is var own && EnterAgent(own) == EnterAgent(inTenant) ? own : inTenant;
+    }
 
     /// <summary>Changes the request itself.</summary>
     internal void Enter(TaskRequest task)
     {
-        if (Name != "") Change(task, Enter, EnterAgent);
+        if (ChangesNothing && task.Person == "") return;
+
+        Change(task, id => TenantId.Add(Name, id), agentId => EnterAgent(agentId, task.Person));
+        (task.Id, task.BatchId) = (EnterNew(task.Id), EnterNew(task.BatchId));
     }
 
     internal FindTasks Enter(FindTasks query)
     {
-        if (Name == "") return query;
+        if (ChangesNothing && query.Person == "") return query;
 
-        var own = new FindTasks(query) { Tenant = Name, Agent = EnterAgent(query.Agent), BatchId = Enter(query.BatchId), ParentId = Enter(query.ParentId) };
-        Change(own.Ids, Enter);
-        Change(own.BelowIds, Enter);
+        var own = new FindTasks(query) { BatchId = EnterNew(query.BatchId), ParentId = TenantId.Add(Name, query.ParentId) };
+        if (Name != "") own.Tenant = Name;
+        if (IsRestricted) (own.Person, own.WithoutHidden) = (Person, true);
+        own.Agent = EnterAgent(query.Agent, own.Person == "" ? Person : own.Person);
+        Change(own.Ids, id => TenantId.Add(Name, id));
+        Change(own.BelowIds, id => TenantId.Add(Name, id));
         return own;
     }
 
     /// <summary>Changes the message itself.</summary>
     internal void Enter(AgentMessage message)
     {
-        if (Name != "") (message.Tenant, message.AgentId, message.ReplyTo) = (Name, EnterReceiver(message.AgentId), EnterReceiver(message.ReplyTo));
+        RefusePerson("send messages to agents");
+        if (!ChangesNothing) (message.Tenant, message.AgentId, message.ReplyTo) = (Name, EnterReceiver(message.AgentId), EnterReceiver(message.ReplyTo));
     }
 
     /// <summary>Removes the tenant from the ids in a text.</summary>
-    public string Leave(string text) => TenantId.Remove(Name, text);
+    public string Leave(string text) => IsRestricted ? PersonId.Remove(Mark, TenantId.Remove(Name, text)) : TenantId.Remove(Name, text);
 
-    internal Problem? Leave(Problem? problem) => Name == "" || problem is null ? problem : new Problem(problem) { Message = Leave(problem.Message) };
+    internal Problem? Leave(Problem? problem) => ChangesNothing || problem is null ? problem : new Problem(problem) { Message = Leave(problem.Message) };
 
-    internal SubmittedTask Leave(SubmittedTask task) => Name == "" ? task : new SubmittedTask(task) { Id = Leave(task.Id) };
+    internal SubmittedTask Leave(SubmittedTask task) => ChangesNothing ? task : new SubmittedTask(task) { Id = LeaveId(task.Id) };
 
-    internal TaskEnded Leave(TaskEnded ended) =>
-        Name == "" ? ended : new TaskEnded(ended) { AgentId = LeaveAgent(ended.AgentId), Problem = Leave(ended.Problem) };
+    internal TaskEnded Leave(TaskEnded ended) => ChangesNothing
+        ? ended
+        : new TaskEnded(ended) { AgentId = LeaveAgent(ended.AgentId), Problem = LeaveFailure(ended.Problem), Node = LeaveNode(ended.Node) };
 
     internal AgentReply Leave(AgentReply reply) =>
-        Name == "" ? reply : new AgentReply(reply) { AgentId = LeaveAgent(reply.AgentId), Problem = Leave(reply.Problem) };
+        ChangesNothing ? reply : new AgentReply(reply) { AgentId = LeaveAgent(reply.AgentId), Problem = Leave(reply.Problem) };
 
     internal Group Leave(Group group)
     {
-        if (Name == "") return group;
+        if (ChangesNothing) return group;
 
         var own = new Group(group) { Id = Leave(group.Id) };
         foreach (var member in own.Members) member.AgentId = LeaveAgent(member.AgentId);
@@ -68,40 +82,64 @@ public sealed partial class Tenant
 
     internal TaskInfo Leave(TaskInfo task)
     {
-        if (Name == "") return task;
+        if (ChangesNothing) return task;
 
         var own = task.Clone();
         Change(own.Request, LeaveId, LeaveAgent);
         Change(own.DeclinedBy, LeaveAgent);
-        own.Problem = Leave(own.Problem);
-        foreach (var attempt in own.Attempts) (attempt.AgentId, attempt.Problem) = (LeaveAgent(attempt.AgentId), Leave(attempt.Problem));
+        own.Problem = LeaveFailure(own.Problem);
+        if (IsRestricted) own.WaitsFor = "";
+        foreach (var attempt in own.Attempts)
+        {
+            (attempt.AgentId, attempt.Problem) = (LeaveAgent(attempt.AgentId), LeaveFailure(attempt.Problem));
+            (attempt.Node, attempt.Host) = (LeaveNode(attempt.Node), LeaveNode(attempt.Host));
+        }
+
         return own;
     }
 
     /// <summary>Returns only the events of the tenant's tasks.</summary>
-    internal IAsyncEnumerable<TaskEvent> Leave(IAsyncEnumerable<TaskEvent> events)
+    /// <param name="ownIds">The stored ids of the tasks that a person sees. Those that are submitted later are added.</param>
+    internal IAsyncEnumerable<TaskEvent> Leave(IAsyncEnumerable<TaskEvent> events, HashSet<string> ownIds)
     {
-        return Name == "" ? events : SelectAsync();
+        return ChangesNothing ? events : SelectAsync();
 
         async IAsyncEnumerable<TaskEvent> SelectAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
         {
             await foreach (var happened in events.WithCancellation(cancellationToken))
-                if (Includes(happened.TaskId)) yield return Leave(happened);
+            {
+                if (!Includes(happened.TaskId)) continue;
+                if (IsRestricted && happened.Submitted is { } request)
+                {
+                    // The id of a deleted task can be used again, for another person.
+                    if (Sees(request)) ownIds.Add(happened.TaskId);
+                    else ownIds.Remove(happened.TaskId);
+                }
+
+                if (!IsRestricted || ownIds.Contains(happened.TaskId)) yield return Leave(happened);
+            }
         }
     }
 
-    private string LeaveId(string id) => TenantId.RemoveFromId(Name, id);
+    internal string LeaveId(string id) => TenantId.RemoveFromId(Name, IsRestricted ? PersonId.RemoveFromTask(Mark, id) : id);
 
     internal TaskEvent Leave(TaskEvent happened)
     {
         var own = happened.Clone();
-        (own.Id, own.TaskId) = (happened.Id, Leave(own.TaskId));
+        (own.Id, own.TaskId) = (happened.Id, LeaveId(own.TaskId));
         if (own.Submitted is { } request) Change(request, LeaveId, LeaveAgent);
-        if (own.Assigned is { } assigned) assigned.AgentId = LeaveAgent(assigned.AgentId);
-        if (own.AttemptEnded is { } attempt) attempt.Problem = Leave(attempt.Problem);
+        if (own.Assigned is { } assigned)
+            (assigned.AgentId, assigned.Node, assigned.Host) = (LeaveAgent(assigned.AgentId), LeaveNode(assigned.Node), LeaveNode(assigned.Host));
+        if (own.Started is { } started) started.Node = LeaveNode(started.Node);
+        if (own.AttemptEnded is { } attempt) (attempt.Problem, attempt.Node) = (LeaveFailure(attempt.Problem), LeaveNode(attempt.Node));
         if (own.Woken is { } woken) woken.Task = null;
         if (own.Ended is { } ended) own.Ended = Leave(ended);
-        if (own.LateResult is { } late) (late.Attempt.TaskId, late.AgentId, late.Problem) = (own.TaskId, LeaveAgent(late.AgentId), Leave(late.Problem));
+        if (own.LateResult is { } late)
+        {
+            (late.Attempt.TaskId, late.AgentId) = (own.TaskId, LeaveAgent(late.AgentId));
+            (late.Problem, late.Node) = (LeaveFailure(late.Problem), LeaveNode(late.Node));
+        }
+
         return own;
     }
 

@@ -1,3 +1,6 @@
+using AgentNet.Messages;
+using AgentNet.People;
+
 namespace AgentNet.Tenants;
 
 /// <summary>
@@ -6,10 +9,17 @@ namespace AgentNet.Tenants;
 /// </summary>
 public sealed partial class Tenant
 {
-    private static readonly Tenant None = new("");
+    private static readonly Tenant None = new("", "", roles: null);
     private static readonly AsyncLocal<Tenant?> Local = new();
 
-    private Tenant(string name) => Name = name;
+    private Tenant(string name, string person, IReadOnlyList<string>? roles)
+    {
+        Name = name;
+        Person = person;
+        Mark = PersonId.MarkOf(person);
+        IsRestricted = roles is not null;
+        Roles = roles ?? [];
+    }
 
     /// <summary>The tenant for which the current code works: the one of the client that sent the request, or of the task that an agent works on.</summary>
     public static Tenant Current => Local.Value ?? None;
@@ -23,8 +33,21 @@ public sealed partial class Tenant
         if (name != "" && !TenantId.IsValid(name))
             throw new AgentNetException("invalid-id", $"'{name}' is not the name of a tenant. Use 1 to {TenantId.MaxLength} letters, digits, '.', '_' and '-'.");
 
+        var current = Current;
+        return (name == current.Name ? current : new Tenant(name, current.Person, current.IsRestricted ? current.Roles : null)).Resume();
+    }
+
+    /// <summary>Works for a tenant and a person, without the restrictions of any caller whose context has flowed here.</summary>
+    internal static IDisposable UseTrusted(string name, string person = "") => (name == "" && person == "" ? None : new Tenant(name, person, null)).Resume();
+
+    /// <summary>Works on a task, for its tenant and its person.</summary>
+    internal static IDisposable UseFor(TaskRequest task) => UseTrusted(TenantId.TenantOf(task.Id), task.Person);
+
+    /// <summary>Makes this the current tenant, with its person, until the returned object is disposed.</summary>
+    internal IDisposable Resume()
+    {
         var before = Local.Value;
-        if (name != Current.Name) Local.Value = name == "" ? null : new Tenant(name);
+        if (this != Current) Local.Value = this;
         return new Scope(before);
     }
 

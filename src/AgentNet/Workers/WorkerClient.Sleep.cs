@@ -47,7 +47,7 @@ public sealed partial class WorkerClient
         if (memory.Signals.Count == 0) return true;
 
         // All attempts get the same signals, since they use the same names for their waits.
-        using var tenant = Tenant.Use(TenantId.TenantOf(run.Task.Id));
+        using var tenant = Tenant.UseFor(run.Task);
         var (since, until) = (DateTimeOffset.FromUnixTimeMilliseconds(memory.Since), DateTimeOffset.FromUnixTimeMilliseconds(memory.Until));
         var missing = new List<string>();
         foreach (var (number, topics) in memory.Signals.Chunk(memory.NeedsAll ? 1 : memory.Signals.Count).Index())

@@ -11,13 +11,14 @@ namespace AgentNet.Gateway.Tests.Client;
 [Collection(nameof(GatewayNode))]
 public sealed class TaskShapeTests(GatewayNode node)
 {
-    private static readonly string[] SetByNetwork = ["batch_id", "parent_id", "trace_parent", "client", "may", "retry_of", "retry_from"];
+    private static readonly string[] SetByNetwork = ["batch_id", "parent_id", "trace_parent", "client", "may", "retry_of", "retry_from", "addressee"];
 
     private static readonly RemoteTaskOptions AllOptions = new()
     {
         Id = "a",
         Agent = "tester",
         Name = "title",
+        Person = "alice",
         Tags = ["test"],
         VersionRange = "1.0.0",
         Needs = ["gpu=1"],

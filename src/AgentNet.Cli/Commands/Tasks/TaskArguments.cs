@@ -23,6 +23,7 @@ internal sealed class TaskArguments
     private readonly Option<string[]> _needs = new("--needs") { HelpName = "AMOUNT", Description = "A resource that the task needs on its node, such as gpu=1 or memory=4Gi; may be repeated" };
     private readonly Option<bool> _literal = new("--literal") { Description = "Takes the input as it is: {\"$from\":\"ID\"} is data, not the result of another task" };
     private readonly Option<string?> _name = new("--name") { HelpName = "TEXT", Description = "A title for people" };
+    private readonly Option<string?> _person = new("--person") { HelpName = "ID", Description = "The person to whom the task belongs" };
     private readonly Option<string[]> _labels =
         new("--label") { HelpName = "NAME=VALUE", Description = "A label by which the task can be found; may be repeated" };
     private readonly Option<string[]> _tags = new("--tag") { HelpName = "TAG", Description = "A tag that the agent must have; may be repeated" };
@@ -40,7 +41,7 @@ internal sealed class TaskArguments
 
     public IEnumerable<Symbol> All =>
     [
-        _capability, _input, _agent, _tags, _versions, _strategy, _id, _name, _labels, _priority, _after, _onFailure,
+        _capability, _input, _agent, _tags, _versions, _strategy, _id, _name, _person, _labels, _priority, _after, _onFailure,
         _timeout, _retries, _retryDelay, _maxRetryDelay, _budget, _needs, _literal, _only, .. _start.All, _deadline,
     ];
 
@@ -81,6 +82,7 @@ internal sealed class TaskArguments
             Budget: BudgetOption.Read(context.Get(_budget)))
         {
             Strategy = context.Get(_strategy),
+            Person = context.Get(_person),
             Only = only,
             LiteralInput = context.Get(_literal) ? true : null,
             StartAt = start,

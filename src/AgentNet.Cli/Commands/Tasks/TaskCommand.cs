@@ -113,6 +113,7 @@ internal static class TaskCommand
         ("retry of", task.RetryOf is [var failed, ..] ? $"{failed}{(task.RetryFrom is { } step ? $", from {step}" : "")}" : null),
         ("retried as", task.RetriedAs),
         ("waits for", task.Dependencies is null ? null : string.Join(", ", task.Dependencies)),
+        ("person", task.Person),
         ("labels", task.Labels is null ? null : string.Join(", ", task.Labels.Select(label => $"{label.Key}={label.Value}"))),
         ("problem", task.Problem is null ? null : $"{task.Problem.Message} ({task.Problem.Code})"),
         ("result", task.Result is null ? task.ResultPath is null ? null : $"agentnet task {task.Id} --wait" : Format.Result(task.Result.Utf8.Span)),

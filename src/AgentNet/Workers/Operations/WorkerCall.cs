@@ -67,6 +67,7 @@ internal sealed class WorkerCall(WorkerHistory history, AuditLog audit, Operatio
         {
             Id = Id,
             ParentId = history.TaskId,
+            Person = Parent.Person,
             TraceParent = Parent.TraceParent,
             Only = CapabilityList.Intersect(Parent.Only, call.Only),
             May = CapabilityList.Intersect(Parent.May, call.May),

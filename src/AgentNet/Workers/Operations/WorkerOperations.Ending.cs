@@ -66,7 +66,7 @@ internal sealed partial class WorkerOperations
         try
         {
             var history = await OpenAsync(workers, work, cancellationToken);
-            using var tenant = Tenant.Use(TenantId.TenantOf(history.TaskId));
+            using var tenant = Tenant.UseFor(history.Request);
             await change(history);
         }
         catch (AgentNetException lost) when (lost.Code == "attempt-lost")

@@ -26,7 +26,7 @@ internal sealed partial class WorkerOperations(TaskHistories services, AuditLog 
     {
         request.Check();
         var history = await OpenAsync(workers, work, cancellationToken);
-        using var tenant = Tenant.Use(TenantId.TenantOf(history.TaskId));
+        using var tenant = Tenant.UseFor(history.Request);
         var begun = request.Describe(services.Clock.GetUtcNow());
         if (request.Kind == OperationKind.Step)
         {

@@ -1,0 +1,69 @@
+using System.Security.Claims;
+using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Tenants;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Mvc;
+
+namespace AgentNet.Gateway.People;
+
+/// <summary>Routes that only people call, such as a chat. They need neither keys nor MapAgentNet.</summary>
+internal static class PeopleRoutes
+{
+    /// <summary>Returns a group whose requests run for the tenant and as the person who sends them. Its user is the node's own principal.</summary>
+    public static RouteGroupBuilder MapForPeople(this IEndpointRouteBuilder app, string prefix)
+    {
+        if (app.ServiceProvider.GetService<GatewayOptions>() is null) throw new InvalidOperationException("Call builder.AddAgentNet() first.");
+
+        // Each of these wraps the ones before it.
+        var group = new ApiRoutes(app).MapGroup(prefix).WithMetadata(new SkipStatusCodePagesAttribute()).ForTenants().ForPeople();
+        group.AddEndpointFilter<ProblemFilter>().WithDecodedPathValues().WithPerson().WithTenant();
+        ((IEndpointConventionBuilder)group).Finally(endpoint =>
+        {
+            var next = endpoint.RequestDelegate!;
+            endpoint.RequestDelegate = async http =>
+            {
+                http.User = new ClaimsPrincipal(await FindPersonAsync(http));
+                await next(http);
+            };
+        });
+        return group.WithProblemsForErrors();
+    }
+
+    private static async Task<PersonIdentity> FindPersonAsync(HttpContext http)
+    {
+        var options = http.RequestServices.GetRequiredService<GatewayOptions>();
+        var key = AccessHandler.KeyOf(http.Request);
+
+        // In an application without a sign-in, the node's scheme is the default one.
+        var user = new ClaimsPrincipal(http.User.Identities.Where(one => one is { IsAuthenticated: true, AuthenticationType: not AccessHandler.SchemeName }));
+        var isOurs = ShortTokens.IsToken(key) || (key != "" && http.RequestServices.GetRequiredService<ClientKeys>().Find(key) is not null);
+        if (!isOurs && user.Identity is not null)
+        {
+            if (key == "") RefuseOtherSites(http.Request);
+            return PersonSignIn.OfUser(user, options);
+        }
+
+        if (isOurs || (key != "" && options.JwtAuthority is not null))
+        {
+            var signedIn = await http.AuthenticateAsync(AccessHandler.SchemeName);
+            if (signedIn.Failure is AgentNetException refused) throw refused;
+            if (TokenRefusal.Explain(signedIn.Failure, options) is { } invalid) throw new AgentNetException(invalid);
+            if (PersonIdentity.Of(signedIn.Principal) is { } person) return person;
+            if (!isOurs && signedIn.Principal is { } subject) return PersonSignIn.OfToken(http, subject, agents: null);
+        }
+
+        throw new AgentNetException(
+            "person-required", $"Sign in first. A program sends a short token, or the key of a client that speaks for people with the header {PersonSignIn.Header}.");
+    }
+
+    /// <summary>A browser sends its cookies with the requests of any site's pages. Only a page that may read answers can send a token.</summary>
+    private static void RefuseOtherSites(HttpRequest request)
+    {
+        var origin = request.Headers.Origin.ToString();
+        var isOwn = request.Headers["Sec-Fetch-Site"] is [{ } site]
+            ? site is "same-origin" or "none"
+            : origin == "" || (Uri.TryCreate(origin, UriKind.Absolute, out var page) && page.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase));
+        if (!isOwn)
+            throw new AgentNetException("origin-refused", "A page of another site cannot use the sign-in of this one. Send a short token from one of Gateway:AllowedOrigins.");
+    }
+}

@@ -1,0 +1,97 @@
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Storage;
+using AgentNet.Tenants;
+
+namespace AgentNet.Tasks;
+
+/// <summary>What a person can name. The ids that they have chosen have their mark, and tasks that others submitted for them have none.</summary>
+public sealed partial class TaskClient
+{
+    // The ended tasks whose events a person gets when a stream is resumed.
+    private const int RecentTasksOfPerson = 1000;
+
+    private const int MaxIdLengthOfPerson = 170;
+
+    /// <summary>Returns the stored id of a task. For a person, that of any task that they do not see becomes one that does not exist.</summary>
+    private async ValueTask<string> ResolveAsync(string taskId, CancellationToken cancellationToken) =>
+        Tenant.Current.IsRestricted && taskId != "" ? (await ResolveAllAsync([taskId], cancellationToken))[0] : Tenant.Current.Enter(taskId);
+
+    private async Task<List<string>> ResolveAllAsync(IReadOnlyCollection<string> taskIds, CancellationToken cancellationToken)
+    {
+        if (taskIds.Count == 0) return [];
+
+        format.Require(Feature.People);
+        var tenant = Tenant.Current;
+        var names = taskIds.Select(id => (Own: tenant.EnterNew(id), Given: TenantId.Add(tenant.Name, id))).ToList();
+        var query = tenant.Enter(new FindTasks { Ids = { names.SelectMany(name => (string[])[name.Own, name.Given]).Distinct() }, Limit = int.MaxValue });
+        var seen = (await FindStoredAsync(query, cancellationToken)).Select(task => task.Request.Id).ToHashSet();
+        return names.ConvertAll(name => !seen.Contains(name.Own) && seen.Contains(name.Given) ? name.Given : name.Own);
+    }
+
+    /// <summary>Returns the query with stored ids, limited to what the current code sees.</summary>
+    private async ValueTask<FindTasks> EnterAsync(FindTasks query, CancellationToken cancellationToken)
+    {
+        var tenant = Tenant.Current;
+
+        // The coordinator of an earlier version would answer with the tasks of all people.
+        if (tenant.IsRestricted || query.Person != "") format.Require(Feature.People);
+        var own = tenant.Enter(query);
+        if (!tenant.IsRestricted) return own;
+
+        own.ParentId = await ResolveAsync(query.ParentId, cancellationToken);
+        own.Ids.Clear();
+        own.Ids.Add((await ResolveAllAsync(query.Ids, cancellationToken)).Distinct());
+        own.BelowIds.Clear();
+        own.BelowIds.Add(await ResolveAllAsync(query.BelowIds, cancellationToken));
+        return own;
+    }
+
+    /// <summary>Returns the stored ids of the person's tasks that may have events in a stream.</summary>
+    private async Task<HashSet<string>> FindOwnIdsAsync(CancellationToken cancellationToken)
+    {
+        if (!Tenant.Current.IsRestricted) return [];
+
+        var recent = await EnterAsync(new FindTasks { Limit = RecentTasksOfPerson }, cancellationToken);
+        var open = new FindTasks(recent) { States = { TaskState.Pending, TaskState.Waiting, TaskState.Assigned, TaskState.InProgress }, Limit = int.MaxValue };
+        return [.. (await FindStoredAsync(open, cancellationToken)).Concat(await FindStoredAsync(recent, cancellationToken)).Select(task => task.Request.Id)];
+    }
+
+    /// <summary>Keeps the dependencies of a person's tasks among their own.</summary>
+    private async Task ResolveDependenciesAsync(TaskRequest[] requests, CancellationToken cancellationToken)
+    {
+        var batch = requests.Select(task => task.Id).ToHashSet();
+        foreach (var task in requests.Where(task => task.Dependencies.Count > 0))
+        {
+            var named = task.Dependencies.ToLookup(id => batch.Contains(Tenant.Current.EnterNew(id)));
+            task.Dependencies.Clear();
+            task.Dependencies.Add(named[true].Select(Tenant.Current.EnterNew).Union(await ResolveAllAsync([.. named[false]], cancellationToken)));
+        }
+    }
+
+    /// <summary>Gives a task to the current person, unless code that is not restricted names another one.</summary>
+    private static void AssignPerson(TaskRequest task)
+    {
+        var tenant = Tenant.Current;
+        if (task.Person == "") task.Person = tenant.Person;
+        if (!tenant.IsRestricted) return;
+
+        if (task.Person != tenant.Person) tenant.RefusePerson("submit a task for another person");
+        if (task.ParentId != "" || task.RetryOf.Count > 0) tenant.RefusePerson("submit a sub-task or a retry");
+        if (task.Capability == Question.Capability) tenant.RefusePerson("put a question into the inbox");
+        if (task.Id.Length > MaxIdLengthOfPerson)
+            throw new AgentNetException("invalid-id", $"The id has {task.Id.Length} characters. The tasks of people have ids of up to {MaxIdLengthOfPerson}.");
+    }
+
+    /// <summary>Returns the stored id of a task to cancel. The agent decides about its sub-tasks, such as a check that the person would rather skip.</summary>
+    private async ValueTask<string> ResolveCancelledAsync(string taskId, CancellationToken cancellationToken)
+    {
+        if (Tenant.Current.IsRestricted && taskId != ""
+            && await FindAsync(new FindTasks { Ids = { taskId }, Limit = 1 }, cancellationToken) is [{ Request: { ParentId: not "", Addressee: "" } }])
+        {
+            Tenant.Current.RefusePerson("cancel a sub-task without its parent");
+        }
+
+        return await ResolveAsync(taskId, cancellationToken);
+    }
+}
