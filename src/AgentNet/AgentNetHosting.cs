@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.Audit;
 using AgentNet.Conversations;
 using AgentNet.Diagnosis;
+using AgentNet.Exchanges;
 using AgentNet.Groups;
 using AgentNet.History;
 using AgentNet.HostedWorkers;
@@ -65,6 +66,7 @@ public static class AgentNetHosting
             .AddTasks()
             .AddSearch()
             .AddPeople()
+            .AddExchanges()
             .AddMessaging()
             .AddSignals()
             .AddWebhooks()

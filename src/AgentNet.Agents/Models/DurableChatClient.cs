@@ -28,28 +28,35 @@ internal sealed class DurableChatClient : DelegatingChatClient
     private readonly ILogger _logger;
     private readonly FunctionRunner _functions;
     private readonly ContextFit _fit;
+    private readonly ModelFiles _files;
+    private readonly ConversationView _view;
     private readonly ModelOptions _model;
     private readonly string _modelName;
     private int _calls;
     private bool _hasSpoken;
 
-    private DurableChatClient(IChatClient model, TaskContext context, ContextFit fit, ILogger logger)
+    private DurableChatClient(IChatClient model, TaskContext context, ContextFit fit, ModelFiles files, ConversationView view, ILogger logger)
         : base(model)
     {
         (_context, _fit, _logger) = (context, fit, logger);
+        (_files, _view) = (files, view);
         _functions = new FunctionRunner(context, logger);
         _model = this.GetService<ModelOptions>() ?? new ModelOptions();
         _modelName = this.GetService<ChatClientMetadata>()?.DefaultModelId ?? "a language model";
     }
 
     /// <param name="model">The agent's own client. It gets only declarations of functions, so it cannot call them itself.</param>
-    public static IChatClient Create(IChatClient model, TaskContext context, ContextFit fit, ILoggerFactory loggers)
+    public static IChatClient Create(
+        IChatClient model, TaskContext context, ContextFit fit, ModelFiles files, ConversationView view, IServiceProvider services, ILoggerFactory loggers)
     {
         // Otherwise the agent's own client would answer calls of functions that it does not know, and repeat the request, here without a budget or an end.
         if (model.GetService<FunctionInvokingChatClient>() is { } own) own.TerminateOnUnknownCalls = true;
 
-        var client = new DurableChatClient(AnswerReader.Over(model), context, fit, loggers.CreateLogger<DurableChatClient>());
-        var caller = new FunctionInvokingChatClient(client, loggers) { FunctionInvoker = client._functions.InvokeAsync, MaximumIterationsPerRequest = MaxCalls };
+        var client = new DurableChatClient(AnswerReader.Over(model), context, fit, files, view, loggers.CreateLogger<DurableChatClient>());
+        var caller = new FunctionInvokingChatClient(client, loggers, services)
+        {
+            FunctionInvoker = client._functions.InvokeAsync, MaximumIterationsPerRequest = MaxCalls,
+        };
         return caller.AsBuilder().ConfigureOptions(HideRefused).Build();
 
         // The model does not see functions that it may not use. It may still try to call one that it knows from earlier or from a document.
@@ -70,15 +77,25 @@ internal sealed class DurableChatClient : DelegatingChatClient
     {
         _functions.ThrowIfLooping();
         var name = $"model {++_calls}";
-        if (await _context.Steps.FindAsync(name) is { } known)
+        var known = await _context.Steps.FindAsync(name);
+        var conversation = _view.AddPaused([.. messages]);
+
+        // The client above adds what it gets from here to the conversation, also a message of the user.
+        foreach (var steering in await _view.SteerAsync(_calls, isAnswered: known is not null))
         {
-            var stored = known.Deserialize<ChatResponse>(AIJsonUtilities.DefaultOptions)!;
+            conversation.Add(steering);
+            yield return new ChatResponseUpdate(ChatRole.User, steering.Contents) { MessageId = steering.MessageId };
+        }
+
+        if (known is not null)
+        {
+            var stored = known.Value.Deserialize<ChatResponse>(AIJsonUtilities.DefaultOptions)!;
             _functions.NoteUnknown(_calls, stored, options);
             foreach (var update in stored.ToChatResponseUpdates()) yield return Note(update);
             yield break;
         }
 
-        var question = await _fit.FitAsync([.. messages], options);
+        var question = await _fit.FitAsync(await _files.LoadAsync(conversation), options);
         var step = new TaskStep { Name = name, What = _modelName, StartedAt = Now(), Usage = CostOf(HistoryFit.EstimateTokens(question), 0) };
         var wanted = options?.MaxOutputTokens ?? 0;
         var reserved = await _context.Budget.ReserveAsync(new TaskStep(step) { Usage = new Usage(step.Usage) { OutputTokens = wanted } }, _model.OutputPrice / PricedTokens);
@@ -93,12 +110,14 @@ internal sealed class DurableChatClient : DelegatingChatClient
         int? limit = reserved?.OutputTokens is { } granted and < int.MaxValue ? (int)granted : null;
         var (updates, written) = (new List<ChatResponseUpdate>(), 0.0);
         bool hasNext;
-        await using (var answer = SendAsync(question, options, limit, reserved?.NearlyUsed == true, cancellationToken).GetAsyncEnumerator(cancellationToken))
+        var sending = SendAsync(conversation, question, options, limit, reserved?.NearlyUsed == true, cancellationToken);
+        await using (var answer = sending.GetAsyncEnumerator(cancellationToken))
         {
             hasNext = await MoveNextAsync(answer, cancellationToken);
             _fit.Accept();
             while (hasNext && !(written > limit * Tolerance))
             {
+                await _files.StoreAsync(answer.Current.Contents);
                 updates.Add(Note(answer.Current));
                 yield return answer.Current;
                 written += LengthOf(answer.Current) / 4.0;
@@ -153,10 +172,16 @@ internal sealed class DurableChatClient : DelegatingChatClient
     }
 
     /// <summary>Sends a request. If the server refuses a part that the task can do without, the request is sent again without that part.</summary>
+    /// <param name="messages">The conversation with its files, shortened to fit.</param>
     private IAsyncEnumerable<ChatResponseUpdate> SendAsync(
-        IReadOnlyList<ChatMessage> messages, ChatOptions? options, int? limit, bool isNearlyUsed, CancellationToken cancellationToken)
+        IReadOnlyList<ChatMessage> conversation,
+        IReadOnlyList<ChatMessage> messages,
+        ChatOptions? options,
+        int? limit,
+        bool isNearlyUsed,
+        CancellationToken cancellationToken)
     {
-        var sentLimit = limit;
+        var (sentLimit, hasEarlierFiles) = (limit, _files.HasEarlier(conversation));
         return Resend.StreamAsync(
             () => base.GetStreamingResponseAsync(messages, Prepare(options, sentLimit, isNearlyUsed), cancellationToken), ChangeAsync, cancellationToken);
 
@@ -173,6 +198,15 @@ internal sealed class DurableChatClient : DelegatingChatClient
             if (sentLimit is not null && options?.MaxOutputTokens is null && MayBeAboutLimit(refusal))
             {
                 sentLimit = null;
+                return true;
+            }
+
+            // Otherwise a file that this model cannot read would end the conversation for good.
+            if (hasEarlierFiles && (refusal.Kind == RefusalKind.Invalid || refusal.Status == 413))
+            {
+                _logger.LogWarning("The language model refused a request with files. It is sent again without those of earlier messages.");
+                messages = await _fit.FitAsync(await _files.LoadAsync(conversation, hasEarlier: false), options);
+                hasEarlierFiles = false;
                 return true;
             }
 
@@ -216,6 +250,7 @@ internal sealed class DurableChatClient : DelegatingChatClient
     private ChatResponseUpdate Note(ChatResponseUpdate update)
     {
         // Some servers use the same id for all answers, or a new one for each word. Both would garble the history.
+        update.Role = update.Role == ChatRole.Tool ? update.Role : ChatRole.Assistant;
         update.MessageId = $"{_context.TaskId}-{_calls}";
         _hasSpoken |= update.Text != "";
         return update;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
@@ -24,8 +25,23 @@ internal sealed class FunctionRunner(TaskContext context, ILogger logger)
         foreach (var call in unknown) _guard.Check(answer, call.Name, ArgumentsOf(call), "unknown");
     }
 
-    public async ValueTask<object?> InvokeAsync(FunctionInvocationContext call, CancellationToken cancellationToken) =>
-        _guard.Check(call.Iteration, call.Function.Name, ArgumentsOf(call.CallContent), await GetResultAsync(call, cancellationToken));
+    public async ValueTask<object?> InvokeAsync(FunctionInvocationContext call, CancellationToken cancellationToken)
+    {
+        if (context.Exchange is not null) await context.Exchange.BeginCallAsync();
+        var result = await KeepAsync(call, await GetResultAsync(call, cancellationToken));
+        return _guard.Check(call.Iteration, call.Function.Name, ArgumentsOf(call.CallContent), result);
+    }
+
+    /// <summary>Adds a result to the transcript, and returns it for the model. A file goes to the person, and the model learns only that.</summary>
+    private async Task<object?> KeepAsync(FunctionInvocationContext call, object? result)
+    {
+        if (context.Exchange is not { } exchange) return result;
+
+        var file = FindFile(result);
+        if (file is not null) result = ModelFiles.Describe(file, "was given to the user").Text;
+        await exchange.AddResultAsync(new FunctionResultContent(call.CallContent.CallId, result), file);
+        return result;
+    }
 
     private async ValueTask<object?> GetResultAsync(FunctionInvocationContext call, CancellationToken cancellationToken)
     {
@@ -63,8 +79,21 @@ internal sealed class FunctionRunner(TaskContext context, ILogger logger)
             result = "Error: the function failed.";
         }
 
-        return JsonSerializer.SerializeToElement(result, AIJsonUtilities.DefaultOptions);
+        if (result is DataContent file && context.Exchange is not null) result = await context.Exchange.StoreFileAsync(file);
+        var written = JsonSerializer.SerializeToElement(result, AIJsonUtilities.DefaultOptions);
+
+        // The step of a cancelled attempt never returns.
+        if (cancellationToken.IsCancellationRequested) await KeepAsync(call, ToResult(written));
+        return written;
     }
+
+    private static HostedFileContent? FindFile(object? result) =>
+        result is JsonElement { ValueKind: JsonValueKind.Object } json
+        && json.TryGetProperty("fileId", out var id) && id.ValueKind == JsonValueKind.String && MessageFiles.IsId(id.GetString()!)
+            ? new HostedFileContent(id.GetString()!) { MediaType = TextOf(json, "mediaType"), Name = TextOf(json, "name") }
+            : null;
+
+    private static string? TextOf(JsonElement json, string name) => json.TryGetProperty(name, out var value) ? value.ToString() : null;
 
     /// <summary>Removes the quotation marks of JSON from a text, so that the model reads the same the first time and after a retry.</summary>
     private static object? ToResult(JsonElement written) => written.ValueKind switch

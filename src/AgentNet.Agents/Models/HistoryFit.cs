@@ -68,7 +68,7 @@ internal static class HistoryFit
         TextContent text => Encoding.UTF8.GetByteCount(text.Text),
         TextReasoningContent => 0,
         FunctionResultContent result => Encoding.UTF8.GetByteCount($"{result.Result}"),
-        DataContent or UriContent => BytesPerPicture,
+        DataContent or UriContent or HostedFileContent => BytesPerPicture,
         _ => JsonSerializer.SerializeToUtf8Bytes(content, AIJsonUtilities.DefaultOptions).Length,
     }) / 4 + ThinkingBytesOf(message) / 4;
 

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Definitions;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
@@ -10,25 +11,40 @@ namespace AgentNet;
 /// <summary>Adds agents of Microsoft Agent Framework to the network.</summary>
 public static class ModelAgentHosting
 {
+    // As base64, such a file still fits into a request to a node.
+    private const int LargestFileSize = 20 << 20;
+
+    private static readonly string[] UsualFileTypes = ["image/png", "image/jpeg", "image/gif", "image/webp", "application/pdf", "text/*"];
+
     /// <summary>
     /// Adds an agent that answers texts, such as chatClient.AsAIAgent(name: "writer", instructions: "You write release notes.").
     /// It offers one capability, which has the same name. As "writer@alice" it remembers its conversation with Alice.
     /// </summary>
     /// <param name="tools">Capabilities of the network that its model may use, in addition to the agent's own functions.</param>
-    public static AgentNetBuilder AddAgent(this AgentNetBuilder net, AIAgent agent, params string[] tools) => net.AddAgent(
-        agent.Name ?? throw new ArgumentException("The agent has no name. Give it one: AsAIAgent(name: \"writer\", ...)."),
-        _ => agent,
-        agent.Description ?? "",
-        tools);
+    public static AgentNetBuilder AddAgent(this AgentNetBuilder net, AIAgent agent, params string[] tools) =>
+        net.AddAgent(agent, options => options.Tools = tools);
 
-    /// <summary>Adds an agent that is created with services of the program.</summary>
+    /// <summary>Adds an agent with options, such as the files that it can read.</summary>
+    public static AgentNetBuilder AddAgent(this AgentNetBuilder net, AIAgent agent, Action<ChatAgentOptions> configure)
+    {
+        var name = agent.Name ?? throw new ArgumentException("The agent has no name. Give it one: AsAIAgent(name: \"writer\", ...).");
+        var options = new ChatAgentOptions { Description = agent.Description ?? "" };
+        configure(options);
+        return Add(net, name, _ => agent, options);
+    }
+
+    /// <summary>Adds an agent that is created for each task, with the services of that task.</summary>
     public static AgentNetBuilder AddAgent(
         this AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, string description = "", params string[] tools) =>
-        net.AddAgent(AgentDefinition.Of(
-            new AgentAttribute(name) { Tags = ["model"] },
-            description,
-            typeof(ModelAgent).GetMethod(nameof(ModelAgent.AnswerAsync))!,
-            services => ActivatorUtilities.CreateInstance<ModelAgent>(services, create(services), tools)));
+        Add(net, name, create, new ChatAgentOptions { Description = description, Tools = tools });
+
+    /// <summary>Adds an agent that is created for each task, with options such as the files that it can read.</summary>
+    public static AgentNetBuilder AddAgent(this AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, Action<ChatAgentOptions> configure)
+    {
+        var options = new ChatAgentOptions();
+        configure(options);
+        return Add(net, name, create, options);
+    }
 
     /// <summary>Adds the agents of the configuration section "Agents". Each has instructions, a model and tools.</summary>
     public static AgentNetBuilder AddConfiguredAgents(this AgentNetBuilder net)
@@ -44,11 +60,11 @@ public static class ModelAgentHosting
 
             try
             {
-                net.AddAgent(
+                Add(
+                    net,
                     section.Key,
                     services => services.GetRequiredKeyedService<IChatClient>(model).AsAIAgent(agent.Instructions, section.Key, agent.Description),
-                    agent.Description,
-                    agent.Tools);
+                    agent);
             }
             catch (ArgumentException wrong)
             {
@@ -57,5 +73,21 @@ public static class ModelAgentHosting
         }
 
         return net;
+    }
+
+    private static AgentNetBuilder Add(AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, ChatAgentOptions options)
+    {
+        var types = options.FileTypes is ["none"] ? [] : options.FileTypes ?? UsualFileTypes;
+        if (types.FirstOrDefault(type => type.Split('/') is not [{ Length: > 0 }, { Length: > 0 }]) is { } wrong)
+            throw new ArgumentException($"FileTypes of '{name}' has '{wrong}', which is not a media type. Write it like image/png or image/*.");
+        if (options.MaxFileSize is < 1 or > LargestFileSize)
+            throw new ArgumentException($"MaxFileSize of '{name}' is {options.MaxFileSize}. Use 1 to {LargestFileSize} bytes.");
+
+        return net.AddAgent(AgentDefinition.Of(
+            new AgentAttribute(name) { Tags = ["model"] },
+            options.Description,
+            typeof(ModelAgent).GetMethod(nameof(ModelAgent.AnswerAsync))!,
+            services => ActivatorUtilities.CreateInstance<ModelAgent>(services, create(services), options),
+            new FileLimits(types, options.MaxFileSize)));
     }
 }

@@ -2,7 +2,7 @@ namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>An agent that needs no code: an entry of the configuration section "Agents", whose key is the agent's name.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ModelAgentOptions
+public sealed class ModelAgentOptions : ChatAgentOptions
 {
     public const string Section = "Agents";
 
@@ -12,12 +12,6 @@ public sealed class ModelAgentOptions
     /// <summary>The instructions that come before every conversation: who the agent is, and how it should answer.</summary>
     public string Instructions { get; set; } = "";
 
-    /// <summary>What the agent does. People and other agents read it when they look for one.</summary>
-    public string Description { get; set; } = "";
-
     /// <summary>The name of an entry of the section "Models", or the key of an IChatClient that the program has added.</summary>
     public string Model { get; set; } = ModelOptions.Default;
-
-    /// <summary>The capabilities of the network that the agent may use, such as "calculate".</summary>
-    public string[] Tools { get; set; } = [];
 }

@@ -29,8 +29,16 @@ internal sealed class NetworkFunction(Capability capability, TaskContext context
         }
         catch (Exception failed) when (failed is SubTaskException or AgentNetException)
         {
-            // The model may correct its input, or find another way.
-            return $"Error: {failed.Message}";
+            // The model may correct its input, or find another way. It may also repeat what it reads to a customer.
+            return $"Error: {(context.Exchange?.PublishesParts == true ? Redact(failed) : failed.Message)}";
         }
     }
+
+    /// <summary>Keeps only the text of a failure that an agent has written for its caller.</summary>
+    private static string Redact(Exception failed) => failed switch
+    {
+        SubTaskException { Outcome: { State: TaskState.Failed, Problem: { Code: not (Problem.AgentError or "sub-task-failed") } problem } } => problem.Message,
+        SubTaskException => "the tool failed.",
+        _ => failed.Message,
+    };
 }

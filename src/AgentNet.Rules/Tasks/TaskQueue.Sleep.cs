@@ -72,8 +72,8 @@ public sealed partial class TaskQueue
         };
     }
 
-    /// <summary>Wakes a task that sleeps until one of its questions ends. Its open question has kept it in memory.</summary>
-    private void WakeForQuestion(OpenTask task)
+    /// <summary>Wakes a task that sleeps until a question or another sub-task ends. That one has kept it in memory.</summary>
+    private void WakeForSubTask(OpenTask task)
     {
         if (task is { IsAsleep: true, Info.AwaitsQuestion: true } && IsOpen(task)) Wake(task.Id);
     }

@@ -73,8 +73,8 @@ public sealed partial class TaskQueue(
         }
 
         // A coordinator of an earlier version ends a question without waking the task that has asked.
-        var answered = _open.Values.Where(task => task.Info.AwaitsQuestion && !task.SubTasks.Any(subTask => subTask.IsQuestion)).ToList();
-        answered.ForEach(WakeForQuestion);
+        var answered = _open.Values.Where(task => task.Info.AwaitsQuestion && !task.SubTasks.Any(sub => sub.IsQuestion || sub.Info.PausedSince > 0)).ToList();
+        answered.ForEach(WakeForSubTask);
     }
 
     /// <summary>
@@ -219,7 +219,7 @@ public sealed partial class TaskQueue(
         else (ended.AgentId, ended.Node, ended.StartedAt) = (attempt.AgentId, attempt.Node, attempt.StartedAt);
         SetAlarm(task, 0);
         Decide(task.Id, attempt?.Token, new TaskEvent { Ended = ended });
-        if (task is { IsQuestion: true, Parent: { } asking }) WakeForQuestion(asking);
+        if (task.Parent is { } waiting) WakeForSubTask(waiting);
     }
 
     private bool IsOpen(OpenTask task) => _open.ContainsKey(task.Id);

@@ -1,3 +1,4 @@
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Registry;
@@ -99,7 +100,7 @@ public sealed class AgentActor : ReceivePersistentActor
         Command<Leftovers>(found =>
         {
             var needed = _state.FindStored();
-            Delete(found.Names.Where(name => !needed.Contains(name)));
+            Delete(found.Names.Where(name => !needed.Contains(name) && !TranscriptStore.Owns(name)));
         });
         Command<SaveSnapshotSuccess>(saved => DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1)));
     }

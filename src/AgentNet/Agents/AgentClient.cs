@@ -159,14 +159,8 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
         regions.StopAttemptsAsync(agents[0].Service, agents.Select(agent => agent.Id), cancellationToken);
 
     /// <summary>Finds the description of an agent by its name or one of its capabilities; null when there is none. Agents of this program are found before they have started.</summary>
-    public async ValueTask<AgentDescriptor?> DescribeAsync(string name, CancellationToken cancellationToken = default)
-    {
-        var own = catalog.Agents.FirstOrDefault(one => one.Find(name) is not null) ?? catalog.Agents.FirstOrDefault(one => one.Name == name);
-        if (own is not null) return own.Descriptor;
-
-        var agent = registry.View.Offering(name).FirstOrDefault() ?? registry.View.FindPool(name);
-        return agent is null ? null : await descriptors.GetAsync(agent, cancellationToken);
-    }
+    public ValueTask<AgentDescriptor?> DescribeAsync(string name, CancellationToken cancellationToken = default) =>
+        new AgentLookup(registry, catalog, descriptors).FindAsync(name, cancellationToken);
 
     /// <summary>Waits until an agent offers a capability. Returns false if none does so in time.</summary>
     internal Task<bool> WaitForCapabilityAsync(string capability, TimeSpan timeout, CancellationToken cancellationToken) =>

@@ -1,6 +1,7 @@
 using AgentNet.Messaging;
 using AgentNet.Registry;
 using AgentNet.Routing;
+using AgentNet.Tasks;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Microsoft.Agents.AI;
@@ -13,10 +14,16 @@ internal static class AgentHosting
         .AddSingleton<AgentRegions>()
         .AddSingleton<AgentClient>()
         .AddSingleton<NodeHealthCheck>()
-        .AddKeyedSingleton<AIAgent>(KeyedService.AnyKey, (provider, name) => ActivatorUtilities.CreateInstance<NetworkAgent>(provider, (string)name!))
+        .AddKeyedSingleton<AIAgent>(KeyedService.AnyKey, (provider, name) => CreateAgent(provider, (string)name!))
         .AddAkkaSetup((akka, provider) => akka.WithRegions(provider.GetRequiredService<AgentNetOptions>().Service))
         .AddActor<PoolKeeper>("pool-keeper")
         .AddActor<AgentDirectory>(AgentDirectory.Name);
+
+    private static NetworkAgent CreateAgent(IServiceProvider services, string name) =>
+        new(name, services.GetRequiredService<TaskClient>(), services.GetRequiredService<AgentClient>())
+        {
+            Messages = ActivatorUtilities.CreateInstance<ModelRuns>(services, name),
+        };
 
     private static void WithRegions(this AkkaConfigurationBuilder akka, string service) => akka
         .WithActors(async (system, actors, resolver) =>

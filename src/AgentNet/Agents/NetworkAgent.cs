@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Agents.AI;
@@ -20,8 +22,11 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
 
     /// <summary>The descriptions of its capabilities.</summary>
     public override string? Description => agents.DescribeAsync(name).AsTask().GetAwaiter().GetResult() is { } agent
-        ? string.Join(' ', OfferedBy(agent).Select(capability => capability.Description))
+        ? string.Join(' ', ChatTarget.OfferedAs(name, agent).Select(capability => capability.Description))
         : null;
+
+    /// <summary>Runs agents that have a language model. Without it, they get only text, like all others.</summary>
+    internal ModelRuns? Messages { get; init; }
 
     protected override string IdCore => name;
 
@@ -42,7 +47,10 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
     protected override async Task<AgentResponse> RunCoreAsync(
         IEnumerable<ChatMessage> messages, AgentSession? session = null, AgentRunOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var ended = await tasks.RunAsync(await CreateRequestAsync(messages, session, cancellationToken), cancellationToken);
+        var request = await CreateRequestAsync(messages, session, options, cancellationToken);
+        if (ChatInput.Is(request.Input)) return await Messages!.RunAsync(request, cancellationToken);
+
+        var ended = await tasks.RunAsync(request, cancellationToken);
         return new AgentResponse(new ChatMessage(ChatRole.Assistant, await ReadAsync(ended, cancellationToken)) { AuthorName = name }) { AgentId = name };
     }
 
@@ -52,8 +60,15 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         AgentRunOptions? options = null,
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        var request = await CreateRequestAsync(messages, session, options, cancellationToken);
+        if (ChatInput.Is(request.Input))
+        {
+            await foreach (var update in Messages!.RunStreamingAsync(request, cancellationToken)) yield return update;
+            yield break;
+        }
+
         var (message, isStreamed) = ("", false);
-        var events = await tasks.RunStreamingAsync(await CreateRequestAsync(messages, session, cancellationToken), cancellationToken: cancellationToken);
+        var events = await tasks.RunStreamingAsync(request, cancellationToken: cancellationToken);
         await foreach (var happened in events.WithCancellation(cancellationToken))
         {
             // When the node of the agent dies, another attempt starts with a new message.
@@ -75,21 +90,12 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         }
     }
 
-    private async Task<TaskRequest> CreateRequestAsync(IEnumerable<ChatMessage> messages, AgentSession? session, CancellationToken cancellationToken)
+    private async Task<TaskRequest> CreateRequestAsync(
+        IEnumerable<ChatMessage> messages, AgentSession? session, AgentRunOptions? options, CancellationToken cancellationToken)
     {
-        var text = string.Join("\n\n", messages.Select(message => message.Text).Where(one => one != ""));
-        var agent = await agents.DescribeAsync(name, cancellationToken)
-            ?? throw new AgentNetException("unknown-agent", $"There is no agent '{name}'. See `agentnet agents`.");
-        var offered = OfferedBy(agent).ToList();
-        if (offered.Count != 1)
-            throw new AgentNetException("invalid-request", $"{name} has several capabilities. Use one of {string.Join(", ", offered.Select(capability => capability.Name))} as the key of the agent.");
-
-        var request = new TaskRequest
-        {
-            Capability = offered[0].Name,
-            Input = Payload.FromObject(TextInput.Of(text, offered[0].InputSchema)),
-            Agent = session?.StateBag.GetValue<string>(Conversation) is { } conversation ? $"{agent.Name}@{conversation}" : agent.Name == name ? name : "",
-        };
+        var target = ChatTarget.Of(name, await agents.DescribeAsync(name, cancellationToken));
+        var input = new ChatInput([.. messages], Messages?.Read(options, target.Capability));
+        var request = target.CreateRequest(input, session?.StateBag.GetValue<string>(Conversation), Messages?.CanSend(target.Capability) == true);
         if (TaskContext.Current is not { } context) return request;
 
         // An agent that runs this one during a task cannot give it more than the task may use.
@@ -97,9 +103,6 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         context.Limit(request);
         return request;
     }
-
-    private IEnumerable<Capability> OfferedBy(AgentDescriptor agent) =>
-        agent.Capabilities.FirstOrDefault(capability => capability.Name == name) is { } named ? [named] : agent.Capabilities;
 
     private async Task<string> ReadAsync(TaskEnded ended, CancellationToken cancellationToken)
     {

@@ -26,6 +26,7 @@ public static class Feature
     public const int AwayWorkers = 8;    // earlier coordinators would give their tasks to others
     internal const int DashboardKeys = 9;  // under an owner that no task can have
     internal const int DataBesideResults = 9;   // {"$from":"ada@example.com"} in an input that also refers to a result
+    internal const int Exchanges = 9;    // inputs that consist of messages
     public const int History = 9;        // tasks that are held, retried, start over, or sleep until a person answers
     public const int People = 9;         // earlier versions would neither pass the person on to sub-tasks, nor store it for searches
 }

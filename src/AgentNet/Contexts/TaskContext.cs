@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Audit;
 using AgentNet.Contexts;
+using AgentNet.Exchanges;
 using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Messaging;
@@ -9,6 +10,7 @@ using AgentNet.State;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
+using Microsoft.Extensions.AI;
 
 namespace AgentNet;
 
@@ -79,6 +81,9 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>Null if the method of the task does not take this context, and so has no calls, steps or waits.</summary>
     internal TaskHistory TaskHistory { get; init; } = null!;
 
+    /// <summary>Null unless the input consists of messages, or an agent with a language model takes a turn in a conversation.</summary>
+    internal ExchangeWriter? Exchange { get; set; }
+
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>The method that does the task.</summary>
@@ -108,6 +113,15 @@ public sealed partial class TaskContext : AgentContext
 
     /// <summary>Reads the content of a payload, such as a turn of the <see cref="History"/>.</summary>
     public Task<T?> ReadAsync<T>(Payload? payload) => _payloads.ReadAsync<T>(payload, CancellationToken);
+
+    /// <summary>Returns the files of the message that the agent answers, for a function of its model.</summary>
+    public async Task<IReadOnlyList<DataContent>> GetFilesAsync()
+    {
+        List<DataContent> files = [];
+        foreach (var reference in Exchange?.Input.Messages.SelectMany(message => message.Contents).OfType<HostedFileContent>() ?? [])
+            if (await Exchange!.FindFileAsync(reference.FileId) is { } file) files.Add(file);
+        return files;
+    }
 
     /// <summary>Whether the task and its client may use a capability.</summary>
     internal bool MayCall(string capability) => MayUse(capability) && _run.Task.May?.Names.Contains(capability) != false;

@@ -28,6 +28,10 @@ internal sealed class PayloadCleaner(PayloadStore payloads, ConversationStore co
             var existing = await conversations.FindExistingAsync(owners.Where(AgentId.IsConversation), cancellationToken);
             existing.UnionWith(found.Select(task => task.Request.Id));
 
+            // The first message of a conversation is stored with its files before the agent has started.
+            foreach (var owner in owners.Where(owner => AgentId.IsConversation(owner) && !existing.Contains(owner)).ToList())
+                if ((await tasks.AskAsync<TasksFound>(new FindTasks { Agent = owner }, cancellationToken)).Count > 0) existing.Add(owner);
+
             // Other owners, such as agents of a pool, always exist.
             foreach (var (owner, at) in writes)
                 await payloads.SettleWriteAsync(owner, at, existing.Contains(owner) || !(AgentId.IsConversation(owner) || TaskRequestRules.IsValidId(owner)), cancellationToken);

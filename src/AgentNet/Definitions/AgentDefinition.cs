@@ -134,7 +134,15 @@ public sealed class AgentDefinition
 
     /// <summary>Defines an agent with one capability of the same name, such as one that calls a language model.</summary>
     public static AgentDefinition Of(AgentAttribute identity, string description, MethodInfo method, Func<IServiceProvider, object> createAgent) =>
-        new(identity.Name, identity, method.DeclaringType!.Name, [new CapabilityMethod(identity.Name, description, method, typeof(TaskContext), createAgent)], []);
+        Of(identity, description, method, createAgent, files: null);
+
+    internal static AgentDefinition Of(
+        AgentAttribute identity, string description, MethodInfo method, Func<IServiceProvider, object> createAgent, FileLimits? files) => new(
+        identity.Name,
+        identity,
+        method.DeclaringType!.Name,
+        [new CapabilityMethod(identity.Name, description, method, typeof(TaskContext), createAgent) { Files = files }],
+        []);
 
     public CapabilityMethod? Find(string capability) => _capabilities.GetValueOrDefault(capability);
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Resources;
 using Microsoft.Extensions.AI;
@@ -70,6 +71,9 @@ public sealed class CapabilityMethod
 
     internal IReadOnlyList<ResourceAmount> Needs { get; init; } = [];
 
+    /// <summary>Set for an agent with a language model, which gets whole messages.</summary>
+    internal FileLimits? Files { get; init; }
+
     internal bool TakesContext { get; }
 
     /// <summary>Changes with the assembly that contains the method.</summary>
@@ -78,6 +82,7 @@ public sealed class CapabilityMethod
     public Capability Describe() => new()
     {
         Name = Name, Description = Description, InputSchema = InputSchema.Text, OutputSchema = OutputSchema.Text, Needs = { Needs.Select(need => need.ToString()) },
+        TakesMessages = Files is not null, FileTypes = { Files?.Types ?? [] }, MaxFileSize = Files?.MaxSize ?? 0,
     };
 
     /// <summary>Calls the method and returns its result as JSON.</summary>

@@ -25,6 +25,9 @@ internal sealed partial class TaskHistory
     /// <summary>Whether a lone wait throws when the task falls asleep. Otherwise the code is left where it is, as with several waits.</summary>
     public bool ThrowsToSleep { get; set; } = true;
 
+    /// <summary>Whether the task also sleeps while a question is open or a sub-task has paused, so that its conversation can go on.</summary>
+    public bool SleepsWhilePaused { get; set; }
+
     private bool CanSleep => Services.Format.CanUse(Feature.Sleep);
 
     /// <summary>Reports that a call's sub-task had not ended before this attempt.</summary>

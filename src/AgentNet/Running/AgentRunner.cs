@@ -1,5 +1,8 @@
+using System.Text;
 using AgentNet.Audit;
 using AgentNet.Contexts;
+using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Messaging;
@@ -30,6 +33,8 @@ public sealed class AgentRunner(
     TimeProvider clock,
     ILogger<AgentRunner> logger)
 {
+    private const string BegunKey = "agentnet.begun";
+
     private static readonly TimeSpan MemoryTimeout = TimeSpan.FromSeconds(2);
     private static readonly Func<ILogger, string, string, IDisposable?> BeginScope = LoggerMessage.DefineScope<string, string>("{TaskId} {AgentId}");
 
@@ -42,16 +47,10 @@ public sealed class AgentRunner(
     {
     }
 
-    // The constructor is public, and cannot take this service.
-    private TaskHistories Histories
-    {
-        get
-        {
-            if (field is not null) return field;
-            using var scope = scopes.CreateScope();
-            return field = scope.ServiceProvider.GetRequiredService<TaskHistories>();
-        }
-    }
+    // The constructor is public, and cannot take these services.
+    private TaskHistories Histories => field ??= GetService<TaskHistories>();
+
+    private ExchangeServices Exchanges => field ??= GetService<ExchangeServices>();
 
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
@@ -134,14 +133,34 @@ public sealed class AgentRunner(
 
         await using var scope = scopes.CreateAsyncScope();
         var input = taskHistory?.Round?.Input.Memory ?? await tasks.Inputs.ReadAsync(run.Task, cancellationToken);
+        var sent = ChatInput.Is(run.Task.Input) && taskHistory?.Round is null ? ChatInput.Read(input) : null;
+        if (sent is not null) input = sent.ToInput(capability.InputSchema.Text);
+        await using var exchange = context.Exchange = await OpenExchangeAsync(context, sent, input, reports);
         if (taskHistory is { MayHaveRunBefore: true } && capability.FindInputProblem(input) is { } problem) await taskHistory.HoldIfBegunAsync(problem);
 
         var output = await (taskHistory?.RunMethodAsync(RunMethodAsync) ?? RunMethodAsync());
+        if (exchange is not null) await exchange.FinishAsync(output);
+
+        // The method of an agent with a model returns a text, which is the JSON that the caller has asked for.
+        if (sent?.ResultSchema is not null && capability.Files is not null) output = Encoding.UTF8.GetBytes(ChatInput.TextOf(output));
         return AgentId.IsConversation(run.AgentId)
             ? await RememberAsync(run, context, input, output, cancellationToken)
             : await _payloads.SaveAsync(run.Task.Id, output, cancellationToken: cancellationToken);
 
         Task<byte[]> RunMethodAsync() => capability.InvokeAsync(scope.ServiceProvider, input, context, cancellationToken);
+    }
+
+    private async ValueTask<ExchangeWriter?> OpenExchangeAsync(TaskContext context, ChatInput? sent, ReadOnlyMemory<byte> input, AttemptReports reports)
+    {
+        var isConversation = AgentId.IsConversation(context.AgentId);
+        if (!ChatInput.Is(context.Request.Input) && !(isConversation && context.Method.Files is not null)) return null;
+
+        // A conversation exists once its journal has an entry, and an exchange that is stopped or waits adds none.
+        if (isConversation && context.History.Count == 0 && !await context.Memory.GetAsync<bool>(BegunKey, context.CancellationToken))
+            await context.Memory.SetAsync(BegunKey, true, context.CancellationToken);
+
+        var publish = sent is null ? null : reports.Part;
+        return await ExchangeWriter.OpenAsync(Exchanges, context.TaskId, sent ?? ChatInput.Of(ChatInput.TextOf(input)), publish, context.CancellationToken);
     }
 
     /// <summary>Adds the turn to the conversation's memory, on whatever node that is now, and returns the stored answer.</summary>
@@ -156,6 +175,12 @@ public sealed class AgentRunner(
             Input = await _payloads.SaveMemoryAsync(run.AgentId, input, cancellationToken),
             Output = await _payloads.SaveMemoryAsync(run.AgentId, output, cancellationToken),
         };
+        if (context.Exchange?.Positions is { } positions)
+        {
+            turn.LastPosition = positions.Last;
+            turn.OpenPositions.Add(positions.Open);
+        }
+
         if (context.Session is { } session)
             turn.Session = await _payloads.SaveMemoryAsync(run.AgentId, JsonSerializer.SerializeToUtf8Bytes(session), cancellationToken);
         while (true)
@@ -166,6 +191,13 @@ public sealed class AgentRunner(
 
             logger.LogWarning("{AgentId} did not answer, it may be moving. Trying again.", run.AgentId);
         }
+    }
+
+    private T GetService<T>()
+        where T : notnull
+    {
+        using var scope = scopes.CreateScope();
+        return scope.ServiceProvider.GetRequiredService<T>();
     }
 
     private long Now() => clock.GetUtcNow().ToUnixTimeMilliseconds();

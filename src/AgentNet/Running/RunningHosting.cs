@@ -8,5 +8,14 @@ internal static class RunningHosting
     public static IServiceCollection AddRunning(this IServiceCollection services) => services
         .AddSingleton<AgentRunner>()
         .AddSingleton<MessageReceiver>()
+        .AddScoped(_ => GetContext())
         .AddActor<Attempts>("attempts");
+
+    /// <summary>Gives the context to the functions of a model, and to other services of a task.</summary>
+    private static TaskContext GetContext() => TaskContext.Current switch
+    {
+        null => throw new InvalidOperationException("TaskContext is a service only while an agent works on a task."),
+        { Method.TakesContext: false } => throw new InvalidOperationException("TaskContext is a service only if the method of the capability takes it too."),
+        var context => context,
+    };
 }

@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization.Metadata;
 using AgentNet.Agents;
+using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Registry;
@@ -53,11 +55,26 @@ public sealed class TaskAdmission(
             var schema = await descriptors.GetInputSchemaAsync(agent, task.Capability, cancellationToken);
             if (schema.Text == "") return;
 
-            violation = schema.FindViolation(await payloads.ReadAsync(task.Input, cancellationToken), references);
+            var input = await payloads.ReadAsync(task.Input, cancellationToken);
+            violation = schema.FindViolation(ChatInput.Is(task.Input) ? ChatInput.Read(input).ToInput(schema.Text) : input, references);
             if (violation is null) return;
         }
 
         throw new AgentNetException("schema-violation", $"The input of '{task.Capability}' does not fit its schema: {violation}");
+    }
+
+    /// <summary>Lets a text for an agent with a language model ask for a record or a list, which the model then writes as JSON.</summary>
+    internal async ValueTask AskForAsync(TaskRequest task, Type resultType, CancellationToken cancellationToken)
+    {
+        if (task.Input is not { ContentType: "", Inline.Span: [(byte)'"', ..] }) return;
+        if (AgentJson.Options.GetTypeInfo(resultType).Kind == JsonTypeInfoKind.None) return;
+
+        var agent = await new AgentLookup(registry, catalog, descriptors).FindAsync(task.Capability, cancellationToken);
+        if (agent?.Capabilities.FirstOrDefault(one => one.Name == task.Capability) is not { TakesMessages: true }) return;
+
+        format.Require(Feature.Exchanges);
+        var input = ChatInput.Of(ChatInput.TextOf(task.Input.Inline.Memory)) with { ResultSchema = PayloadSchema.Of(resultType).Text };
+        task.Input = input.ToPayload();
     }
 
     /// <summary>Returns the JSON Schema of the input of a capability. It is empty if any input is accepted, or no agent offers the capability.</summary>

@@ -34,7 +34,7 @@ internal sealed class CallOperation : Operation
     /// <summary>Whether it is not known yet if the sub-task ended before this attempt. Waits do not end meanwhile, since it may have been earlier.</summary>
     public bool IsLooking { get; set; }
 
-    /// <summary>An open question does not keep the task awake, if the program has chosen that.</summary>
+    /// <summary>An open question, or a sub-task that has paused, does not keep the task awake if the program has chosen that.</summary>
     public override bool IsWorking => !_canSleep || Outcome is not null;
 
     public override bool IsRepeatable => Outcome?.Error is null;
@@ -60,8 +60,17 @@ internal sealed class CallOperation : Operation
             return found with { FoundAt = existing.EndedAt };
         }
 
-        _canSleep = _request.Capability == Question.Capability && Services.Options.SleepOnQuestions && Services.Format.TryUse(Feature.History);
+        var isQuestion = _request.Capability == Question.Capability;
+        var maySleep = (History.SleepsWhilePaused || (isQuestion && Services.Options.SleepOnQuestions)) && Services.Format.TryUse(Feature.History);
+        _canSleep = maySleep && isQuestion;
         History.EndLooking(this, isNew: existing is null);
+        if (maySleep && !isQuestion)
+        {
+            if (await Services.Tasks.WaitUnlessPausedAsync(SubTaskId, Scope.Stop) is { } ended) return await ReadAsync(ended, wasRead: false);
+            _canSleep = true;
+            History.EndLooking(this, isNew: false);
+        }
+
         return await ReadAsync(await Services.Tasks.WaitAsync(SubTaskId, isOpen: existing is null, Scope.Stop), wasRead: false);
     }
 
@@ -110,6 +119,7 @@ internal sealed class CallOperation : Operation
         var token = History.CancellationToken;
         try
         {
+            await Services.Tasks.AskForAsync(_request, _resultType, token);
             var submitted = await Retry.WhileUnavailableAsync(() => Services.Tasks.SubmitAsync(_request, token), Scope.Stop);
             return submitted.Existing ? await Services.FindAsync(_request.Id, token) : null;
         }

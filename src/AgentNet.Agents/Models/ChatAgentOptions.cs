@@ -1,0 +1,20 @@
+namespace AgentNet;
+
+/// <summary>How an agent with a language model takes part in the network and in conversations.</summary>
+public class ChatAgentOptions
+{
+    /// <summary>What the agent does. People and other agents read it when they look for one.</summary>
+    public string Description { get; set; } = "";
+
+    /// <summary>The capabilities of the network that the agent may use, such as "calculate".</summary>
+    public string[] Tools { get; set; } = [];
+
+    /// <summary>What happens when a message arrives while the agent still answers an earlier one: queue, replace or steer.</summary>
+    public NewMessageBehavior OnNewMessage { get; set; }
+
+    /// <summary>The media types that its model can read, such as "image/*". The default is PNG, JPEG, GIF, WebP, PDF and text; "none" refuses all files.</summary>
+    public string[]? FileTypes { get; set; }
+
+    /// <summary>The maximum size of each file in a message, in bytes.</summary>
+    public int MaxFileSize { get; set; } = 5 << 20;
+}

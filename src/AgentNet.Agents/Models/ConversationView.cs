@@ -1,0 +1,45 @@
+using System.Text.Json;
+using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ReadyAgents.Models;
+
+/// <summary>What a model learns of its conversation beyond the session: the exchanges that wait, and messages that steer the current one.</summary>
+/// <param name="later">Null unless later messages steer.</param>
+internal sealed class ConversationView(TaskContext context, IReadOnlyList<ChatMessage> paused, LaterMessages? later)
+{
+    private readonly HashSet<string> _taken = [];
+    private int? _pausedAt;
+
+    /// <summary>Inserts the exchanges that wait before the message that the model answers.</summary>
+    public List<ChatMessage> AddPaused(List<ChatMessage> messages)
+    {
+        // Later requests of the same attempt only add messages at the end.
+        _pausedAt ??= Math.Max(0, messages.FindLastIndex(message => message.Role == ChatRole.User));
+        messages.InsertRange(_pausedAt.Value, paused);
+        return messages;
+    }
+
+    /// <summary>Returns the messages that join the exchange before a request. They are stored, so that a replay sees the same conversation.</summary>
+    /// <param name="isAnswered">Whether the answer to this request is stored already.</param>
+    public async Task<IReadOnlyList<ChatMessage>> SteerAsync(int request, bool isAnswered)
+    {
+        var step = $"steering {request}";
+        var joining = (await context.Steps.FindAsync(step))?.Deserialize<List<LaterMessages.Steering>>(ChatInput.Json);
+        if (joining is null)
+        {
+            if (later is null || isAnswered || (joining = await later.FindAsync(_taken)) is []) return [];
+            await context.Steps.SaveAsync(step, JsonSerializer.SerializeToElement(joining, ChatInput.Json));
+        }
+
+        foreach (var steering in joining)
+        {
+            _taken.Add(steering.TaskId);
+            if (later is not null) await later.JoinAsync(steering);
+            steering.Message.MessageId ??= steering.TaskId;
+        }
+
+        return joining.ConvertAll(steering => steering.Message);
+    }
+}

@@ -1,0 +1,70 @@
+using AgentNet.Exchanges;
+using AgentNet.ReadyAgents.Files;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ReadyAgents.Models;
+
+/// <summary>Puts the files of a conversation into a request to its model. The session has only references to them.</summary>
+internal sealed class ModelFiles(ExchangeWriter? exchange)
+{
+    // Providers refuse larger requests, in which a file takes a third more.
+    private const int MaxEarlierBytes = 15 << 20;
+
+    private readonly Dictionary<string, DataContent?> _loaded = [];
+
+    /// <summary>Returns the messages with their files. Earlier files are left out beyond a limit, the oldest first.</summary>
+    /// <param name="hasEarlier">False leaves out all files of earlier messages, since the model has refused one.</param>
+    public async Task<IReadOnlyList<ChatMessage>> LoadAsync(IReadOnlyList<ChatMessage> messages, bool hasEarlier = true)
+    {
+        var (loaded, bytes) = (messages.ToArray(), 0L);
+        for (var index = loaded.Length - 1; index >= 0; index--)
+        {
+            var message = loaded[index];
+            if (!message.Contents.Any(MessageFiles.IsStored)) continue;
+
+            List<AIContent> contents = [];
+            foreach (var content in message.Contents)
+                contents.Add(MessageFiles.IsStored(content) ? await LoadAsync(message.Role, (HostedFileContent)content) : content);
+            loaded[index] = message.Clone();
+            loaded[index].Contents = contents;
+        }
+
+        return loaded;
+
+        async Task<AIContent> LoadAsync(ChatRole role, HostedFileContent reference)
+        {
+            // Providers take files only from the user.
+            if (role != ChatRole.User) return Describe(reference, "was given to the user");
+            if (!IsCurrent(reference) && (!hasEarlier || bytes > MaxEarlierBytes)) return Describe(reference, "is left out here");
+            if (!_loaded.TryGetValue(reference.FileId, out var file))
+                _loaded[reference.FileId] = file = exchange is null ? null : await exchange.FindFileAsync(reference.FileId);
+            if (file is null) return Describe(reference, "no longer exists");
+
+            bytes += file.Data.Length;
+            return file.HasTopLevelMediaType("text") ? new TextContent($"{Describe(reference, "contains:").Text}\n{Decode(file)}") : file;
+        }
+    }
+
+    public bool HasEarlier(IEnumerable<ChatMessage> messages) => messages.Where(message => message.Role == ChatRole.User)
+        .Any(message => message.Contents.Any(content => MessageFiles.IsStored(content) && !IsCurrent((HostedFileContent)content)));
+
+    /// <summary>Replaces the files that a model has made by references. A task whose result is only a text says that there was one.</summary>
+    public async ValueTask StoreAsync(IList<AIContent> contents)
+    {
+        for (var index = 0; index < contents.Count; index++)
+        {
+            if (contents[index] is not DataContent file) continue;
+            contents[index] = exchange is null
+                ? new TextContent($"[A file of the type {file.MediaType}, which only a conversation or a keyed AIAgent can return.]")
+                : await exchange.StoreFileAsync(file);
+        }
+    }
+
+    public static TextContent Describe(HostedFileContent file, string what) =>
+        new(file.Name is null ? $"[A file of the type {file.MediaType} {what}]" : $"[The file {file.Name} {what}]");
+
+    private static string Decode(DataContent file) => TextDecoder.Decode(file.Data.Span)?.Text ?? "[It cannot be read as text.]";
+
+    private bool IsCurrent(HostedFileContent file) =>
+        exchange?.Input.Messages.Any(message => message.Contents.OfType<HostedFileContent>().Any(own => own.FileId == file.FileId)) == true;
+}

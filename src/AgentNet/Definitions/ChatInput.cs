@@ -1,0 +1,42 @@
+using AgentNet.Agents;
+using AgentNet.Messages;
+using AgentNet.Storage;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Definitions;
+
+/// <summary>
+/// An input that consists of messages. Its content type tells it from other inputs. The method of the capability gets only the text, so its schema
+/// stays the same for all other callers.
+/// </summary>
+/// <param name="ResultSchema">The JSON Schema of the result that the caller wants instead of a text.</param>
+internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOptions? Options = null, string? ResultSchema = null)
+{
+    public const string ContentType = "application/vnd.agentnet.messages+json";
+
+    public static JsonSerializerOptions Json { get; } = new(AIJsonUtilities.DefaultOptions) { WriteIndented = false };
+
+    public static bool Is(Payload? input) => input?.ContentType == ContentType;
+
+    public static ChatInput Of(string text) => new([new ChatMessage(ChatRole.User, text)]);
+
+    public static ChatInput Read(ReadOnlyMemory<byte> content) => JsonSerializer.Deserialize<ChatInput>(content.Span, Json)!;
+
+    /// <summary>Reads the input of any task. One that is not made of messages becomes a message of the user.</summary>
+    public static async Task<ChatInput> ReadAsync(Payload? input, PayloadStore payloads, CancellationToken cancellationToken)
+    {
+        var content = await payloads.ReadAsync(input, cancellationToken);
+        return Is(input) ? Read(content) : Of(TextOf(content));
+    }
+
+    /// <summary>Returns a JSON string without its quotation marks, and any other content as it is.</summary>
+    public static string TextOf(ReadOnlyMemory<byte> json) =>
+        json.Span is [(byte)'"', ..] ? JsonSerializer.Deserialize<string>(json.Span)! : System.Text.Encoding.UTF8.GetString(json.Span);
+
+    public string GetText() => string.Join("\n\n", Messages.Select(message => message.Text).Where(text => text != ""));
+
+    public Payload ToPayload() => PayloadStore.ToInline(JsonSerializer.SerializeToUtf8Bytes(this, Json), ContentType);
+
+    /// <summary>Returns what the method of a capability with this schema gets.</summary>
+    public byte[] ToInput(string schema) => JsonSerializer.SerializeToUtf8Bytes(TextInput.Of(GetText(), schema), AgentJson.Options);
+}

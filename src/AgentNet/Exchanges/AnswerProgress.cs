@@ -1,0 +1,121 @@
+using Microsoft.Extensions.AI;
+using static AgentNet.Exchanges.ExchangeUpdate;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>
+/// Turns the entries and parts of an answer into updates for one reader. Entries are final. Parts are a draft of the next entry, which another
+/// attempt may write anew: the reader keeps what it has for as long as the new draft agrees with it.
+/// </summary>
+internal sealed class AnswerProgress(string taskId)
+{
+    private readonly List<FunctionCallContent> _openCalls = [];
+    private readonly Draft _draft = new();
+    private readonly Draft _shown = new();
+    private bool _isStarted;
+    private bool _isAgreed;
+
+    /// <summary>The index of the next entry.</summary>
+    public int Next { get; private set; } = 1;
+
+    /// <summary>The first call without a result. Calls run one after the other, so it is the one that runs or waits.</summary>
+    public FunctionCallContent? OpenCall => _openCalls.FirstOrDefault();
+
+    public bool IsJoined { get; private set; }
+
+    /// <summary>The number of characters of the current draft.</summary>
+    public int Offset => _draft.Length;
+
+    public List<ExchangeUpdate> Add(AnswerPart part)
+    {
+        if (part.Index != Next) return [];
+        if (part.Offset == 0) BeginDraft();
+
+        // After a gap, the message arrives whole with its entry.
+        return part.Offset == _draft.Length ? Append(part.Reasoning, part.Text, isWhole: false) : [];
+    }
+
+    public List<ExchangeUpdate> Add(TranscriptEntry entry)
+    {
+        IsJoined |= entry.JoinedTo is not null;
+        var updates = entry.Messages switch
+        {
+            [var message] when message.Role == ChatRole.User => [.. Retract(), new Steered(message)],
+            [var message] when message.Role == ChatRole.Tool => [.. Retract(), .. message.Contents.Select(Describe).OfType<ExchangeUpdate>()],
+            [var message] => Finish(message),
+            _ => Retract(),
+        };
+        Next++;
+        return updates;
+    }
+
+    /// <summary>Ends a draft that will get no entry.</summary>
+    public List<ExchangeUpdate> End(bool keepsDraft) => keepsDraft && _isStarted ? [new StepFinished()] : Retract();
+
+    private List<ExchangeUpdate> Finish(ChatMessage message)
+    {
+        BeginDraft();
+        var reasoning = string.Concat(message.Contents.OfType<TextReasoningContent>().Select(content => content.Text));
+        List<ExchangeUpdate> updates = [.. Append(reasoning, message.Text, isWhole: true), .. message.Contents.Select(Describe).OfType<ExchangeUpdate>()];
+        updates.Add(new StepFinished());
+        Clear();
+        return updates;
+    }
+
+    private void BeginDraft()
+    {
+        _draft.Clear();
+        _isAgreed = false;
+    }
+
+    private List<ExchangeUpdate> Append(string reasoning, string text, bool isWhole)
+    {
+        _draft.Append(reasoning, text);
+        List<ExchangeUpdate> updates = [];
+
+        // Only a new draft is compared with what the reader has. Once it has caught up, its pieces are passed on as they come.
+        if (!_isAgreed)
+        {
+            if (!isWhole && _draft.Length < _shown.Length && _shown.StartsWith(_draft)) return updates;
+            if (!_draft.StartsWith(_shown)) updates = Retract(keepsDraft: true);
+            (reasoning, text) = _draft.After(_shown);
+            _isAgreed = true;
+        }
+
+        if (!_isStarted) updates.Add(new StepStarted(ExchangeServices.MessageIdOf(taskId, Next)));
+        if (reasoning != "") updates.Add(new ReasoningAdded(reasoning));
+        if (text != "") updates.Add(new TextAdded(text));
+        _isStarted = true;
+        _shown.Append(reasoning, text);
+        return updates;
+    }
+
+    private List<ExchangeUpdate> Retract(bool keepsDraft = false)
+    {
+        List<ExchangeUpdate> updates = _isStarted ? [new StepRetracted()] : [];
+        Clear(keepsDraft);
+        return updates;
+    }
+
+    private void Clear(bool keepsDraft = false)
+    {
+        if (!keepsDraft) BeginDraft();
+        _shown.Clear();
+        _isStarted = false;
+    }
+
+    private ExchangeUpdate? Describe(AIContent content)
+    {
+        switch (content)
+        {
+            case FunctionCallContent call:
+                _openCalls.Add(call);
+                return new ToolCalled(call);
+            case FunctionResultContent result:
+                _openCalls.RemoveAll(open => open.CallId == result.CallId);
+                return new ToolReturned(result);
+            default:
+                return MessageFiles.IsStored(content) ? new FileAdded((HostedFileContent)content) : null;
+        }
+    }
+}

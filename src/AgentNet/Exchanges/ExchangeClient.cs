@@ -1,0 +1,59 @@
+using AgentNet.Agents;
+using AgentNet.Definitions;
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Registry;
+using AgentNet.Storage;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>Sends messages to an agent and follows its answers, on any node.</summary>
+internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup agents, InboxClient inbox, StoreFormat format)
+{
+    /// <summary>Creates the task for messages. Refuses files that the agent cannot read.</summary>
+    /// <param name="agent">The name of an agent with one capability, or of a capability.</param>
+    /// <param name="thread">The name of the conversation, or null for none.</param>
+    public async Task<TaskRequest> CreateRequestAsync(
+        string agent, string? thread, IReadOnlyList<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken)
+    {
+        // Workers and earlier versions would take the messages for their input.
+        var target = ChatTarget.Of(agent, await agents.FindAsync(agent, cancellationToken));
+        var request = target.CreateRequest(new ChatInput(messages, options), thread, !agents.IsWorker(target.Agent) && format.TryUse(Feature.Exchanges));
+
+        // Otherwise a person could type {"$from":"ID"}.
+        request.UsesResults = false;
+        return request;
+    }
+
+    /// <summary>Stores the files of a request, submits it, and adds it to the transcript. A repeated request joins the first one.</summary>
+    public async Task<SubmittedTask> SendAsync(TaskRequest request, CancellationToken cancellationToken)
+    {
+        if (!ChatInput.Is(request.Input)) return await exchanges.Tasks.SubmitAsync(request, cancellationToken);
+
+        request = new TaskRequest(request) { Id = request.Id == "" ? NewTaskId.Create() : request.Id };
+        if (TaskRequestRules.Check(request) is { } wrong) throw new AgentNetException(wrong);
+
+        var (input, messages) = (ChatInput.Read(request.Input.Inline.Memory), new List<ChatMessage>());
+        foreach (var message in input.Messages) messages.Add(await exchanges.Files.StoreAsync(ExchangeServices.OwnerOf(request), message, cancellationToken));
+        input = input with { Messages = messages };
+        request.Input = input.ToPayload();
+
+        var turn = await exchanges.GetLastTurnAsync(cancellationToken);
+        var submitted = await exchanges.Tasks.SubmitAsync(request, cancellationToken);
+
+        // The transcript shows the message while it waits for its turn.
+        if (AgentId.IsConversation(request.Agent))
+            await exchanges.BeginAsync(await exchanges.Tasks.GetAsync(submitted.Id, cancellationToken), input, turn, cancellationToken);
+        return submitted;
+    }
+
+    /// <summary>Returns the answer of a task from its beginning, as it is written.</summary>
+    public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, CancellationToken cancellationToken) =>
+        new ExchangeReader(exchanges, inbox, taskId).ReadAsync(cancellationToken);
+
+    /// <summary>Returns the file that an update refers to.</summary>
+    public async Task<AIContent> OpenAsync(TaskRequest request, HostedFileContent file, CancellationToken cancellationToken) =>
+        await exchanges.Files.FindAsync(ExchangeServices.OwnerOf(request), file.FileId, cancellationToken) ?? (AIContent)file;
+}

@@ -1,0 +1,14 @@
+using AgentNet.Registry;
+
+namespace AgentNet.Exchanges;
+
+internal static class ExchangeHosting
+{
+    public static IServiceCollection AddExchanges(this IServiceCollection services) => services
+        .AddSingleton<AgentLookup>()
+        .AddSingleton<TranscriptStore>()
+        .AddSingleton<MessageFiles>()
+        .AddSingleton<ExchangeServices>()
+        .AddSingleton<ExchangeClient>()
+        .AddSingleton(provider => new TranscriptClient(provider.GetRequiredService<ExchangeServices>()));
+}

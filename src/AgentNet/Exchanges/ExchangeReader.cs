@@ -1,0 +1,152 @@
+using System.Runtime.CompilerServices;
+using AgentNet.Agents;
+using AgentNet.Definitions;
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+using static AgentNet.Exchanges.ExchangeUpdate;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>Follows one answer. Finished messages come from the transcript, and the one that is being written from the events of the task.</summary>
+internal sealed class ExchangeReader(ExchangeServices exchanges, InboxClient inbox, string taskId)
+{
+    private readonly TaskClient _tasks = exchanges.Tasks;
+    private readonly AnswerProgress _answer = new(taskId);
+    private TaskInfo _task = null!;
+    private long _afterTurn;
+    private string? _pause;
+
+    public async IAsyncEnumerable<ExchangeUpdate> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var now = await exchanges.GetLastTurnAsync(cancellationToken);
+        await RefreshAsync(cancellationToken);
+        foreach (var update in await ReadEntriesAsync(from: 0, cancellationToken)) yield return update;
+        if (_task.EndedAt == 0)
+        {
+            var newest = _task.Attempts.LastOrDefault()?.Token;
+            var events = await FollowAsync(now, cancellationToken);
+            var tree = await _tasks.GetTreeAsync(taskId, cancellationToken);
+            foreach (var update in await LookForPauseAsync(cancellationToken)) yield return update;
+            await foreach (var happened in events)
+            {
+                if (!tree.Contains(happened)) continue;
+
+                var isOwn = happened.TaskId == taskId;
+                if (isOwn && happened.Ended is not null) break;
+
+                List<ExchangeUpdate> updates = [];
+                if (isOwn && happened.Part is not null && newest?.IsNewerThan(happened.Token) != true) updates = await ReadPartAsync(happened, cancellationToken);
+                else if (MayChangePause(happened)) updates = await LookForPauseAsync(cancellationToken);
+                foreach (var update in updates) yield return update;
+            }
+
+            await RefreshAsync(cancellationToken);
+            foreach (var update in await ReadEntriesAsync(_answer.Next, cancellationToken)) yield return update;
+        }
+
+        foreach (var update in await EndAsync(cancellationToken)) yield return update;
+    }
+
+    private static bool MayChangePause(TaskEvent happened) =>
+        happened.Slept is not null || happened.Ended is not null || happened.Submitted?.Capability == Question.Capability;
+
+    /// <summary>Returns a failure without the texts that are meant for developers and operators.</summary>
+    private static Problem ForPerson(Problem? problem) => new(problem?.Code ?? Problem.AgentError, problem?.Code switch
+    {
+        "budget-exceeded" => "This answer would take more than is allowed. Ask for less.",
+        "context-exceeded" => "The message is too long. Send a shorter one.",
+        "answer-cut-off" => "The answer was too long. Ask for a shorter one.",
+        "model-refused" => "The assistant could not answer this message. Ask in other words, or without files.",
+        "timed-out" => "The answer took too long. Try again.",
+        _ => "The answer failed. Try again later.",
+    });
+
+    private async Task RefreshAsync(CancellationToken cancellationToken) =>
+        _task = await Retry.WhileUnavailableAsync(() => _tasks.GetAsync(taskId, cancellationToken), cancellationToken);
+
+    /// <summary>Follows the events from the beginning of the message that is being written, if they are still kept.</summary>
+    private async Task<IAsyncEnumerable<TaskEvent>> FollowAsync(long now, CancellationToken cancellationToken)
+    {
+        var isWriting = _task is { State: TaskState.Assigned or TaskState.InProgress, PausedSince: 0 } && _afterTurn > 0;
+        try
+        {
+            return await _tasks.FollowAsync(EventId.EndOf(isWriting ? Math.Min(now, _afterTurn) : now), cancellationToken);
+        }
+        catch (AgentNetException expired) when (expired.Code == "events-expired")
+        {
+            return await _tasks.FollowAsync(EventId.EndOf(now), cancellationToken);
+        }
+    }
+
+    private async Task<List<ExchangeUpdate>> ReadEntriesAsync(int from, CancellationToken cancellationToken)
+    {
+        var entries = await Retry.WhileUnavailableAsync(
+            () => exchanges.Store.ReadAsync(ExchangeServices.OwnerOf(_task.Request), _task.Number, from, cancellationToken), cancellationToken);
+        if (entries.Count > 0) _afterTurn = entries[^1].AfterTurn;
+        return [.. entries.Skip(from == 0 ? 1 : 0).SelectMany(_answer.Add)];
+    }
+
+    private async Task<List<ExchangeUpdate>> ReadPartAsync(TaskEvent happened, CancellationToken cancellationToken)
+    {
+        // The parts of other tasks have no place in a message. Their messages arrive whole.
+        if (!ChatInput.Is(_task.Request.Input) || happened.Part.BodyCase == Payload.BodyOneofCase.None) return [];
+
+        var content = await exchanges.Payloads.Patient.ReadAsync(happened.Part, cancellationToken);
+        if (happened.Part.ContentType != AnswerPart.ContentType)
+        {
+            // An agent without a model publishes plain parts.
+            var offset = happened.PartNumber == 0 ? 0 : _answer.Offset;
+            return content.Span is [(byte)'"', ..] ? _answer.Add(new AnswerPart(_answer.Next, offset, Text: ChatInput.TextOf(content))) : [];
+        }
+
+        var part = JsonSerializer.Deserialize<AnswerPart>(content.Span, AgentJson.Options)!;
+        var stored = part.Index > _answer.Next ? await ReadEntriesAsync(_answer.Next, cancellationToken) : [];
+        return part is { Reasoning: "", Text: "" } ? stored : [.. stored, .. _answer.Add(part)];
+    }
+
+    private async Task<List<ExchangeUpdate>> LookForPauseAsync(CancellationToken cancellationToken)
+    {
+        await RefreshAsync(cancellationToken);
+        if (!await IsPausedAsync(cancellationToken))
+        {
+            _pause = null;
+            return [];
+        }
+
+        var updates = await ReadEntriesAsync(_answer.Next, cancellationToken);
+        var questions = _task.AsksPersonSince == 0 ? [] : await inbox.GetAsync(taskId, cancellationToken);
+        var pause = $"{_answer.Next} {string.Join(' ', questions.Select(question => question.Id))}";
+        if (pause != _pause) updates.Add(new Paused(_answer.OpenCall, questions));
+        _pause = pause;
+        return updates;
+    }
+
+    /// <summary>A task that sleeps until its sub-task ends is not paused while that one works again.</summary>
+    private async Task<bool> IsPausedAsync(CancellationToken cancellationToken)
+    {
+        if (_task.EndedAt > 0 || _task.PausedSince == 0) return false;
+        if (_task.AsksPersonSince > 0 || Sleeps(_task)) return true;
+
+        var below = new FindTasks { BelowIds = { taskId }, States = { TaskState.Pending }, Limit = 100 };
+        return (await _tasks.FindAsync(below, cancellationToken)).Any(Sleeps);
+
+        static bool Sleeps(TaskInfo task) => task is { AsleepSince: > 0, AwaitsQuestion: false };
+    }
+
+    private async Task<List<ExchangeUpdate>> EndAsync(CancellationToken cancellationToken)
+    {
+        var state = ExchangeServices.StateOf(_task);
+        var answer = state == ExchangeState.Completed ? ChatInput.TextOf(await exchanges.Payloads.ReadAsync(_task.Result, cancellationToken)) : "";
+
+        // A worker, or a node of an earlier version, writes no transcript.
+        var updates = state == ExchangeState.Completed && _answer.Next == 1
+            ? _answer.Add(new TranscriptEntry([new ChatMessage(ChatRole.Assistant, answer)]))
+            : _answer.End(keepsDraft: state == ExchangeState.Stopped);
+        var (input, output) = (_task.Usage?.InputTokens ?? 0, _task.Usage?.OutputTokens ?? 0);
+        var usage = new UsageDetails { InputTokenCount = input, OutputTokenCount = output, TotalTokenCount = input + output };
+        updates.Add(new Ended(state, state == ExchangeState.Failed ? ForPerson(_task.Problem) : null, usage, _answer.IsJoined, answer));
+        return updates;
+    }
+}

@@ -1,0 +1,54 @@
+using AgentNet.Agents;
+using AgentNet.Definitions;
+using AgentNet.Messages;
+using AgentNet.Storage;
+using AgentNet.Tasks;
+using AgentNet.Tenants;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>What readers and writers of exchanges share. An exchange is a task, and its entries in the transcript of its conversation.</summary>
+internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files, TaskClient tasks, TurnReader turns, PayloadStore payloads)
+{
+    public TranscriptStore Store => store;
+
+    public MessageFiles Files => files;
+
+    public TaskClient Tasks => tasks;
+
+    public PayloadStore Payloads => payloads;
+
+    /// <summary>Returns what the entries and files of an exchange are stored with: its conversation, or else its task.</summary>
+    public static string OwnerOf(TaskRequest task) =>
+        AgentId.IsConversation(task.Agent) ? Tenant.Current.EnterReceiver(task.Agent) : Tenant.Current.Enter(task.Id);
+
+    /// <summary>The id of a message of an answer. It is known before the message is finished, and is the same in every attempt.</summary>
+    public static string MessageIdOf(string taskId, int index) => $"{taskId}-{index}";
+
+    public static ExchangeState StateOf(TaskInfo? task) => task switch
+    {
+        null or { State: TaskState.Cancelled } => ExchangeState.Stopped,
+        { State: TaskState.Completed } => ExchangeState.Completed,
+        { EndedAt: > 0 } => ExchangeState.Failed,
+        { PausedSince: > 0 } => ExchangeState.Paused,
+        _ => ExchangeState.Running,
+    };
+
+    public async Task<long> GetLastTurnAsync(CancellationToken cancellationToken) => (await turns.GetLastEventIdAsync(cancellationToken)).Turn;
+
+    /// <summary>Adds the input of a task to the transcript, unless it is there. Both the sender and the agent do this, since either may die first.</summary>
+    public async Task<TranscriptEntry> BeginAsync(TaskInfo task, ChatInput input, long afterTurn, CancellationToken cancellationToken)
+    {
+        var first = new TranscriptEntry(input.Messages) { TaskId = Tenant.Current.Enter(task.Request.Id), SentAt = task.SubmittedAt, AfterTurn = afterTurn };
+        await store.BeginAsync(OwnerOf(task.Request), task.Number, first, cancellationToken);
+        return first;
+    }
+
+    /// <summary>Returns the tasks of these exchanges by their positions. Those that have expired are missing.</summary>
+    public async Task<Dictionary<long, TaskInfo>> FindTasksAsync(IEnumerable<TranscriptEntry> firsts, CancellationToken cancellationToken)
+    {
+        var query = new FindTasks { Ids = { firsts.Select(first => first.TaskId!) } };
+        query.Limit = query.Ids.Count;
+        return query.Limit == 0 ? [] : (await tasks.FindAsync(query, cancellationToken)).ToDictionary(task => task.Number);
+    }
+}

@@ -1,0 +1,44 @@
+using AgentNet.Messages;
+using AgentNet.People;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>
+/// What a reader of an answer learns next. An answer consists of steps, one for each answer of the model: <see cref="StepStarted"/>, reasoning and
+/// text in pieces, files, calls, and <see cref="StepFinished"/>. The results of the calls follow before the next step.
+/// </summary>
+internal abstract record ExchangeUpdate
+{
+    /// <param name="MessageId">The id of the step's message in the transcript.</param>
+    public sealed record StepStarted(string MessageId) : ExchangeUpdate;
+
+    public sealed record ReasoningAdded(string Text) : ExchangeUpdate;
+
+    public sealed record TextAdded(string Text) : ExchangeUpdate;
+
+    public sealed record FileAdded(HostedFileContent File) : ExchangeUpdate;
+
+    public sealed record ToolCalled(FunctionCallContent Call) : ExchangeUpdate;
+
+    public sealed record StepFinished : ExchangeUpdate;
+
+    /// <summary>The text and reasoning of the unfinished step no longer count. It may start again, with the same id.</summary>
+    public sealed record StepRetracted : ExchangeUpdate;
+
+    public sealed record ToolReturned(FunctionResultContent Result) : ExchangeUpdate;
+
+    /// <summary>A later message of the person has joined this exchange, between two steps.</summary>
+    public sealed record Steered(ChatMessage Message) : ExchangeUpdate;
+
+    /// <summary>The answer waits for people, a time or a signal, perhaps for days. More updates follow when it continues.</summary>
+    /// <param name="Call">The call that waits, if any.</param>
+    /// <param name="Questions">The open questions that the reader may answer. Those for others are left out.</param>
+    public sealed record Paused(FunctionCallContent? Call, IReadOnlyList<OpenQuestion> Questions) : ExchangeUpdate;
+
+    /// <summary>The last update.</summary>
+    /// <param name="Problem">Why the exchange has failed, in words for the person. It contains no text of an exception.</param>
+    /// <param name="IsJoined">Whether the message has steered an earlier exchange. It has no steps then, and the same answer.</param>
+    /// <param name="Answer">The whole text of a completed exchange.</param>
+    public sealed record Ended(ExchangeState State, Problem? Problem, UsageDetails Usage, bool IsJoined, string Answer) : ExchangeUpdate;
+}

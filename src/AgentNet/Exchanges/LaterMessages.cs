@@ -1,0 +1,73 @@
+using AgentNet.Definitions;
+using AgentNet.Messages;
+using AgentNet.Tenants;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>The messages that arrive in a conversation while its agent answers. They wait as tasks, through whatever door they have come.</summary>
+internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
+{
+    private const int MaxWaiting = 100;
+
+    private readonly ExchangeServices _exchanges = own.Services;
+    private readonly TaskRequest _request = own.Info.Request;
+
+    /// <summary>Cancels the exchange as soon as a later message waits. One that has paused goes on, since a person may have approved its work.</summary>
+    public async Task StopForNextAsync()
+    {
+        if (_request.ParentId != "" || own.Info.WaitedForPerson > 0) return;
+
+        var events = await _exchanges.Tasks.FollowAsync(cancellationToken: own.Ended);
+        if (await TryStopAsync()) return;
+        await foreach (var happened in events)
+            if (happened.Submitted?.Agent == _request.Agent && await TryStopAsync()) return;
+    }
+
+    /// <summary>Returns the waiting messages that can join the exchange, oldest first. None may get more rights by that, or lose its options.</summary>
+    public async Task<List<Steering>> FindAsync(IReadOnlySet<string> taken)
+    {
+        List<Steering> found = [];
+        if (_request.ParentId != "") return found;
+
+        foreach (var task in (await FindWaitingAsync()).Where(task => !taken.Contains(task.Request.Id)))
+        {
+            if (!Equals(task.Request.Only, _request.Only) || !Equals(task.Request.May, _request.May) || task.Request.UsesResults) break;
+
+            var input = await ChatInput.ReadAsync(task.Request.Input, _exchanges.Payloads.Patient, stop);
+            if (input is not { Options: null, ResultSchema: null, Messages: [var message] } || message.Role != ChatRole.User) break;
+            found.Add(new Steering(task.Request.Id, task.Number, task.SubmittedAt, message));
+        }
+
+        return found;
+    }
+
+    /// <summary>Completes the exchange of a message that has joined this one. Its task ends when it has its turn.</summary>
+    public Task JoinAsync(Steering steering) => Retry.WhileUnavailableAsync(
+        async () =>
+        {
+            var first = new TranscriptEntry([steering.Message]) { TaskId = steering.TaskId, SentAt = steering.SentAt };
+            await _exchanges.Store.BeginAsync(own.Owner, steering.Position, first, stop);
+            var last = new TranscriptEntry([]) { IsLast = true, JoinedTo = Tenant.Current.Enter(_request.Id) };
+            await _exchanges.Store.AddAsync(own.Owner, steering.Position, 1, last, stop);
+        },
+        stop);
+
+    private async Task<bool> TryStopAsync()
+    {
+        if (await FindWaitingAsync() is []) return false;
+        if (await _exchanges.Tasks.GetAsync(_request.Id, own.Ended) is { PausedSince: 0, WaitedForPerson: 0 })
+            await _exchanges.Tasks.CancelAsync(new CancelTasks { TaskId = _request.Id, Reason = "A later message has replaced it." }, own.Ended);
+        return true;
+    }
+
+    private async Task<List<TaskInfo>> FindWaitingAsync()
+    {
+        var query = new FindTasks { Agent = own.Owner, Capability = _request.Capability, States = { TaskState.Pending }, Limit = MaxWaiting };
+        var found = await Retry.WhileUnavailableAsync(() => _exchanges.Tasks.AskAsync<TasksFound>(query, stop), stop);
+        return [.. found.Tasks.Where(task => task.Number > own.Info.Number && task is { AttemptCount: 0, AsleepSince: 0, Request.ParentId: "" }).OrderBy(task => task.Number)];
+    }
+
+    /// <summary>A message that joins a running exchange.</summary>
+    public sealed record Steering(string TaskId, long Position, long SentAt, ChatMessage Message);
+}

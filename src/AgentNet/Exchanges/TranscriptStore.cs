@@ -1,0 +1,67 @@
+using System.Globalization;
+using AgentNet.Definitions;
+using AgentNet.Storage;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>
+/// Keeps transcripts as payloads of their conversations, so that they are sealed, backed up and forgotten with them. An exchange outside of a
+/// conversation belongs to its task. The position of an exchange is the number of its task. Entries are only added, and the first writer wins.
+/// </summary>
+internal sealed class TranscriptStore(Database database, PayloadStore payloads)
+{
+    private const string Prefix = "exchange ";
+
+    /// <summary>Whether a payload is a part of a transcript, which the memory of its agent does not refer to.</summary>
+    public static bool Owns(string name) => name.StartsWith(Prefix, StringComparison.Ordinal) || MessageFiles.IsId(name);
+
+    public Task BeginAsync(string owner, long position, TranscriptEntry first, CancellationToken cancellationToken) =>
+        database.WriteAsync([payloads.NoteWrite(owner), Insert(owner, position, 0, first)], cancellationToken);
+
+    /// <summary>Does nothing if the conversation was forgotten meanwhile.</summary>
+    public Task AddAsync(string owner, long position, int index, TranscriptEntry entry, CancellationToken cancellationToken) => database.WriteAsync(
+        [
+            Statement.MustChange($"UPDATE payloads SET owner = owner WHERE owner = {owner} AND hash = {NameOf(position, 0)}"),
+            Insert(owner, position, index, entry),
+        ],
+        cancellationToken);
+
+    /// <summary>Returns the entries of one exchange, from an index on.</summary>
+    public async Task<List<TranscriptEntry>> ReadAsync(string owner, long position, int from, CancellationToken cancellationToken) =>
+        (await ReadAsync(owner, NameOf(position, from), NameOf(position + 1, 0), cancellationToken)).ConvertAll(row => row.Entry);
+
+    /// <summary>Returns the exchanges after a position, oldest first.</summary>
+    public async Task<ILookup<long, TranscriptEntry>> ReadAfterAsync(string owner, long position, CancellationToken cancellationToken) =>
+        Group(await ReadAsync(owner, NameOf(position + 1, 0), NameOf(long.MaxValue, 0), cancellationToken));
+
+    /// <summary>Returns the newest exchanges before a position, oldest first.</summary>
+    public async Task<ILookup<long, TranscriptEntry>> ReadBeforeAsync(string owner, long position, int limit, CancellationToken cancellationToken)
+    {
+        var end = NameOf(position, 0);
+        var firsts = await database.ReadAsync(db => db.ReadListAsync<string>(
+            $"""
+            SELECT hash FROM payloads WHERE owner = {owner} AND hash >= {NameOf(0, 0)} AND hash < {end} AND hash LIKE '%.00000'
+            ORDER BY hash DESC LIMIT {limit}
+            """,
+            cancellationToken));
+        return Group(firsts.Count == 0 ? [] : await ReadAsync(owner, firsts[^1], end, cancellationToken));
+    }
+
+    // The digits have a fixed width, so that names sort alike in every collation.
+    private static string NameOf(long position, int index) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{position:d19}.{index:d5}");
+
+    private static ILookup<long, TranscriptEntry> Group(List<(long Position, TranscriptEntry Entry)> rows) =>
+        rows.ToLookup(row => row.Position, row => row.Entry);
+
+    private Statement Insert(string owner, long position, int index, TranscriptEntry entry) =>
+        payloads.Insert(owner, NameOf(position, index), JsonSerializer.SerializeToUtf8Bytes(entry, ChatInput.Json));
+
+    private async Task<List<(long Position, TranscriptEntry Entry)>> ReadAsync(string owner, string first, string end, CancellationToken cancellationToken)
+    {
+        var rows = await database.ReadAsync(db => db.ReadListAsync<PayloadRow>(
+            $"SELECT hash, content FROM payloads WHERE owner = {owner} AND hash >= {first} AND hash < {end} ORDER BY hash", cancellationToken));
+        return rows.ConvertAll(row => (
+            long.Parse(row.Hash.AsSpan(Prefix.Length, 19), CultureInfo.InvariantCulture),
+            JsonSerializer.Deserialize<TranscriptEntry>(PayloadStore.Open(owner, row.Content), ChatInput.Json)!));
+    }
+}

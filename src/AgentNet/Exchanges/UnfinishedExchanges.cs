@@ -1,0 +1,72 @@
+using AgentNet.Messages;
+using AgentNet.Tenants;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>
+/// The exchanges of a conversation that its session lacks, since only a completed turn stores one. Each turn remembers how far it has read the
+/// transcript, so the next one reads only what is new or was still open.
+/// </summary>
+/// <param name="Ended">Exchanges that were stopped or have failed. They become a part of the session.</param>
+/// <param name="Paused">Exchanges that wait. A model sees them, but they enter the session only when they end.</param>
+internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMessage> Paused)
+{
+    public static async Task<UnfinishedExchanges> ReadAsync(ExchangeWriter own, IReadOnlyList<ConversationTurn> history, CancellationToken stop)
+    {
+        var known = history.LastOrDefault(turn => turn.LastPosition > 0);
+        var (last, wasOpen) = (known?.LastPosition ?? 0, known?.OpenPositions.ToHashSet() ?? []);
+        var all = await own.Services.Store.ReadAfterAsync(own.Owner, wasOpen.Count > 0 ? wasOpen.Min() - 1 : last, stop);
+
+        // A retry repeats what its failed task has done.
+        var handled = history.Select(turn => turn.TaskId).Concat(own.Info.Request.RetryOf.Select(Tenant.Current.Enter)).ToHashSet();
+        var others = all.Where(entries => (entries.Key > last || wasOpen.Contains(entries.Key)) && entries.Key != own.Info.Number)
+            .Where(entries => !handled.Contains(entries.First().TaskId!) && entries.Last().JoinedTo is null)
+            .ToList();
+        var tasks = await own.Services.FindTasksAsync(others.Select(entries => entries.First()), stop);
+
+        var (found, open) = (new UnfinishedExchanges([], []), new List<long>());
+        foreach (var entries in others)
+        {
+            var task = tasks.GetValueOrDefault(entries.Key);
+            var hasAnswer = entries.Count() > 1;
+            if (task is { EndedAt: 0 })
+            {
+                open.Add(entries.Key);
+                if (hasAnswer) found.Paused.AddRange(Close(entries, "This call still waits, and continues by itself. Do not repeat it.", "[This request is still open.]"));
+            }
+            else if (hasAnswer || task?.State == TaskState.Cancelled)
+            {
+                // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
+                var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
+                found.Ended.AddRange(Close(entries, "The answer ended before this call had a result. It may or may not have taken effect.", note));
+            }
+        }
+
+        own.Positions = (all.Select(entries => entries.Key).Append(last).Max(), open);
+        return found;
+    }
+
+    /// <summary>Returns an exchange in the form that models require: each call has a result, and the agent has the last word.</summary>
+    private static List<ChatMessage> Close(IEnumerable<TranscriptEntry> entries, string missingResult, string note)
+    {
+        List<ChatMessage> messages = [.. entries.First().Messages];
+        var open = new List<string>();
+        foreach (var message in entries.Skip(1).SelectMany(entry => entry.Messages))
+        {
+            List<AIContent> contents = [.. message.Contents.Where(content => IsForModel(message.Role, content))];
+            open.AddRange(contents.OfType<FunctionCallContent>().Select(call => call.CallId));
+            contents.RemoveAll(content => content is FunctionResultContent result && !open.Remove(result.CallId));
+            if (contents.Count > 0) messages.Add(new ChatMessage(message.Role, contents));
+        }
+
+        if (open.Count > 0) messages.Add(new ChatMessage(ChatRole.Tool, [.. open.Select(id => new FunctionResultContent(id, missingResult))]));
+        if (messages[^1].Role == ChatRole.Assistant) messages[^1] = new ChatMessage(ChatRole.Assistant, $"{messages[^1].Text}\n\n{note}");
+        else messages.Add(new ChatMessage(ChatRole.Assistant, note));
+        return messages;
+    }
+
+    // Providers refuse reasoning without its signature, and files in other messages than those of the user.
+    private static bool IsForModel(ChatRole role, AIContent content) =>
+        role == ChatRole.User || content is TextContent or FunctionCallContent or FunctionResultContent;
+}

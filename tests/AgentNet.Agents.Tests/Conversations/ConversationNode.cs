@@ -1,0 +1,106 @@
+using AgentNet.Exchanges;
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tasks;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using static AgentNet.Exchanges.ExchangeUpdate;
+
+namespace AgentNet.ReadyAgents.Tests.Conversations;
+
+/// <summary>A node with a support agent in three kinds, which differ in what a new message does: "support", "replacing" and "steered".</summary>
+public sealed class ConversationNode : NodeFixture
+{
+    internal int Refunds;
+
+    internal StagedModel Model { get; } = new();
+
+    /// <summary>The function "wait" returns when this is completed.</summary>
+    internal TaskCompletionSource Gate { get; set; } = new();
+
+    internal TaskClient Tasks => Services.GetRequiredService<TaskClient>();
+
+    internal InboxClient Inbox => Services.GetRequiredService<InboxClient>();
+
+    internal TranscriptClient Transcripts => Services.GetRequiredService<TranscriptClient>();
+
+    internal ExchangeClient Exchanges => Services.GetRequiredService<ExchangeClient>();
+
+    internal static DataContent Picture(int size = 100) => new(Enumerable.Repeat((byte)7, size).ToArray(), "image/png") { Name = "photo.png" };
+
+    internal static string Describe(ExchangeUpdate update) => update switch
+    {
+        TextAdded added => added.Text,
+        ReasoningAdded added => $"thinks {added.Text}",
+        ToolCalled called => $"call {called.Call.Name}",
+        ToolReturned returned => $"result {returned.Result.Result}",
+        FileAdded added => $"file {added.File.Name}",
+        Paused paused => $"paused at {paused.Call?.Name} with {paused.Questions.Count} questions",
+        Ended ended => $"{ended.State} {ended.Problem?.Message}".TrimEnd(),
+        _ => update.GetType().Name,
+    };
+
+    protected override IHost Build()
+    {
+        var builder = TestHost.CreateBuilder(DataFolder);
+        builder.Configuration["AgentNet:Tasks:RetryDelay"] = "00:00:00.05";
+        builder.UseProfile();
+        builder.AddAgentNet(net => net
+            .AddAgent("support", Create, options =>
+            {
+                options.Tools = ["ship", "crash", "escalate"];
+                options.MaxFileSize = 100_000;
+            })
+            .AddAgent("replacing", Create, options => options.OnNewMessage = NewMessageBehavior.Replace)
+            .AddAgent("steered", Create, options => options.OnNewMessage = NewMessageBehavior.Steer)
+            .AddAgent("shipper", "ship", async (string order, TaskContext context) =>
+                $"{order} {await context.WaitForAsync<string>("shipped", order, TimeSpan.FromDays(1))}")
+            .AddAgent("escalator", "escalate", async (string what, TaskContext context) => await context.ApproveAsync(what) ? "granted" : "denied")
+            .AddAgent("crasher", "crash", string (string text) => throw new InvalidOperationException("Password=swordfish"))
+            .AddAgent("echo", "echo", (string text) => text)
+            .AddAgent("sorter", "sort", async (string text, TaskContext context) => (await context.CallAsync<Triage>("support", text)).Urgency));
+        return builder.Build();
+    }
+
+    internal AIAgent Keyed(string name) => Services.GetRequiredKeyedService<AIAgent>(name);
+
+    /// <summary>Sends a message to a conversation such as "support@alice", and returns the id of its task.</summary>
+    internal async Task<string> SendAsync(string conversation, string text, params AIContent[] files)
+    {
+        var (agent, thread) = (conversation.Split('@')[0], conversation.Split('@')[1]);
+        var request = await Exchanges.CreateRequestAsync(agent, thread, [new ChatMessage(ChatRole.User, [new TextContent(text), .. files])], null, default);
+        return (await Exchanges.SendAsync(request, default)).Id;
+    }
+
+    internal async Task<TaskEnded> SayAsync(string conversation, string text, params AIContent[] files) =>
+        await Tasks.WaitAsync(await SendAsync(conversation, text, files));
+
+    /// <summary>Reads an answer from its beginning, up to an update.</summary>
+    internal async Task<List<string>> ReadAsync(string taskId, string until = "the end")
+    {
+        using var time = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        List<string> updates = [];
+        await foreach (var update in Exchanges.FollowAsync(taskId, time.Token))
+        {
+            updates.Add(Describe(update));
+            if (updates[^1].StartsWith(until, StringComparison.Ordinal)) break;
+        }
+
+        return updates;
+    }
+
+    private AIAgent Create(IServiceProvider services) => Model.AsAIAgent(tools:
+    [
+        AIFunctionFactory.Create(Refund, "refund"),
+        new ApprovalRequiredAIFunction(AIFunctionFactory.Create(Refund, "large-refund")),
+        AIFunctionFactory.Create(() => Gate.Task.ContinueWith(_ => "waited", TaskScheduler.Default), "wait"),
+        AIFunctionFactory.Create(() => new DataContent("%PDF"u8.ToArray(), "application/pdf") { Name = "label.pdf" }, "label"),
+        AIFunctionFactory.Create(async (IServiceProvider own) => $"{(await own.GetRequiredService<TaskContext>().GetFilesAsync()).Single().Name} filed", "file"),
+    ]);
+
+    private string Refund() => $"refund {Interlocked.Increment(ref Refunds)}";
+}
+
+internal sealed record Triage(int Urgency);
