@@ -80,6 +80,7 @@ public sealed partial class TestNetwork : IAsyncDisposable
     {
         var request = new TaskRequest { Capability = capability, Input = Payload.FromObject(input) };
         configure?.Invoke(request);
+        await Tasks.AskForAsync(request, typeof(TResult), CancellationToken.None);
         var submitted = await Tasks.SubmitAsync(request);
         await SettleAsync();
         return GetTask<TResult>(submitted.Id);

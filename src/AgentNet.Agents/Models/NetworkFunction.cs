@@ -30,7 +30,7 @@ internal sealed class NetworkFunction(Capability capability, TaskContext context
         catch (Exception failed) when (failed is SubTaskException or AgentNetException)
         {
             // The model may correct its input, or find another way. It may also repeat what it reads to a customer.
-            return $"Error: {(context.Exchange?.PublishesParts == true ? Redact(failed) : failed.Message)}";
+            return $"Error: {(context.Person is not null || context.Exchange?.PublishesParts == true ? Redact(failed) : failed.Message)}";
         }
     }
 

@@ -32,7 +32,7 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
 
         foreach (var task in (await FindWaitingAsync()).Where(task => !taken.Contains(task.Request.Id)))
         {
-            if (!Equals(task.Request.Only, _request.Only) || !Equals(task.Request.May, _request.May) || task.Request.UsesResults) break;
+            if (!HasSameRights(task.Request) || task.Request.UsesResults) break;
 
             var input = await ChatInput.ReadAsync(task.Request.Input, _exchanges.Payloads.Patient, stop);
             if (input is not { Options: null, ResultSchema: null, Messages: [var message] } || message.Role != ChatRole.User) break;
@@ -53,6 +53,8 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
         },
         stop);
 
+    private bool HasSameRights(TaskRequest other) => other.Person == _request.Person && Equals(other.Only, _request.Only) && Equals(other.May, _request.May);
+
     private async Task<bool> TryStopAsync()
     {
         if (await FindWaitingAsync() is []) return false;
@@ -65,7 +67,8 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
     {
         var query = new FindTasks { Agent = own.Owner, Capability = _request.Capability, States = { TaskState.Pending }, Limit = MaxWaiting };
         var found = await Retry.WhileUnavailableAsync(() => _exchanges.Tasks.AskAsync<TasksFound>(query, stop), stop);
-        return [.. found.Tasks.Where(task => task.Number > own.Info.Number && task is { AttemptCount: 0, AsleepSince: 0, Request.ParentId: "" }).OrderBy(task => task.Number)];
+        var waiting = found.Tasks.Where(task => task.Number > own.Info.Number && task is { AttemptCount: 0, AsleepSince: 0, Request.ParentId: "" });
+        return [.. waiting.OrderBy(task => task.Number)];
     }
 
     /// <summary>A message that joins a running exchange.</summary>

@@ -39,7 +39,7 @@ public sealed class TranscriptClient
 
     private static Exchange Describe(long position, List<TranscriptEntry> entries, ExchangeState state)
     {
-        var taskId = Tenant.Current.Leave(entries[0].TaskId!);
+        var taskId = Tenant.Current.LeaveId(entries[0].TaskId!);
         var answer = new List<ChatMessage>();
         for (var index = 1; index < entries.Count; index++)
         {

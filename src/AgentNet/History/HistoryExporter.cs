@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
@@ -15,7 +16,7 @@ internal sealed class HistoryExporter(TaskClient tasks, HistoryStore histories, 
         var task = await tasks.GetAsync(taskId, cancellationToken);
         var id = Tenant.Current.Enter(taskId);
         var stored = await histories.ReadAsync(id, cancellationToken);
-        if (stored.NextRow == 0 || task.Request is { Capability: RunWorkflow.Capability } or { Input.ContentType: not "" })
+        if (stored.NextRow == 0 || task.Request is { Capability: RunWorkflow.Capability } or { Input.ContentType: not ("" or ChatInput.ContentType) })
         {
             throw new AgentNetException(
                 "invalid-request", $"Task '{taskId}' has no history that a test could replay. Export a sleeping task of an agent in .NET, not a workflow.");
@@ -34,6 +35,9 @@ internal sealed class HistoryExporter(TaskClient tasks, HistoryStore histories, 
         foreach (var (name, small) in stored.Values.Where(value => !value.Key.StartsWith("signal ", StringComparison.Ordinal)))
             if ((small ?? await payloads.FindAsync(id, name, cancellationToken)) is { } content) values[name] = JsonElement.Parse(content);
 
+        var input = await tasks.Inputs.ReadAsync(task.Request, cancellationToken);
+        if (ChatInput.Is(task.Request.Input)) input = ChatInput.Read(input).ToInput(await tasks.FindInputSchemaAsync(task.Request.Capability, cancellationToken));
+
         var file = new HistoryFile(
             HistoryFile.NewestFormat,
             id,
@@ -41,7 +45,7 @@ internal sealed class HistoryExporter(TaskClient tasks, HistoryStore histories, 
             AgentId.IsConversation(task.Request.Agent) ? task.Request.Agent : "",
             [.. task.Labels],
             task.AsleepSince > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(task.AsleepSince) : clock.GetUtcNow(),
-            JsonElement.Parse((await tasks.Inputs.ReadAsync(task.Request, cancellationToken)).Span),
+            JsonElement.Parse(input.Span),
             values,
             JsonElement.Parse(JsonFormatter.Default.Format(row)));
         return JsonSerializer.Serialize(file, HistoryFile.Options);

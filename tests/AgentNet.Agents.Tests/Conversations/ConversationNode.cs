@@ -95,6 +95,8 @@ public sealed class ConversationNode : NodeFixture
     [
         AIFunctionFactory.Create(Refund, "refund"),
         new ApprovalRequiredAIFunction(AIFunctionFactory.Create(Refund, "large-refund")),
+        AIFunctionFactory.Create(Refund, "staff-refund").ApprovedBy(Addressee.Role("staff")),
+        AIFunctionFactory.Create((IServiceProvider own) => own.GetRequiredService<TaskContext>().Person, "own-address").ApprovedBy(Addressee.Person),
         AIFunctionFactory.Create(() => Gate.Task.ContinueWith(_ => "waited", TaskScheduler.Default), "wait"),
         AIFunctionFactory.Create(() => new DataContent("%PDF"u8.ToArray(), "application/pdf") { Name = "label.pdf" }, "label"),
         AIFunctionFactory.Create(async (IServiceProvider own) => $"{(await own.GetRequiredService<TaskContext>().GetFilesAsync()).Single().Name} filed", "file"),

@@ -23,6 +23,7 @@ public sealed class CodeTests
     [InlineData("docs/messages.md")]
     [InlineData("docs/model-agents.md")]
     [InlineData("docs/calls.md")]
+    [InlineData("docs/conversations.md")]
     [InlineData("docs/existing-app.md")]
     [InlineData("docs/models.md")]
     [InlineData("docs/outbox.md")]
@@ -42,6 +43,7 @@ public sealed class CodeTests
             var isMethod = code.StartsWith('[');
             var program = isMethod ? $"class Reporter {{ {code} }}"
                 : code.Contains("CreateBuilder") ? code
+                : !code.Contains("builder.") && code.IndexOf("app.", StringComparison.Ordinal) is >= 0 and var at ? code.Insert(at, "WebApplication app = null!; ")
                 : code.Replace("builder.", "var builder = WebApplication.CreateBuilder(); IChatClient model = null!, chatClient = null!; builder.");
             var compilation = CSharpCompilation.Create(
                 "page", [CSharpSyntaxTree.ParseText(Usings), CSharpSyntaxTree.ParseText(program)], References,

@@ -1,0 +1,79 @@
+using AgentNet.Exchanges;
+using AgentNet.People;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ReadyAgents.Tests.Conversations;
+
+public sealed class CustomerTests(ConversationNode node) : IClassFixture<ConversationNode>
+{
+    private readonly StagedModel _model = node.Model;
+
+    [Fact]
+    public async Task A_customer_reads_only_their_own_transcript_files_and_answers()
+    {
+        _model.Answer("A lamp.");
+        string task, file;
+        using (CurrentPerson.Use("alice"))
+        {
+            task = await node.SendAsync("support@first", "Look.", ConversationNode.Picture());
+            (await node.ReadAsync(task)).ShouldBe(["StepStarted", "A lamp.", "StepFinished", "Completed"]);
+            var exchange = (await node.Transcripts.GetAsync("support@first")).Single();
+            (exchange.TaskId, exchange.Answer.Single().MessageId).ShouldBe((task, $"{task}-1"));
+            file = exchange.Input.Single().Contents.OfType<HostedFileContent>().Single().FileId;
+            _model.LastRequest.ShouldBe(["user: Look. + image/png of 100"]);
+        }
+
+        using var bob = CurrentPerson.Use("bob");
+
+        (await node.Transcripts.GetAsync("support@first")).ShouldBeEmpty();
+        (await Should.ThrowAsync<AgentNetException>(node.Transcripts.GetFileAsync("support@first", file))).Code.ShouldBe("unknown-file");
+        (await Should.ThrowAsync<AgentNetException>(node.ReadAsync(task))).Code.ShouldBe("unknown-task");
+    }
+
+    [Theory]
+    [InlineData("large-refund", 0, 0)]
+    [InlineData("staff-refund", 0, 1)]
+    [InlineData("own-address", 1, 0)]
+    public async Task An_approval_goes_only_to_its_addressee(string function, int ofCustomer, int ofStaff)
+    {
+        _model.Answer(_model.Call(function));
+        using (CurrentPerson.Use("carol"))
+        {
+            var task = await node.SendAsync($"support@{function}", "Please.");
+            (await node.ReadAsync(task, until: "paused"))[^1].ShouldBe($"paused at {function} with {ofCustomer} questions");
+            (await node.Transcripts.GetAsync($"support@{function}")).Single().State.ShouldBe(ExchangeState.Paused);
+            using (CurrentPerson.Use("sam", "staff")) (await node.Inbox.GetAsync()).Count.ShouldBe(ofStaff);
+            await node.Tasks.CancelAsync(new() { TaskId = task });
+        }
+    }
+
+    [Fact]
+    public async Task A_function_knows_who_has_asked()
+    {
+        using var dave = CurrentPerson.Use("dave");
+        _model.Answer(_model.Call("own-address")).Answer("Done.");
+        var task = await node.SendAsync("support@who", "Where do I live?");
+        await node.ReadAsync(task, until: "paused");
+
+        await node.Inbox.AnswerAsync((await node.Inbox.GetAsync()).Single().Id, "yes");
+
+        (await node.ReadAsync(task)).ShouldContain("result dave");
+    }
+
+    [Fact]
+    public async Task A_later_message_of_a_customer_steers_or_replaces()
+    {
+        using var erin = CurrentPerson.Use("erin");
+        node.Gate = new TaskCompletionSource();
+        _model.Answer(_model.Call("wait")).Answer("Both.").Answer("Berlin", StagedModel.Never).Answer("Paris.");
+
+        await node.ReadAsync(await node.SendAsync("steered@trip", "Book it."), until: "StepFinished");
+        var steering = await node.SendAsync("steered@trip", "With breakfast.");
+        node.Gate.SetResult();
+        (await node.ReadAsync(steering)).ShouldBe(["Completed"]);
+        await node.ReadAsync(await node.SendAsync("replacing@trip", "To Berlin."), until: "Berlin");
+        await node.SayAsync("replacing@trip", "No, Paris.");
+
+        (await node.Transcripts.GetAsync("replacing@trip")).Select(one => one.State).ShouldBe([ExchangeState.Stopped, ExchangeState.Completed]);
+    }
+}
