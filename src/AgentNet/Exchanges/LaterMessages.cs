@@ -1,5 +1,6 @@
 using AgentNet.Definitions;
 using AgentNet.Messages;
+using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
@@ -18,6 +19,8 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
     {
         if (_request.ParentId != "" || own.Info.WaitedForPerson > 0) return;
 
+        // The agent works meanwhile, so a test network must not take this for its wait.
+        WaitObserver.Current = null;
         var events = await _exchanges.Tasks.FollowAsync(cancellationToken: own.Ended);
         if (await TryStopAsync()) return;
         await foreach (var happened in events)
