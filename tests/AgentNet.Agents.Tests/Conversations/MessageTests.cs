@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Exchanges;
 using AgentNet.Storage;
+using AgentNet.Tenants;
 using LinqToDB;
 using LinqToDB.Async;
 using Microsoft.Agents.AI;
@@ -67,7 +68,7 @@ public sealed class MessageTests : IClassFixture<ConversationNode>
 
         _model.LastRequest.Count(message => message.Contains("image/png of 90000")).ShouldBe(2);
         var rows = await _node.Services.GetRequiredService<Database>().ReadAsync(db => db.GetTable<PayloadRow>().ToListAsync());
-        rows.Count(row => row.Content.Length > 90_000).ShouldBe(1);
+        rows.Count(row => row.Owner == Tenant.Current.EnterAgent("support@once") && row.Content.Length > 90_000).ShouldBe(1);
         var file = (await _node.Transcripts.GetAsync("support@once"))[0].Input[0].Contents.OfType<HostedFileContent>().Single();
         (await _node.Transcripts.GetFileAsync("support@once", file.FileId)).ShouldSatisfyAllConditions(
             read => read.Data.Length.ShouldBe(90_000), read => read.Name.ShouldBe("photo.png"), read => read.MediaType.ShouldBe("image/png"));
@@ -161,7 +162,7 @@ public sealed class MessageTests : IClassFixture<ConversationNode>
 
         await _node.RestartAsync();
         var newest = await _node.Transcripts.GetAsync("support@pages", limit: 2);
-        await _node.Services.GetRequiredService<ConversationStore>().DeleteTasksAsync(Tenants.Tenant.Current.EnterAgent("support@pages"), default);
+        await _node.Services.GetRequiredService<ConversationStore>().DeleteTasksAsync(Tenant.Current.EnterAgent("support@pages"), default);
         var oldest = await _node.Transcripts.GetAsync("support@pages", before: newest[0].Position, limit: 2);
 
         oldest.Concat(newest).Select(exchange => $"{exchange.Input[0].Text}: {exchange.Answer[0].Text}, {exchange.State}")
