@@ -43,7 +43,7 @@ public sealed class ProblemFilter : IEndpointFilter
 
     internal static IResult Answer(Problem problem) => new Refusal(problem);
 
-    private static IResult ToDetails(Problem problem)
+    internal static IResult ToDetails(Problem problem)
     {
         var known = ProblemCatalog.Find(problem.Code);
         return Results.Problem(
@@ -59,9 +59,10 @@ public sealed class ProblemFilter : IEndpointFilter
         public Task ExecuteAsync(HttpContext http)
         {
             RequestAudit.Record(http, problem.Code);
-            if (ProblemCatalog.Find(problem.Code)?.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden)
+            var status = ProblemCatalog.Find(problem.Code)?.Status ?? StatusCodes.Status500InternalServerError;
+            if (status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden)
                 http.RequestServices.GetRequiredService<ClientRefusals>().Count(http.User);
-            return ToDetails(problem).ExecuteAsync(http);
+            return (http.GetEndpoint()?.Metadata.GetMetadata<ProblemFormat>()?.Answer(http, problem, status) ?? ToDetails(problem)).ExecuteAsync(http);
         }
     }
 }

@@ -1,13 +1,20 @@
 using Conformance;
 using Conformance.A2A;
+using Conformance.Chats;
 using Conformance.Commands;
 using Conformance.Mcp;
 using Conformance.Models;
 using Conformance.OpenApi;
 
 // Checks a node against the rules of the protocols that it speaks, also with their official JavaScript clients, and what commands print. With the
-// argument "commands" or "models", it checks only the rules for commands or for language models, which need no packages.
+// argument "commands" or "models", it checks only the rules for commands or for language models, which need no packages. With "chats",
+// it checks only MapAgentChat.
+if (args is [ChatRules.AgentArgument, var url, var gates]) return await ChatRules.RunAgentAsync(url, gates);
+
 var report = new Report();
+if (args is [] or ["chats"]) await ChatRules.CheckAsync(report);
+if (args is ["chats"]) return report.End();
+
 if (args is not ["models"]) await CommandRules.CheckAsync(report);
 if (args is ["commands"]) return report.End();
 

@@ -1,3 +1,5 @@
+using AgentNet.Messages;
+
 namespace AgentNet;
 
 /// <summary>The limits of a task together with all its sub-tasks. A limit that is not set, or is 0, does not apply.</summary>
@@ -17,4 +19,7 @@ public sealed record BudgetLimits
 
     /// <summary>Whether to ask a person for more when the budget is used up. Otherwise the task ends with what it has.</summary>
     public bool AskPerson { get; init; }
+
+    internal Budget ToMessage() =>
+        new() { Tokens = Tokens ?? 0, Cost = Cost ?? 0, Time = Duration.ToMilliseconds(Time) ?? 0, Depth = Depth ?? 0, AsksPerson = AskPerson };
 }

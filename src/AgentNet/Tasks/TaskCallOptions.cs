@@ -90,13 +90,6 @@ public sealed class TaskCallOptions
         request.OnFailedDependency = OnDependencyFailure ?? DependencyPolicy.Fail;
         request.Labels.Add(Labels?.Select(label => $"{label.Key}={label.Value}") ?? []);
         request.Only = CapabilityList.Of(Only);
-        request.Budget = Budget is null ? null : new Budget
-        {
-            Tokens = Budget.Tokens ?? 0,
-            Cost = Budget.Cost ?? 0,
-            Time = Duration.ToMilliseconds(Budget.Time) ?? 0,
-            Depth = Budget.Depth ?? 0,
-            AsksPerson = Budget.AskPerson,
-        };
+        request.Budget = Budget?.ToMessage();
     }
 }

@@ -1,0 +1,106 @@
+using AgentNet.Exchanges;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>Reads a run of AG-UI: a new message, answers to interrupts, or a repeated request that resumes an answer.</summary>
+internal static class AgUiEndpoint
+{
+    private const int MaxRunIdLength = 200;
+
+    public static void MapAgUi(this ChatRoutes routes) => routes.Map("POST", "/ag-ui", RunAsync, Refuse);
+
+    /// <summary>Resumes an answer for a client that has sent no history.</summary>
+    public static IResult Resume(ChatThread thread, Exchange exchange)
+    {
+        var run = thread.Follow(exchange);
+        var message = JsonSerializer.SerializeToElement(AgUiMessages.InputOf(thread.Show(exchange).Message!), GatewayJson.Options);
+        return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, exchange.TaskId, [message]));
+    }
+
+    // The client parses the body of an error only if its type is exactly application/json.
+    private static IResult Refuse(HttpContext http, Problem problem, int status) => GatewayJson.Answer(new { problem.Code, problem.Message }, status);
+
+    private static async Task<IResult> RunAsync(ChatRequest request)
+    {
+        var body = await request.ReadBodyAsync();
+        var thread = new ChatThread(request, body.Text("threadId"));
+        if (body.Text("runId") is not { Length: > 0 and <= MaxRunIdLength } runId)
+            throw new AgentNetException("invalid-request", $"The request needs a runId of 1 to {MaxRunIdLength} characters.");
+
+        var history = body.Items("messages");
+        var resume = body.Items("resume");
+        var last = history.LastOrDefault(message => message.Text("role") == "user");
+        var isNew = history is [.., var final] && final.Text("role") == "user" && await thread.FindAsync(thread.ExchangeIdOf(final.Text("id"))) is null;
+
+        var run = await AnswerAsync(thread, resume, stopsIfCancelled: !isNew);
+        if (body.Field("forwardedProps").Text("exchange") is { } named) run = thread.Continue(await thread.GetAsync(named));
+        else if (isNew) run = await thread.SendAsync(Read(last, request.Options));
+        else if (run is null && last.ValueKind == JsonValueKind.Undefined) throw NewMessage.Missing();
+        run ??= thread.Continue(await thread.FindRepeatedAsync(last.Text("id"), TextOf(last)) ?? throw NewMessage.Missing());
+        return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, runId, history));
+    }
+
+    /// <summary>Answers interrupts. The client must cancel them to send a new message, so they stay open in that case.</summary>
+    private static async Task<AnswerRun?> AnswerAsync(ChatThread thread, List<JsonElement> resume, bool stopsIfCancelled)
+    {
+        var answers = resume.Where(entry => entry.Text("status") != "cancelled")
+            .Select(entry => (Question: entry.Text("interruptId"), Text: AnswerOf(entry))).ToList();
+        if (answers.Count > 0) return await thread.AnswerAsync(answers);
+        if (resume.Count == 0 || !stopsIfCancelled) return null;
+
+        var (exchange, isOpen) = await thread.FindQuestionAsync(resume[0].Text("interruptId"));
+        if (isOpen) await thread.StopAsync(exchange);
+        return thread.Continue(exchange);
+    }
+
+    private static string AnswerOf(JsonElement entry)
+    {
+        var payload = entry.Field("payload");
+        var answer = (payload.Flag("approved") ?? payload.AsFlag()) is { } approved
+            ? ChatThread.AnswerOf(approved)
+            : payload.Text("answer") ?? payload.AsText();
+        return entry.Text("status") == "resolved" && answer is not null
+            ? answer
+            : throw new AgentNetException(
+                "invalid-request", """An interrupt is 'cancelled', or 'resolved' with a payload such as { "approved": true } or { "answer": "..." }.""");
+    }
+
+    private static string TextOf(JsonElement message) =>
+        message.Text("content") ?? string.Concat(message.Items("content").Where(part => part.Text("type") == "text").Select(part => part.Text("text")));
+
+    private static ChatMessage Read(JsonElement message, AgentChatOptions options)
+    {
+        var read = new NewMessage(options);
+        if (message.Text("content") is { } text) read.AddText(text);
+        foreach (var part in message.Items("content"))
+        {
+            var source = part.Field("source");
+            var name = part.Field("metadata").Text("filename") ?? part.Text("filename");
+            switch (part.Text("type"), source.Text("type"))
+            {
+                case ("text", _):
+                    read.AddText(part.Text("text"));
+                    break;
+                case ("image" or "audio" or "video" or "document", "data"):
+                    read.AddBase64(source.Text("value"), source.Text("mimeType"), name);
+                    break;
+                case ("image" or "audio" or "video" or "document", _):
+                    read.AddDataUrl(source.Text("value"), source.Text("mimeType"), name);
+                    break;
+
+                // Clients before version 1.0.
+                case ("binary", _) when part.Text("data") is { } data:
+                    read.AddBase64(data, part.Text("mimeType"), name);
+                    break;
+                case ("binary", _):
+                    read.AddDataUrl(part.Text("url"), part.Text("mimeType"), name);
+                    break;
+                default:
+                    throw NewMessage.UnknownPart();
+            }
+        }
+
+        return read.Build(message.Text("id")!);
+    }
+}

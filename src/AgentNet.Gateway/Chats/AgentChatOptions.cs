@@ -1,0 +1,32 @@
+namespace AgentNet;
+
+/// <summary>The options of <c>MapAgentChat</c>.</summary>
+public sealed class AgentChatOptions
+{
+    /// <summary>The limits of the answer to each message. The budget of a token applies too.</summary>
+    public BudgetLimits? Budget { get; set; }
+
+    /// <summary>Whether people see the reasoning of the model.</summary>
+    public bool ShowReasoning { get; set; } = true;
+
+    /// <summary>Whether people see the calls of tools, with their arguments and results.</summary>
+    public bool ShowToolCalls { get; set; } = true;
+
+    /// <summary>The major version of the npm package "ai" that the page uses: 6 or 7. Version 6 cannot take text back.</summary>
+    public int AiSdkVersion { get; set; } = 7;
+
+    /// <summary>The maximum number of characters of a message.</summary>
+    public int MaxTextLength { get; set; } = 32_000;
+
+    /// <summary>The maximum number of bytes of a request. Most clients send their whole history, with its files.</summary>
+    public int MaxRequestSize { get; set; } = 30_000_000;
+
+    internal void Validate()
+    {
+        if (AiSdkVersion is not (6 or 7)) throw new ArgumentException($"AiSdkVersion is {AiSdkVersion}. Use 6 or 7.");
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxTextLength);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxRequestSize);
+        if (Budget is { } budget && (budget.Tokens < 0 || budget.Cost < 0 || budget.Depth < 0 || budget.Time < TimeSpan.Zero))
+            throw new ArgumentException("A part of Budget is negative. Leave out limits that you do not need.");
+    }
+}

@@ -1,0 +1,93 @@
+using AgentNet.Exchanges;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>The two routes of the AI SDK's DefaultChatTransport.</summary>
+internal static class AiSdkEndpoints
+{
+    public static void MapAiSdk(this ChatRoutes routes)
+    {
+        routes.Map("POST", "/ai-sdk", SendAsync, Refuse);
+        routes.Map("GET", "/ai-sdk/{thread}/stream", ResumeAsync, Refuse);
+    }
+
+    public static IResult Stream(ChatRequest request, AnswerRun run, Dictionary<string, bool>? decisions = null)
+    {
+        request.Http.Response.Headers["x-vercel-ai-ui-message-stream"] = "v1";
+        return new AnswerStream(run, new AiSdkEncoder(run.View, request.Options.AiSdkVersion, decisions ?? []));
+    }
+
+    // The client uses the body as the message of its error.
+    private static IResult Refuse(HttpContext http, Problem problem, int status)
+    {
+        http.Response.Headers["AgentNet-Error"] = problem.Code;
+        return Results.Text(problem.Message, "text/plain; charset=utf-8", statusCode: status);
+    }
+
+    private static async Task<IResult> SendAsync(ChatRequest request)
+    {
+        var body = await request.ReadBodyAsync();
+        var thread = new ChatThread(request, body.Text("id"));
+
+        // Pages that send only the new message call it "message".
+        var messages = body.Field("message") is { ValueKind: JsonValueKind.Object } only ? [only] : body.Items("messages");
+        var isRegenerated = body.Text("trigger") == "regenerate-message";
+        var named = isRegenerated || body.Text("messageId") is not { } id ? -1 : messages.FindLastIndex(message => message.Text("id") == id);
+        var last = named >= 0 ? messages[named] : messages.LastOrDefault();
+        if (last.Text("role") == "assistant") return await ApproveAsync(request, thread, last);
+        if (last.Text("role") != "user") throw NewMessage.Missing();
+
+        var text = string.Concat(last.Items("parts").Where(part => part.Text("type") == "text").Select(part => part.Text("text")));
+        var messageId = NewMessage.CheckId(last.Text("id"));
+        while (await thread.FindRepeatedAsync(messageId, text) is { } known)
+        {
+            if (!isRegenerated || known.State is not (ExchangeState.Failed or ExchangeState.Stopped)) return Stream(request, thread.Follow(known));
+
+            // The transcript keeps the failed exchange, so the retry is another message.
+            messageId = $"after-{known.TaskId}";
+        }
+
+        return Stream(request, await thread.SendAsync(Read(last, messageId, request.Options)));
+    }
+
+    private static async Task<IResult> ApproveAsync(ChatRequest request, ChatThread thread, JsonElement message)
+    {
+        var parts = message.Items("parts");
+        var responded = parts.FindAll(part => part.Text("state") == "approval-responded" && part.Field("approval").Flag("approved") is not null);
+        if (responded.Count == 0) throw NewMessage.Missing();
+
+        var run = await thread.AnswerAsync([.. responded.Select(part => (part.Field("approval").Text("id"), ChatThread.AnswerOf(IsApproved(part))))]);
+
+        // The client adds the stream to the message that it has.
+        run.KnownSteps = parts.Count(part => part.Text("type") == "step-start");
+        return Stream(request, run, responded.DistinctBy(CallIdOf).ToDictionary(CallIdOf, IsApproved));
+
+        static string CallIdOf(JsonElement part) => part.Text("toolCallId") ?? "";
+        static bool IsApproved(JsonElement part) => part.Field("approval").Flag("approved") == true;
+    }
+
+    private static async Task<IResult> ResumeAsync(ChatRequest request)
+    {
+        var thread = new ChatThread(request, request.PathValue("thread"));
+        var recent = await thread.ReadAsync();
+
+        // Messages are answered in order, so the oldest running exchange is the one that writes now.
+        var open = recent.FirstOrDefault(exchange => exchange.State == ExchangeState.Running)
+            ?? recent.LastOrDefault(exchange => exchange.State == ExchangeState.Paused);
+        return open is null ? Results.NoContent() : Stream(request, thread.Follow(open));
+    }
+
+    private static ChatMessage Read(JsonElement message, string id, AgentChatOptions options)
+    {
+        var read = new NewMessage(options);
+        foreach (var part in message.Items("parts"))
+        {
+            if (part.Text("type") == "text") read.AddText(part.Text("text"));
+            else if (part.Text("type") == "file") read.AddDataUrl(part.Text("url"), part.Text("mediaType"), part.Text("filename"));
+            else throw NewMessage.UnknownPart();
+        }
+
+        return read.Build(id);
+    }
+}

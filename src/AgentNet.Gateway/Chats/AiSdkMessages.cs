@@ -1,0 +1,54 @@
+using AgentNet.Exchanges;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>Writes exchanges as UI messages of Vercel's AI SDK. The message of the assistant has the id of its exchange.</summary>
+internal static class AiSdkMessages
+{
+    public const string NoResult = "The answer has ended before this call.";
+
+    public static IEnumerable<object> Of(ExchangeView exchange)
+    {
+        var message = exchange.Message!;
+        object[] text = message.Text == "" ? [] : [new { type = "text", message.Text }];
+        yield return new { message.Id, role = "user", parts = message.Files.Select(PartOf).Concat(text) };
+
+        var parts = exchange.Steps.SelectMany(step => PartsOf(exchange, step)).Concat(exchange.Questions.Except(ApprovalsOf(exchange)).Select(PartOf));
+        yield return new { exchange.Id, role = "assistant", metadata = MetadataOf(exchange), parts };
+    }
+
+    public static object MetadataOf(ExchangeView exchange) => new { exchange.State, exchange.Questions };
+
+    /// <summary>Returns the questions that the client can show as the approval of a call, which has only one at a time.</summary>
+    public static IEnumerable<QuestionView> ApprovalsOf(ExchangeView exchange) =>
+        exchange.Questions.Where(question => question is { IsApproval: true, CallId: not null }).DistinctBy(question => question.CallId);
+
+    public static object PartOf(QuestionView question) => new { type = "data-question", question.Id, data = question };
+
+    public static object PartOf(FileView file) => new { type = "file", file.Url, file.MediaType, filename = file.Name };
+
+    private static IEnumerable<object> PartsOf(ExchangeView exchange, StepView step)
+    {
+        yield return new { type = "step-start" };
+        if (step.Reasoning != "") yield return new { type = "reasoning", text = step.Reasoning, state = "done" };
+        if (step.Text != "") yield return new { type = "text", step.Text, state = "done" };
+        foreach (var file in step.Files) yield return PartOf(file);
+        foreach (var call in step.Calls)
+        {
+            var approval = ApprovalsOf(exchange).FirstOrDefault(question => question.CallId == call.Id);
+            var isLost = call.Result is null && exchange.State is not (ExchangeState.Running or ExchangeState.Paused);
+            yield return new
+            {
+                type = "dynamic-tool",
+                toolCallId = call.Id,
+                toolName = call.Name,
+                state = call.Result is not null ? "output-available" : isLost ? "output-error" : approval is null ? "input-available" : "approval-requested",
+                input = call.Arguments,
+                output = call.Result,
+                errorText = isLost ? NoResult : null,
+                providerExecuted = true,
+                approval = approval is null ? null : new { approval.Id, requestReason = approval.Text },
+            };
+        }
+    }
+}

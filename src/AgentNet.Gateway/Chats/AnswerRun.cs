@@ -1,0 +1,100 @@
+using System.Runtime.CompilerServices;
+using AgentNet.Exchanges;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>The part of an answer that one response contains: from a step until the answer pauses or ends.</summary>
+internal sealed class AnswerRun(ExchangeView view, Func<CancellationToken, IAsyncEnumerable<ExchangeUpdate>> follow)
+{
+    private static readonly TimeSpan WakeTimeout = TimeSpan.FromSeconds(3);
+
+    public ExchangeView View => view;
+
+    /// <summary>The number of steps that the client has already. They go into the view, but not to the encoder.</summary>
+    public int KnownSteps { get; set; }
+
+    /// <summary>The questions that this request has answered. The task needs a moment to wake from its pause.</summary>
+    public IReadOnlyCollection<string> Answered { get; set; } = [];
+
+    public static Problem ProblemOf(ExchangeUpdate.Ended failed) => failed.Problem ?? new Problem("internal-error", "The agent could not answer.");
+
+    public async IAsyncEnumerable<object> EncodeAsync(IAnswerEncoder encoder, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var appendOnly = encoder.CanRetract ? null : new AppendOnlyAnswer();
+        await using var updates = ReadAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
+        var last = await SkipKnownStepsAsync(updates);
+        foreach (var first in encoder.Begin()) yield return first;
+
+        while (last is not null || await updates.MoveNextAsync())
+        {
+            var read = last ?? updates.Current;
+            last = null;
+            foreach (var update in WithAnswer(read, encoder).SelectMany(one => appendOnly?.Convert(one) ?? [one]))
+            {
+                view.Apply(update);
+                var events = update is ExchangeUpdate.Ended { State: ExchangeState.Failed } failed ? encoder.Fail(ProblemOf(failed)) : encoder.Encode(update);
+                foreach (var encoded in events) yield return encoded;
+            }
+        }
+    }
+
+    /// <summary>Reads the updates that the person may see, until the end or a pause.</summary>
+    public async IAsyncEnumerable<ExchangeUpdate> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var waking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await using var updates = follow(waking.Token).GetAsyncEnumerator(waking.Token);
+        ExchangeUpdate.Paused? pause = null;
+        var isWaking = Answered.Count > 0;
+        while (await MoveNextAsync())
+        {
+            if (updates.Current is ExchangeUpdate.Paused paused)
+            {
+                pause = paused with { Questions = [.. paused.Questions.Where(question => !Answered.Contains(question.Id))] };
+                if (!isWaking || pause.Questions.Count > 0) break;
+
+                waking.CancelAfter(WakeTimeout);
+                continue;
+            }
+
+            if (pause is not null)
+            {
+                waking.CancelAfter(Timeout.InfiniteTimeSpan);
+                isWaking = false;
+                pause = null;
+            }
+
+            if (view.IsShown(updates.Current)) yield return updates.Current;
+        }
+
+        if (pause is not null) yield return pause;
+
+        async Task<bool> MoveNextAsync()
+        {
+            try
+            {
+                return await updates.MoveNextAsync();
+            }
+            catch (OperationCanceledException) when (pause is not null && !cancellationToken.IsCancellationRequested)
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <summary>Returns the last update if the answer has fewer steps than the client says.</summary>
+    private async Task<ExchangeUpdate?> SkipKnownStepsAsync(IAsyncEnumerator<ExchangeUpdate> updates)
+    {
+        while (view.FinishedSteps < KnownSteps && await updates.MoveNextAsync())
+        {
+            if (updates.Current is ExchangeUpdate.Paused or ExchangeUpdate.Ended) return updates.Current;
+            view.Apply(updates.Current);
+        }
+
+        return null;
+    }
+
+    private IEnumerable<ExchangeUpdate> WithAnswer(ExchangeUpdate update, IAnswerEncoder encoder) =>
+        update is ExchangeUpdate.Ended { IsJoined: true, Answer: not "" } joined && encoder.RepeatsJoinedAnswer
+            ? [new ExchangeUpdate.StepStarted(view.Id), new ExchangeUpdate.TextAdded(joined.Answer), new ExchangeUpdate.StepFinished(), update]
+            : [update];
+}

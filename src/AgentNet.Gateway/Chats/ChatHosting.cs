@@ -1,0 +1,65 @@
+using AgentNet.Exchanges;
+using AgentNet.Gateway;
+using AgentNet.Gateway.Chats;
+using AgentNet.Gateway.People;
+using Microsoft.Extensions.Logging;
+
+namespace AgentNet;
+
+/// <summary>Serves an agent to the people who use an application.</summary>
+public static class ChatHosting
+{
+    /// <summary>
+    /// Maps a chat with an agent: AG-UI at PREFIX/ag-ui, the AI SDK's stream at PREFIX/ai-sdk, OpenAI's chat completions at PREFIX/openai/v1,
+    /// and the threads of the signed-in person at PREFIX/threads. It does not need <c>MapAgentNet</c>.
+    /// </summary>
+    /// <param name="app">The application.</param>
+    /// <param name="prefix">A path such as /chat.</param>
+    /// <param name="agent">The name of the agent, which may run in another program of the network.</param>
+    /// <param name="configure">Sets limits, and what people see.</param>
+    /// <returns>The routes, for conventions such as <c>RequireAuthorization</c>.</returns>
+    public static IEndpointConventionBuilder MapAgentChat(
+        this IEndpointRouteBuilder app, string prefix, string agent, Action<AgentChatOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        ArgumentException.ThrowIfNullOrWhiteSpace(agent);
+        if (AgentId.IsConversation(agent)) throw new ArgumentException($"'{agent}' is a conversation. Name the agent, such as support.", nameof(agent));
+        if (app.ServiceProvider.GetService<MappedRoutes>() is null) throw new InvalidOperationException("Call builder.AddAgentNet() before MapAgentChat.");
+
+        var options = new AgentChatOptions();
+        configure?.Invoke(options);
+        options.Validate();
+
+        var group = app.MapForPeople(prefix);
+        var routes = new ChatRoutes(group, agent, options);
+        routes.MapThreads();
+        routes.MapAgUi();
+        routes.MapAiSdk();
+        routes.MapOpenAI();
+
+        var lifetime = app.ServiceProvider.GetRequiredService<IHostApplicationLifetime>();
+        lifetime.ApplicationStarted.Register(() => _ = CheckAgentAsync(app.ServiceProvider, agent, lifetime.ApplicationStopping));
+        return group;
+    }
+
+    // The agent may belong to a program that starts later, so an unknown name does not stop the application.
+    private static async Task CheckAgentAsync(IServiceProvider services, string agent, CancellationToken stopping)
+    {
+        var registry = services.GetRequiredService<AgentRegistry>();
+        try
+        {
+            await services.GetRequiredService<IHost>().WaitUntilReadyAsync(stopping);
+            ChatTarget.Of(agent, await services.GetRequiredService<AgentLookup>().FindAsync(agent, stopping));
+        }
+        catch (AgentNetException wrong) when (!stopping.IsCancellationRequested)
+        {
+            var reason = wrong.Code != "unknown-agent" ? wrong.Message
+                : $"There is no agent '{agent}'{NearestName.Suggest(agent, [.. registry.View.Agents.Select(known => known.Name).Distinct()])}";
+            services.GetRequiredService<ILogger<AgentChatOptions>>().LogWarning("MapAgentChat cannot serve its chat yet. {Reason}", reason);
+        }
+        catch (OperationCanceledException)
+        {
+            // The application has stopped before it was ready.
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using Microsoft.AspNetCore.Http.Features;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>A request of a person to a chat.</summary>
+/// <param name="Agent">The name that the application has given, which may be that of a capability.</param>
+/// <param name="Pool">The name of the agent itself, with which those of its conversations begin.</param>
+/// <param name="Root">The path of the chat, such as /chat.</param>
+internal sealed record ChatRequest(HttpContext Http, string Agent, string Pool, AgentChatOptions Options, string Root)
+{
+    private const int BufferSize = 16 * 1024;
+
+    public CancellationToken Aborted => Http.RequestAborted;
+
+    public T Get<T>()
+        where T : notnull => Http.RequestServices.GetRequiredService<T>();
+
+    public string PathValue(string name) => $"{Http.Request.RouteValues[name]}";
+
+    public string? Header(string name) => Http.Request.Headers[name].ToString().Trim() is { Length: > 0 } value ? value : null;
+
+    /// <summary>Reads the body as a JSON object. Unknown fields are allowed, since each client adds its own.</summary>
+    public async Task<JsonElement> ReadBodyAsync()
+    {
+        if (!Http.Request.HasJsonContentType()) throw new AgentNetException("not-json", "The body must be JSON. Send 'Content-Type: application/json'.");
+        if (Http.Request.ContentLength > Options.MaxRequestSize) throw TooLarge();
+
+        // The limit is checked below, where the refusal can explain it.
+        if (Http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = 2L * Options.MaxRequestSize;
+
+        using var body = new MemoryStream();
+        var buffer = new byte[BufferSize];
+        while (await Http.Request.Body.ReadAsync(buffer, Aborted) is > 0 and var count)
+        {
+            if (body.Length + count > Options.MaxRequestSize) throw TooLarge();
+            body.Write(buffer, 0, count);
+        }
+
+        try
+        {
+            var json = JsonDocument.Parse(body.GetBuffer().AsMemory(0, (int)body.Length));
+            Http.Response.RegisterForDispose(json);
+            return json.RootElement.ValueKind == JsonValueKind.Object
+                ? json.RootElement
+                : throw new AgentNetException("invalid-json", "The body must be an object.");
+        }
+        catch (JsonException wrong)
+        {
+            throw new AgentNetException("invalid-json", $"The body is not JSON. See line {wrong.LineNumber + 1}, byte {wrong.BytePositionInLine + 1}.", wrong);
+        }
+    }
+
+    private AgentNetException TooLarge() =>
+        new("message-too-large", $"The request has more than {Options.MaxRequestSize:N0} bytes. Send smaller files, or reload the page.");
+}

@@ -1,0 +1,35 @@
+using AgentNet.Exchanges;
+using AgentNet.Gateway.Access;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>Maps the routes of one chat.</summary>
+internal sealed class ChatRoutes(RouteGroupBuilder group, string agent, AgentChatOptions options)
+{
+    /// <param name="refuse">Writes a problem in the form that the route's clients show. The default is problem details.</param>
+    public void Map(string method, string path, Func<ChatRequest, Task<IResult>> handle, Func<HttpContext, Problem, int, IResult>? refuse = null)
+    {
+        var depth = path.Count(character => character == '/');
+        group.MapMethods(path, [method], async (HttpContext http, CancellationToken stop) => await handle(await OpenAsync(http, depth, stop)))
+            .WithMetadata(new ProblemFormat((http, problem, status) => (refuse ?? AsDetails)(http, ForPeople(http, problem, status), status)))
+            .ExcludeFromDescription();
+    }
+
+    /// <summary>Returns the path of the chat. Its prefix may lie in a group of the application, which has parameters.</summary>
+    private static string RootOf(HttpContext http, int depth) =>
+        string.Join('/', (http.Request.PathBase + http.Request.Path).ToUriComponent().TrimEnd('/').Split('/')[..^depth]);
+
+    private static IResult AsDetails(HttpContext http, Problem problem, int status) => ProblemFilter.ToDetails(problem);
+
+    // The messages of server errors are for operators, and may quote an exception.
+    private static Problem ForPeople(HttpContext http, Problem problem, int status) => status < StatusCodes.Status500InternalServerError
+        ? problem
+        : new Problem(problem.Code, $"The chat is not available at the moment. Try again later. (Request {http.TraceIdentifier})");
+
+    private async Task<ChatRequest> OpenAsync(HttpContext http, int depth, CancellationToken cancellationToken)
+    {
+        var found = ChatTarget.Of(agent, await http.RequestServices.GetRequiredService<AgentLookup>().FindAsync(agent, cancellationToken)).Agent;
+        http.User.RequireAgent(found.Name);
+        return new ChatRequest(http, agent, found.Name, options, RootOf(http, depth));
+    }
+}

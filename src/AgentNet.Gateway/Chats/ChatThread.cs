@@ -1,0 +1,200 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+using AgentNet.Exchanges;
+using AgentNet.Gateway.Access;
+using AgentNet.People;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>A conversation of the current person with the chat's agent. Each id from a client is looked up in it before it is used.</summary>
+internal sealed class ChatThread
+{
+    private const int MaxIdLength = 100;
+    private const int PageSize = 20;
+
+    private readonly ChatRequest _request;
+
+    public ChatThread(ChatRequest request, string? id)
+    {
+        _request = request;
+        Id = id is not null && IsValidId(id) ? id
+            : throw new AgentNetException("invalid-id", $"The id of a thread has 1 to {MaxIdLength} letters, digits, '_' and '-'.");
+    }
+
+    public string Id { get; }
+
+    public string Conversation => $"{_request.Pool}@{Id}";
+
+    private CancellationToken Aborted => _request.Aborted;
+
+    private TaskClient Tasks => _request.Get<TaskClient>();
+
+    private InboxClient Inbox => _request.Get<InboxClient>();
+
+    private ExchangeClient Client => _request.Get<ExchangeClient>();
+
+    public static bool IsValidId(string id) => id.Length is > 0 and <= MaxIdLength && id.All(one => char.IsAsciiLetterOrDigit(one) || one is '_' or '-');
+
+    public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];
+
+    public static string AnswerOf(bool isApproved) => isApproved ? "yes" : "no";
+
+    public static string TextOf(Exchange exchange) => string.Concat(exchange.Input.Select(message => message.Text));
+
+    /// <summary>Lists the person's threads in the order of their ids.</summary>
+    public static async Task<List<(string Id, DateTimeOffset LastAt)>> ListAsync(ChatRequest request, string after, int limit)
+    {
+        var start = $"{request.Pool}@";
+        var found = await request.Get<ConversationClient>()
+            .FindAsync(request.Pool, after == "" ? "" : start + after, limit: limit, cancellationToken: request.Aborted);
+        return [.. found.Select(one => (one.Id[start.Length..], one.LastAt))];
+    }
+
+    /// <summary>Sends a message outside of all threads, for which the agent gets no tools.</summary>
+    public static async Task<AnswerRun> SendAsideAsync(ChatRequest request, ChatMessage message)
+    {
+        var exchanges = request.Get<ExchangeClient>();
+        var task = await exchanges.CreateRequestAsync(request.Agent, null, [message], new ChatOptions { ToolMode = ChatToolMode.None }, request.Aborted);
+        task.Only = CapabilityList.Of([]);
+        var id = await SubmitAsync(request, task, $"chat-{Guid.NewGuid():N}");
+        return new AnswerRun(new ExchangeView(id, "", request.Options), stop => exchanges.FollowAsync(id, stop));
+    }
+
+    /// <summary>Returns the id of the task for a message. A repeated request has the same one, and no other person or thread has.</summary>
+    public string ExchangeIdOf(string? messageId) => $"chat-{Hash($"{CurrentPerson.Id}\n{Conversation}\n{NewMessage.CheckId(messageId)}")}";
+
+    public async Task<AnswerRun> SendAsync(ChatMessage message)
+    {
+        var task = await Client.CreateRequestAsync(_request.Agent, Id, [message], null, Aborted);
+        var id = await SubmitAsync(_request, task, ExchangeIdOf(message.MessageId));
+        return new AnswerRun(CreateView(id), stop => Client.FollowAsync(id, stop));
+    }
+
+    /// <summary>Returns the newest exchanges before a position, oldest first.</summary>
+    public Task<IReadOnlyList<Exchange>> ReadAsync(long before = 0, int limit = PageSize) =>
+        _request.Get<TranscriptClient>().GetAsync(Conversation, before, limit, Aborted);
+
+    /// <summary>Finds an exchange of this thread: a recent one, or one whose task has not expired.</summary>
+    public async Task<Exchange?> FindAsync(string exchangeId)
+    {
+        if ((await ReadAsync()).FirstOrDefault(exchange => exchange.TaskId == exchangeId) is { } recent) return recent;
+        if (await FindTaskAsync(exchangeId) is not { } task || task.Request.Agent != Conversation) return null;
+
+        // Workers write no transcript.
+        var sentAt = DateTimeOffset.FromUnixTimeMilliseconds(task.SubmittedAt);
+        return await ReadAsync(before: task.Number + 1, limit: 1) is [var stored] && stored.TaskId == exchangeId
+            ? stored
+            : new Exchange(exchangeId, task.Number, sentAt, ExchangeServices.StateOf(task), [], []);
+    }
+
+    public async Task<Exchange> GetAsync(string exchangeId) => await FindAsync(exchangeId) ?? throw Unknown("answer");
+
+    /// <summary>Finds the exchange of a message that was sent before. Files are not compared, since a reloaded page has only links.</summary>
+    public async Task<Exchange?> FindRepeatedAsync(string? messageId, string text)
+    {
+        var known = await FindAsync(ExchangeIdOf(messageId));
+        return known is null or { Input: [] } || TextOf(known) == text
+            ? known
+            : throw new AgentNetException("duplicate-id", "A message that was sent cannot be changed. Send a new one.");
+    }
+
+    /// <summary>Reads an answer from its beginning.</summary>
+    public AnswerRun Follow(Exchange exchange) => new(CreateView(exchange.TaskId), stop => FollowAsync(exchange, stop));
+
+    /// <summary>Reads an answer after the steps that it has now.</summary>
+    public AnswerRun Continue(Exchange exchange)
+    {
+        var run = Follow(exchange);
+        run.KnownSteps = Show(exchange).FinishedSteps;
+        return run;
+    }
+
+    /// <summary>Shows an exchange without its questions.</summary>
+    public ExchangeView Show(Exchange exchange) => CreateView(exchange.TaskId).Load(exchange);
+
+    public async Task<ExchangeView> ShowAsync(Exchange exchange)
+    {
+        var view = Show(exchange);
+        if (exchange.State == ExchangeState.Paused) view.Ask(await Inbox.GetAsync(exchange.TaskId, Aborted));
+        return view;
+    }
+
+    public async Task WaitWhilePausedAsync(Exchange exchange, CancellationToken cancellationToken)
+    {
+        var view = CreateView(exchange.TaskId);
+        var steps = Show(exchange).FinishedSteps;
+        var hasPaused = false;
+        await foreach (var update in Client.FollowAsync(exchange.TaskId, cancellationToken))
+        {
+            view.Apply(update);
+            if (hasPaused || view.Steps.Count > steps) return;
+            hasPaused = update is ExchangeUpdate.Paused;
+        }
+    }
+
+    public Task StopAsync(Exchange exchange) => exchange.State is ExchangeState.Running or ExchangeState.Paused
+        ? Tasks.CancelAsync(new CancelTasks { TaskId = exchange.TaskId, Reason = "The person has stopped the answer." }, Aborted)
+        : Task.CompletedTask;
+
+    /// <summary>Finds the exchange that has asked a question, perhaps in a sub-task.</summary>
+    public async Task<(Exchange Exchange, bool IsOpen)> FindQuestionAsync(string? questionId)
+    {
+        var question = await FindTaskAsync(questionId);
+        var root = question;
+        while (root is { Request.ParentId: not "" } && root.Request.Agent != Conversation) root = await FindTaskAsync(root.Request.ParentId);
+        return question?.Request.Capability == Question.Capability && root is not null && await FindAsync(root.Request.Id) is { } exchange
+            ? (exchange, question.EndedAt == 0)
+            : throw Unknown("question");
+    }
+
+    /// <summary>Answers questions of one exchange, and continues it. Repeating an answer changes nothing.</summary>
+    public async Task<AnswerRun> AnswerAsync(IReadOnlyList<(string? Question, string Text)> answers)
+    {
+        Exchange? asking = null;
+        foreach (var (question, text) in answers)
+        {
+            new NewMessage(_request.Options).AddText(text);
+            var (exchange, _) = await FindQuestionAsync(question);
+            if ((asking ??= exchange).TaskId != exchange.TaskId)
+                throw new AgentNetException("invalid-request", "The questions belong to different answers. Send them separately.");
+        }
+
+        foreach (var (question, text) in answers) await Inbox.AnswerAsync(question!, text, _request.Http.User.Identity?.Name, Aborted);
+        var run = Continue(asking!);
+        run.Answered = [.. answers.Select(answer => answer.Question!)];
+        return run;
+    }
+
+    private static AgentNetException Unknown(string kind) => new("unknown-exchange", $"This thread has no such {kind}. Reload the chat.");
+
+    private static async Task<string> SubmitAsync(ChatRequest request, TaskRequest task, string id)
+    {
+        task.Id = id;
+        task.Budget = request.Options.Budget?.ToMessage();
+
+        // A message that has arrived is sent, even if the person closes the page at once.
+        await request.Get<ExchangeClient>().SendAsync(task.SubmittedBy(request.Http.User), CancellationToken.None);
+        return id;
+    }
+
+    private ExchangeView CreateView(string exchangeId) => new(exchangeId, $"{_request.Root}/threads/{Id}", _request.Options);
+
+    private async Task<TaskInfo?> FindTaskAsync(string? id) => id is not null && !id.Contains('~') && TaskRequestRules.IsValidId(id)
+        && await Tasks.FindAsync(new FindTasks { Ids = { id }, Limit = 1 }, Aborted) is [var task] ? task : null;
+
+    private async IAsyncEnumerable<ExchangeUpdate> FollowAsync(Exchange exchange, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        // The transcript outlives its tasks.
+        if (exchange.State is ExchangeState.Completed or ExchangeState.Stopped && await FindTaskAsync(exchange.TaskId) is null)
+        {
+            foreach (var update in ExchangeView.UpdatesOf(exchange)) yield return update;
+            yield return new ExchangeUpdate.Ended(exchange.State, Problem: null, new UsageDetails(), IsJoined: false, Answer: "");
+        }
+        else
+        {
+            await foreach (var update in Client.FollowAsync(exchange.TaskId, cancellationToken)) yield return update;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Text.Json.Serialization;
+using AgentNet.Exchanges;
+using AgentNet.People;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>An exchange as a person sees it. Streams and the transcript both build it from updates, so their ids agree.</summary>
+/// <param name="threadPath">The path below which the files of the thread are served.</param>
+internal sealed class ExchangeView(string id, string threadPath, AgentChatOptions options)
+{
+    private bool _isStepOpen;
+
+    public string Id => id;
+
+    public DateTimeOffset? SentAt { get; private set; }
+
+    public ExchangeState State { get; private set; }
+
+    public MessageView? Message { get; private set; }
+
+    public List<StepView> Steps { get; } = [];
+
+    /// <summary>The open questions that the person may answer.</summary>
+    public IReadOnlyList<QuestionView> Questions { get; private set; } = [];
+
+    [JsonIgnore]
+    public int FinishedSteps => Steps.Count - (_isStepOpen ? 1 : 0);
+
+    /// <summary>The step to which text is added.</summary>
+    [JsonIgnore]
+    public StepView Step => Steps[^1];
+
+    public static IEnumerable<ExchangeUpdate> UpdatesOf(Exchange exchange) => exchange.Answer.SelectMany(UpdatesOf);
+
+    /// <summary>Shows a stored exchange, without its questions.</summary>
+    public ExchangeView Load(Exchange exchange)
+    {
+        foreach (var update in UpdatesOf(exchange).Where(IsShown)) Apply(update);
+        var input = exchange.Input.Where(message => message.Role == ChatRole.User).ToList();
+        var files = input.SelectMany(message => message.Contents).OfType<HostedFileContent>().Select(ViewOf);
+        Message = new MessageView(input.LastOrDefault()?.MessageId ?? $"message-{id}", string.Join('\n', input.Select(message => message.Text)), [.. files]);
+        SentAt = exchange.SentAt;
+        State = exchange.State;
+        return this;
+    }
+
+    public bool IsShown(ExchangeUpdate update) => update switch
+    {
+        ExchangeUpdate.ReasoningAdded added => options.ShowReasoning && added.Text != "",
+        ExchangeUpdate.TextAdded added => added.Text != "",
+        ExchangeUpdate.ToolCalled or ExchangeUpdate.ToolReturned => options.ShowToolCalls,
+
+        // The message has an exchange of its own, and its sender shows it already.
+        ExchangeUpdate.Steered => false,
+        _ => true,
+    };
+
+    public void Apply(ExchangeUpdate update)
+    {
+        State = ExchangeState.Running;
+        Questions = [];
+        switch (update)
+        {
+            case ExchangeUpdate.StepStarted:
+                Steps.Add(new StepView($"{id}-{Steps.Count + 1}"));
+                _isStepOpen = true;
+                break;
+            case ExchangeUpdate.ReasoningAdded added:
+                Step.AddReasoning(added.Text);
+                break;
+            case ExchangeUpdate.TextAdded added:
+                Step.AddText(added.Text);
+                break;
+            case ExchangeUpdate.FileAdded added:
+                Step.Files.Add(ViewOf(added.File));
+                break;
+            case ExchangeUpdate.ToolCalled { Call: var call }:
+                Step.Calls.Add(new CallView($"{Step.Id}-{Step.Calls.Count + 1}", call.Name, ToJson(call.Arguments ?? (object)new { }), call.CallId));
+                break;
+            case ExchangeUpdate.StepFinished:
+                _isStepOpen = false;
+                break;
+            case ExchangeUpdate.StepRetracted when _isStepOpen:
+                Steps.Remove(Step);
+                _isStepOpen = false;
+                break;
+            case ExchangeUpdate.ToolReturned returned:
+                FindCall(returned.Result.CallId)?.Result = ToJson(returned.Result.Result);
+                break;
+            case ExchangeUpdate.Paused paused:
+                State = ExchangeState.Paused;
+                Ask(paused.Questions);
+                break;
+            case ExchangeUpdate.Ended ended:
+                State = ended.State;
+                break;
+        }
+    }
+
+    /// <summary>Sets the open questions. Calls run one after the other, so they belong to the first call without a result.</summary>
+    public void Ask(IEnumerable<OpenQuestion> questions)
+    {
+        var waiting = Steps.LastOrDefault()?.Calls.Find(call => call.Result is null);
+        Questions = [.. questions.Select(question => QuestionView.Of(question, waiting))];
+    }
+
+    public CallView? FindCall(string modelId) => Steps.SelectMany(step => step.Calls).LastOrDefault(call => call.ModelId == modelId);
+
+    private static JsonElement ToJson(object? value) => JsonSerializer.SerializeToElement(value, AIJsonUtilities.DefaultOptions);
+
+    private static IEnumerable<ExchangeUpdate> UpdatesOf(ChatMessage message)
+    {
+        var updates = message.Contents.Select(content => (ExchangeUpdate?)(content switch
+        {
+            TextReasoningContent reasoning => new ExchangeUpdate.ReasoningAdded(reasoning.Text),
+            TextContent text => new ExchangeUpdate.TextAdded(text.Text),
+            HostedFileContent file => new ExchangeUpdate.FileAdded(file),
+            FunctionCallContent call => new ExchangeUpdate.ToolCalled(call),
+            FunctionResultContent result => new ExchangeUpdate.ToolReturned(result),
+            _ => null,
+        })).OfType<ExchangeUpdate>();
+        return message.Role == ChatRole.Assistant ? [new ExchangeUpdate.StepStarted(""), .. updates, new ExchangeUpdate.StepFinished()] : updates;
+    }
+
+    private FileView ViewOf(HostedFileContent file) =>
+        new($"{threadPath}/files/{Uri.EscapeDataString(file.FileId)}", file.MediaType ?? "application/octet-stream", file.Name);
+}

@@ -1,0 +1,29 @@
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>Reads fields of JSON from a client. A field that is missing or has another type counts as absent.</summary>
+internal static class JsonFields
+{
+    public static JsonElement Field(this JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value : default;
+
+    public static string? Text(this JsonElement json, string name) => json.Field(name).AsText();
+
+    public static bool? Flag(this JsonElement json, string name) => json.Field(name).AsFlag();
+
+    public static List<JsonElement> Items(this JsonElement json, string name) =>
+        json.Field(name) is { ValueKind: JsonValueKind.Array } list ? [.. list.EnumerateArray()] : [];
+
+    public static bool? AsFlag(this JsonElement json) => json.ValueKind is JsonValueKind.True or JsonValueKind.False ? json.GetBoolean() : null;
+
+    public static string? AsText(this JsonElement json)
+    {
+        try
+        {
+            return json.ValueKind == JsonValueKind.String ? json.GetString() : null;
+        }
+        catch (InvalidOperationException broken)
+        {
+            throw new AgentNetException("invalid-json", "A text is not valid Unicode. It may have been cut in the middle of a character.", broken);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using System.Net.Http.Headers;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>Collects and checks the parts of the message that a person sends. Nothing else of a request reaches the agent.</summary>
+internal sealed class NewMessage(AgentChatOptions options)
+{
+    private const int MaxIdLength = 200;
+    private const int MaxNameLength = 255;
+    private const int MaxParts = 100;
+
+    private readonly List<AIContent> _contents = [];
+    private int _textLength;
+
+    public static AgentNetException Invalid(string message) => new("invalid-message", message);
+
+    public static AgentNetException Missing() => Invalid("The request has no new message. The last message must be the user's.");
+
+    public static AgentNetException UnknownPart() => Invalid("The message has a part that is neither text nor a file.");
+
+    public static AgentNetException Link() => Invalid("Links to files are not opened. Attach the file itself.");
+
+    public static string CheckId(string? id) => id is { Length: > 0 and <= MaxIdLength } && !id.Any(char.IsControl)
+        ? id
+        : throw Invalid($"The message needs an id of 1 to {MaxIdLength} characters.");
+
+    public void AddText(string? text)
+    {
+        if (text is null) throw Invalid("A part of the message has no text.");
+        if ((_textLength += text.Length) > options.MaxTextLength)
+            throw new AgentNetException("message-too-large", $"The message is too long. Write at most {options.MaxTextLength:N0} characters.");
+        if (text != "") Add(new TextContent(text));
+    }
+
+    /// <summary>Adds a file from a data URL. Other URLs are refused, so that a person cannot make the node or its model fetch anything.</summary>
+    public void AddDataUrl(string? url, string? mediaType, string? name)
+    {
+        if (url is null || !url.StartsWith("data:", StringComparison.OrdinalIgnoreCase)) throw Link();
+
+        var comma = url.IndexOf(',');
+        if (comma < 0 || !url.AsSpan(0, comma).EndsWith(";base64", StringComparison.OrdinalIgnoreCase)) throw Unreadable();
+        AddBase64(url[(comma + 1)..], string.IsNullOrEmpty(mediaType) ? url["data:".Length..(comma - ";base64".Length)] : mediaType, name);
+    }
+
+    public void AddBase64(string? data, string? mediaType, string? name)
+    {
+        if (mediaType is not { Length: <= MaxNameLength } || !MediaTypeHeaderValue.TryParse(mediaType, out var type) || mediaType.Contains('*'))
+            throw Invalid("A file has no media type, such as image/png.");
+        if (name is not null && (name.Length > MaxNameLength || name.Any(char.IsControl)))
+            throw Invalid($"The name of a file is too long or has control characters. Use at most {MaxNameLength} characters.");
+        if (string.IsNullOrEmpty(data) || !System.Buffers.Text.Base64.IsValid(data, out var length) || length == 0) throw Unreadable();
+
+        Add(new DataContent(Convert.FromBase64String(data), type.MediaType!.ToLowerInvariant()) { Name = name });
+    }
+
+    public ChatMessage Build(string id) => _contents.Exists(content => content is not TextContent text || !string.IsNullOrWhiteSpace(text.Text))
+        ? new ChatMessage(ChatRole.User, _contents) { MessageId = id }
+        : throw Invalid("The message is empty. Write something, or attach a file.");
+
+    private static AgentNetException Unreadable() => Invalid("A file is empty or cannot be read. Attach it again. Its data must be Base64.");
+
+    private void Add(AIContent content)
+    {
+        if (_contents.Count == MaxParts) throw new AgentNetException("message-too-large", $"The message has more than {MaxParts} parts. Attach fewer files.");
+        _contents.Add(content);
+    }
+}

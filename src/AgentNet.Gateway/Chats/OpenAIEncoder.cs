@@ -1,0 +1,113 @@
+using AgentNet.Exchanges;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>Writes an answer as a chat completion. Calls of tools are left out, since a client would try to run them.</summary>
+internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOffset created, bool includesUsage) : IAnswerEncoder
+{
+    public const string WaitNote = "[This answer waits for a decision or an event. You can go on writing meanwhile.]";
+    public const string StopNote = "[This answer was stopped.]";
+
+    private const string Done = "[DONE]";
+    private const string Break = "\n\n";
+
+    private bool _hasText;
+    private bool _needsBreak;
+
+    public bool CanRetract => false;
+
+    public bool RepeatsJoinedAnswer => true;
+
+    public static object ErrorOf(Problem problem, int status)
+    {
+        var type = status < StatusCodes.Status500InternalServerError ? "invalid_request_error" : "server_error";
+        return new { error = new { problem.Message, type, problem.Code } };
+    }
+
+    public IEnumerable<object> Begin() => [Chunk(new { role = "assistant", content = "" })];
+
+    public IEnumerable<object> Encode(ExchangeUpdate update)
+    {
+        _needsBreak |= update is ExchangeUpdate.StepStarted;
+        return update switch
+        {
+            ExchangeUpdate.ReasoningAdded added => [Chunk(new { reasoning_content = added.Text })],
+            ExchangeUpdate.TextAdded added => [Content(added.Text)],
+            ExchangeUpdate.FileAdded => [Paragraph(LinkTo(view.Step.Files[^1]))],
+            ExchangeUpdate.Paused or ExchangeUpdate.Ended => Finish(update),
+            _ => [],
+        };
+    }
+
+    public IEnumerable<object> Fail(Problem problem) => [ErrorOf(problem, StatusCodes.Status500InternalServerError), Done];
+
+    /// <summary>Returns the whole answer for a request without streaming, which never contains retracted text.</summary>
+    /// <param name="knownSteps">The steps that an earlier completion contained.</param>
+    public object Complete(int knownSteps, ExchangeUpdate last)
+    {
+        var steps = view.Steps.Skip(knownSteps).ToList();
+        var texts = last is ExchangeUpdate.Ended { IsJoined: true } joined ? [joined.Answer]
+            : steps.SelectMany(step => step.Files.Select(LinkTo).Prepend(step.Text));
+        var reasoning = string.Concat(steps.Select(step => step.Reasoning));
+        var message = new
+        {
+            role = "assistant",
+            content = string.Join(Break, texts.Concat(Notes()).Where(text => text != "")),
+            reasoning_content = reasoning == "" ? null : reasoning,
+        };
+        return Envelope("chat.completion", [new { index = 0, message, finish_reason = "stop" }], UsageOf(last));
+    }
+
+    private static string LinkTo(FileView file)
+    {
+        var link = $"[{string.Concat((file.Name ?? "file").Split('[', ']', '\\'))}]({file.Url})";
+        return file.MediaType.StartsWith("image/", StringComparison.Ordinal) ? $"!{link}" : link;
+    }
+
+    private static object UsageOf(ExchangeUpdate last)
+    {
+        var used = (last as ExchangeUpdate.Ended)?.Usage ?? new UsageDetails();
+        var input = used.InputTokenCount ?? 0;
+        var output = used.OutputTokenCount ?? 0;
+        return new { prompt_tokens = input, completion_tokens = output, total_tokens = used.TotalTokenCount ?? input + output };
+    }
+
+    /// <summary>Says in text what the protocol has no field for. The next message answers the first question.</summary>
+    private string[] Notes() => view switch
+    {
+        { Questions: [{ Choices: [_, ..] choices } question, ..] } => [question.Text, $"[Answer with {string.Join(" or ", choices)}.]"],
+        { Questions: [var question, ..] } => [question.Text],
+        { State: ExchangeState.Paused } => [WaitNote],
+        { State: ExchangeState.Stopped } => [StopNote],
+        _ => [],
+    };
+
+    private IEnumerable<object> Finish(ExchangeUpdate last)
+    {
+        foreach (var note in Notes()) yield return Paragraph(note);
+        yield return Chunk(new { }, "stop");
+        if (includesUsage) yield return Envelope("chat.completion.chunk", [], UsageOf(last));
+        yield return Done;
+    }
+
+    private object Paragraph(string text)
+    {
+        _needsBreak = true;
+        return Content(text);
+    }
+
+    private object Content(string text)
+    {
+        var content = _hasText && _needsBreak ? Break + text : text;
+        _hasText = true;
+        _needsBreak = false;
+        return Chunk(new { content });
+    }
+
+    private object Chunk(object delta, string? finishReason = null) =>
+        Envelope("chat.completion.chunk", [new Dictionary<string, object?> { ["index"] = 0, ["delta"] = delta, ["finish_reason"] = finishReason }]);
+
+    private object Envelope(string kind, object[] choices, object? usage = null) =>
+        new { view.Id, @object = kind, created = created.ToUnixTimeSeconds(), model, choices, usage };
+}

@@ -1,0 +1,45 @@
+using AgentNet.Exchanges;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>Finds the thread of a chat completion, for which OpenAI's protocol has no field.</summary>
+internal static class OpenAIThreads
+{
+    private const int MaxNamesakes = 1000;
+    private const int MaxCompared = 10;
+
+    /// <summary>Uses the thread that the client names, or else recognizes it by the history. The history only chooses among the person's threads.</summary>
+    public static async Task<ChatThread> FindAsync(ChatRequest request, JsonElement body, string messageId)
+    {
+        if ((request.Header("X-Thread-Id") ?? body.Field("metadata").Text("thread")) is { } named) return new ChatThread(request, named);
+
+        // The ids of its temporary chats contain a colon.
+        if (request.Header("X-OpenWebUI-Chat-Id") is { } chat) return new ChatThread(request, ChatThread.IsValidId(chat) ? chat : ChatThread.Hash(chat));
+
+        var messages = body.Items("messages");
+        var said = messages.FindAll(message => message.Text("role") == "user");
+        var prefix = $"{ChatThread.Hash(TextOf(said[0]))[..16]}-";
+        var fresh = new ChatThread(request, prefix + ChatThread.Hash(messageId)[..16]);
+        if (said.Count == 1) return fresh;
+
+        var namesakes = (await ChatThread.ListAsync(request, after: prefix, MaxNamesakes))
+            .Where(thread => thread.Id.StartsWith(prefix, StringComparison.Ordinal))
+            .OrderByDescending(thread => thread.LastAt)
+            .Take(MaxCompared)
+            .Select(thread => new ChatThread(request, thread.Id))
+            .ToList();
+        if (namesakes.Count <= 1) return namesakes.FirstOrDefault() ?? fresh;
+
+        var answered = TextOf(messages.LastOrDefault(message => message.Text("role") == "assistant"));
+        foreach (var thread in namesakes)
+            if (await thread.ReadAsync(limit: 1) is [var last] && IsSame(last, TextOf(said[^2]), answered)) return thread;
+
+        return namesakes[0];
+    }
+
+    public static string TextOf(JsonElement message) =>
+        message.Text("content") ?? string.Concat(message.Items("content").Where(part => part.Text("type") == "text").Select(part => part.Text("text")));
+
+    private static bool IsSame(Exchange exchange, string said, string answered) =>
+        ChatThread.TextOf(exchange) == said && answered.Contains(exchange.Answer.LastOrDefault()?.Text.Trim() ?? "", StringComparison.Ordinal);
+}

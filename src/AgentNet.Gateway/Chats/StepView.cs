@@ -1,0 +1,43 @@
+using System.Text;
+using System.Text.Json.Serialization;
+using AgentNet.People;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>One answer of the model, with the results of its calls.</summary>
+internal sealed class StepView(string id)
+{
+    private readonly StringBuilder _reasoning = new();
+    private readonly StringBuilder _text = new();
+
+    public string Id => id;
+
+    public string Reasoning => _reasoning.ToString();
+
+    public string Text => _text.ToString();
+
+    public List<FileView> Files { get; } = [];
+
+    public List<CallView> Calls { get; } = [];
+
+    public void AddReasoning(string text) => _reasoning.Append(text);
+
+    public void AddText(string text) => _text.Append(text);
+}
+
+/// <param name="Id">Unique in the thread. The ids of some models repeat in each answer, which clients take for the same call.</param>
+internal sealed record CallView(string Id, string Name, JsonElement Arguments, [property: JsonIgnore] string ModelId)
+{
+    public JsonElement? Result { get; set; }
+}
+
+internal sealed record FileView(string Url, string MediaType, string? Name);
+
+internal sealed record MessageView(string Id, string Text, IReadOnlyList<FileView> Files);
+
+/// <param name="CallId">The call that waits for the answer.</param>
+internal sealed record QuestionView(string Id, string Text, IReadOnlyList<string>? Choices, bool IsApproval, string? CallId, DateTimeOffset? AnswerUntil)
+{
+    public static QuestionView Of(OpenQuestion question, CallView? call) =>
+        new(question.Id, question.Text, question.Choices, question.IsApproval, call?.Id, question.AnswerUntil);
+}

@@ -1,0 +1,114 @@
+using AgentNet.Exchanges;
+using Microsoft.Net.Http.Headers;
+
+namespace AgentNet.Gateway.Chats;
+
+/// <summary>The routes that a page needs beside its protocol: threads, transcripts, files, questions, stopping and resuming.</summary>
+internal static class ThreadEndpoints
+{
+    private const string AgUi = "ag-ui";
+    private const string AiSdk = "ai-sdk";
+    private const int MaxPageSize = 100;
+
+    // Browsers show these without running anything. All other files are downloads.
+    private static readonly string[] InlineTypes =
+        ["image/png", "image/jpeg", "image/gif", "image/webp", "audio/mpeg", "audio/wav", "audio/ogg", "video/mp4", "video/webm"];
+
+    public static void MapThreads(this ChatRoutes routes)
+    {
+        routes.Map("GET", "/threads", ListAsync);
+        Map("GET", "", ReadAsync);
+        Map("DELETE", "", DeleteAsync);
+        Map("GET", "/files/{file}", GetFileAsync);
+        Map("POST", "/questions/{question}", AnswerAsync);
+        Map("GET", "/exchanges/{exchange}", GetAsync);
+        Map("GET", "/exchanges/{exchange}/stream", ResumeAsync);
+        Map("POST", "/exchanges/{exchange}/stop", StopAsync);
+
+        void Map(string method, string path, Func<ChatRequest, ChatThread, Task<IResult>> handle) =>
+            routes.Map(method, "/threads/{thread}" + path, request => handle(request, new ChatThread(request, request.PathValue("thread"))));
+    }
+
+    private static async Task<IResult> ListAsync(ChatRequest request)
+    {
+        var query = new Query(request.Http, "pageSize", "pageToken");
+        var size = query.PageSize();
+        var after = query.Text("pageToken");
+        if (after != "" && !ChatThread.IsValidId(after)) throw Query.Invalid("pageToken must be the nextPageToken of the page before.");
+
+        var found = await ChatThread.ListAsync(request, after, size + 1);
+        var threads = found.Take(size).Select(thread => new { thread.Id, thread.LastAt });
+        return GatewayJson.Answer(new { threads, nextPageToken = found.Count > size ? found[size - 1].Id : null });
+    }
+
+    private static async Task<IResult> ReadAsync(ChatRequest request, ChatThread thread)
+    {
+        var query = new Query(request.Http, "format", "pageSize", "pageToken");
+        var format = query.Text("format") == "" ? null : FormatOf(query);
+        var size = (int)query.Number("pageSize", 20, min: 1, max: MaxPageSize);
+        var found = await thread.ReadAsync(query.Number("pageToken", 0), size + 1);
+        var exchanges = await Task.WhenAll(found.TakeLast(size).Select(thread.ShowAsync));
+        var nextPageToken = found.Count > size ? $"{found[1].Position}" : null;
+        return format is null ? GatewayJson.Answer(new { exchanges, nextPageToken }) : GatewayJson.Answer(new
+        {
+            messages = exchanges.SelectMany(exchange => format == AgUi ? AgUiMessages.Of(exchange) : AiSdkMessages.Of(exchange)),
+            exchanges = exchanges.Select(exchange => new { exchange.Id, exchange.SentAt, exchange.State, exchange.Questions }),
+            nextPageToken,
+        });
+    }
+
+    private static async Task<IResult> DeleteAsync(ChatRequest request, ChatThread thread)
+    {
+        await request.Get<ConversationClient>().ForgetAsync(thread.Conversation, request.Aborted);
+        return Results.NoContent();
+    }
+
+    private static async Task<IResult> GetFileAsync(ChatRequest request, ChatThread thread)
+    {
+        var file = await request.Get<TranscriptClient>().GetFileAsync(thread.Conversation, request.PathValue("file"), request.Aborted);
+        var isInline = InlineTypes.Contains(file.MediaType);
+        var disposition = new ContentDispositionHeaderValue(isInline ? "inline" : "attachment");
+        if (!string.IsNullOrEmpty(file.Name)) disposition.SetHttpFileName(file.Name);
+
+        var headers = request.Http.Response.Headers;
+        headers.ContentDisposition = disposition.ToString();
+        headers.XContentTypeOptions = "nosniff";
+        headers.ContentSecurityPolicy = "default-src 'none'; frame-ancestors 'none'; sandbox";
+        return Results.Bytes(file.Data, isInline ? file.MediaType : "application/octet-stream");
+    }
+
+    private static async Task<IResult> AnswerAsync(ChatRequest request, ChatThread thread)
+    {
+        var answer = (await request.ReadBodyAsync()).Text("answer")
+            ?? throw new AgentNetException("invalid-request", """Send the answer as { "answer": "yes" }.""");
+        var run = await thread.AnswerAsync([(request.PathValue("question"), answer)]);
+        return GatewayJson.Answer(new { exchange = run.View.Id });
+    }
+
+    /// <summary>Returns an exchange. With ?wait, a paused one is returned when it continues or its questions change.</summary>
+    private static async Task<IResult> GetAsync(ChatRequest request, ChatThread thread)
+    {
+        var wait = new Query(request.Http, "wait").Wait(request.Get<GatewayOptions>());
+        var exchange = await thread.GetAsync(request.PathValue("exchange"));
+        if (wait is null || exchange.State != ExchangeState.Paused) return GatewayJson.Answer(await thread.ShowAsync(exchange));
+
+        await Waiting.ForAsync(request.Http, wait, stop => thread.WaitWhilePausedAsync(exchange, stop));
+        return GatewayJson.Answer(await thread.ShowAsync(await thread.GetAsync(exchange.TaskId)));
+    }
+
+    private static async Task<IResult> ResumeAsync(ChatRequest request, ChatThread thread)
+    {
+        var format = FormatOf(new Query(request.Http, "format"));
+        var exchange = await thread.GetAsync(request.PathValue("exchange"));
+        return format == AgUi ? AgUiEndpoint.Resume(thread, exchange) : AiSdkEndpoints.Stream(request, thread.Follow(exchange));
+    }
+
+    private static async Task<IResult> StopAsync(ChatRequest request, ChatThread thread)
+    {
+        await thread.StopAsync(await thread.GetAsync(request.PathValue("exchange")));
+        return Results.NoContent();
+    }
+
+    private static string FormatOf(Query query) =>
+        query.Text("format") is (AgUi or AiSdk) and var format ? format : throw Query.Invalid($"Set format to {AgUi} or {AiSdk}.");
+}

@@ -1,0 +1,57 @@
+using AgentNet.Gateway.Access;
+using AgentNet.People;
+using AgentNet.ReadyAgents.Tests.Models;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace AgentNet.Gateway.Tests.Chats;
+
+/// <summary>An application with its own login, and chats with several agents and options. It does not call MapAgentNet.</summary>
+public sealed class ChatApplication : NodeFixture
+{
+    internal DeskModel Model => field ??= new DeskModel(DataFolder);
+
+    internal LogLines Log { get; } = new();
+
+    /// <summary>Opens a new thread of a new person.</summary>
+    internal ChatPage Open(string prefix = "/chat") => new(Url, prefix, $"user-{Guid.NewGuid():N}", $"thread-{Guid.NewGuid():N}");
+
+    /// <summary>Lets the answer to "hold KEY" go on.</summary>
+    public void Release(string key) => File.WriteAllText(Path.Combine(DataFolder, key), "");
+
+    protected override IHost Build()
+    {
+        var builder = TestHost.CreateWebBuilder(DataFolder);
+        if (TestProfile.Has(Profile.Tenant)) builder.Configuration["Gateway:UserTenantClaim"] = ClientClaims.TenantType;
+        builder.UseProfile();
+        builder.Logging.AddProvider(Log);
+        ProfileTenant.AddTo(builder.Services);
+        HeaderSignIn.AddTo(builder.Services);
+        builder.AddAgentNet(net =>
+        {
+            Model.AddTo(net);
+            net.AddAgent(Model.CreateAgent("steered"), options => options.OnNewMessage = NewMessageBehavior.Steer);
+            net.AddAgent("clerk", "confirm", async (string text, TaskContext task) => await task.ApproveAsync(Addressee.Person, text) ? "Done." : "Not done.");
+        });
+
+        var app = builder.Build();
+        app.MapAgentChat("/chat", "support").RequireAuthorization();
+        app.MapAgentChat("/open", "support");
+        app.MapAgentChat("/steered", "steered");
+        app.MapAgentChat("/misspelt", "suport");
+        app.MapGroup("/shops/{shop}").MapAgentChat("/clerk", "confirm");
+        app.MapAgentChat("/budget", "support", chat => chat.Budget = new BudgetLimits { Tokens = 50_000 });
+        app.MapAgentChat("/quiet", "support", chat =>
+        {
+            chat.ShowReasoning = false;
+            chat.ShowToolCalls = false;
+            chat.MaxTextLength = 100;
+            chat.MaxRequestSize = 2000;
+        });
+        return app;
+    }
+}
+
+[CollectionDefinition(nameof(ChatApplication))]
+public sealed class ChatApplicationCollection : ICollectionFixture<ChatApplication>;

@@ -1,0 +1,112 @@
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tasks;
+using Microsoft.Extensions.DependencyInjection;
+using static AgentNet.Gateway.Tests.Chats.ChatPage;
+
+namespace AgentNet.Gateway.Tests.Chats;
+
+[Collection(nameof(ChatApplication))]
+public sealed class ChatThreadTests(ChatApplication app)
+{
+    [Fact]
+    public async Task The_answer_outlives_its_connection()
+    {
+        var page = app.Open();
+        var key = NewKey();
+        await page.SayUntilAsync($"hold {key}", "begins");
+        using var resumed = await page.SendAsync(HttpMethod.Get, $"ai-sdk/{page.Thread}/stream");
+
+        app.Release(key);
+
+        (await ChatResult.ReadAsync(resumed)).Text.ShouldBe($"Process {Environment.ProcessId} begins, and ends.");
+        (await page.CallAsync(HttpMethod.Get, $"ai-sdk/{page.Thread}/stream")).Status.ShouldBe(204);
+    }
+
+    [Fact]
+    public async Task A_late_stop_does_not_reach_the_next_answer()
+    {
+        var page = app.Open();
+        var key = NewKey();
+        var first = await page.SayUntilAsync($"hold {NewKey()}", "begins");
+        (await page.PostAsync($"threads/{page.Thread}/exchanges/{first}/stop", new { })).Status.ShouldBe(204);
+        await page.SayUntilAsync($"hold {key}", "begins", id: "m2");
+
+        (await page.PostAsync($"threads/{page.Thread}/exchanges/{first}/stop", new { })).Status.ShouldBe(204);
+        app.Release(key);
+
+        await Wait.UntilAsync(page.GetExchangesAsync, all => all.Select(exchange => $"{exchange!["state"]}").SequenceEqual(["stopped", "completed"]));
+    }
+
+    [Fact]
+    public async Task Threads_and_transcripts_come_in_pages_until_they_are_deleted()
+    {
+        var page = app.Open() with { Thread = "a" };
+        foreach (var text in (string[])["one", "two", "three"]) await page.SayAsync(text, id: text);
+        await (page with { Thread = "b" }).SayAsync("other");
+
+        var newest = (await page.GetAsync("?pageSize=2")).Json;
+        var oldest = (await page.GetAsync($"?pageSize=2&pageToken={newest["nextPageToken"]}")).Json;
+        newest["exchanges"]!.AsArray().Select(exchange => $"{exchange!["steps"]![0]!["text"]}").ShouldBe(["Message 2: two", "Message 3: three"]);
+        $"{oldest["exchanges"]!.AsArray().Single()!["message"]!["id"]}".ShouldBe("one");
+        oldest["nextPageToken"].ShouldBeNull();
+        await Wait.UntilAsync(() => ListAsync("?pageSize=1"), list => list == "a, next a");
+        (await ListAsync("?pageSize=1&pageToken=a")).ShouldBe("b, next ");
+        (await page.GetAsync("?format=xml")).Refusal.ShouldBe("400 invalid-query");
+
+        (await page.CallAsync(HttpMethod.Delete, "threads/a")).Status.ShouldBe(204);
+
+        (await page.GetExchangesAsync()).ShouldBeEmpty();
+        (await ListAsync("")).ShouldBe("b, next ");
+        (await page.SayAsync("again", id: "again")).Text.ShouldBe("Message 1: again");
+
+        async Task<string> ListAsync(string query)
+        {
+            var list = (await page.CallAsync(HttpMethod.Get, $"threads{query}")).Json;
+            return $"{string.Join(' ', list["threads"]!.AsArray().Select(thread => thread!["id"]))}, next {list["nextPageToken"]}";
+        }
+    }
+
+    [Fact]
+    public async Task Pictures_are_shown_and_other_files_are_only_downloaded()
+    {
+        var page = app.Open();
+        await page.PostAsync(AiSdk, page.BodyWithFile(AiSdk, "data:image/png;base64,AQID"));
+        var drawn = (await page.SayAsync("draw", "m2")).Event("file");
+
+        var sent = (await page.GetExchangesAsync())[0]!["message"]!["files"]![0]!;
+        using var picture = await (page with { Prefix = "" }).SendAsync(HttpMethod.Get, $"{sent["url"]}"[1..]);
+        using var drawing = await (page with { Prefix = "" }).SendAsync(HttpMethod.Get, $"{drawn["url"]}"[1..]);
+
+        (await picture.Content.ReadAsByteArrayAsync()).ShouldBe([1, 2, 3]);
+        $"{picture.Content.Headers.ContentType} {picture.Content.Headers.ContentDisposition!.DispositionType}".ShouldBe("image/png inline");
+        $"{drawing.Content.Headers.ContentType} {drawing.Content.Headers.ContentDisposition!.DispositionType}".ShouldBe("application/octet-stream attachment");
+        drawing.Content.Headers.ContentDisposition.FileNameStar.ShouldBe("drawing.svg");
+        drawing.Headers.GetValues("X-Content-Type-Options").ShouldBe(["nosniff"]);
+        drawing.Headers.GetValues("Content-Security-Policy").Single().ShouldContain("sandbox");
+    }
+
+    [Fact]
+    public async Task A_wait_for_a_paused_exchange_ends_when_it_is_stopped()
+    {
+        var page = app.Open();
+        var exchange = $"{(await page.SayAsync("refund 1")).Event("start")["messageId"]}";
+        $"{(await page.GetAsync($"/exchanges/{exchange}?wait=0")).Json["state"]}".ShouldBe("paused");
+
+        var waiting = page.GetAsync($"/exchanges/{exchange}?wait=true");
+        await page.PostAsync($"threads/{page.Thread}/exchanges/{exchange}/stop", new { });
+
+        $"{(await waiting).Json["state"]}".ShouldBe("stopped");
+    }
+
+    [Fact]
+    public async Task Each_message_gets_the_budget_of_the_chat()
+    {
+        var page = app.Open("/budget");
+
+        var exchange = $"{(await page.SayAsync("Hello")).Event("start")["messageId"]}";
+
+        using var person = CurrentPerson.Use(page.User!);
+        (await app.Services.GetRequiredService<TaskClient>().GetAsync(exchange)).Request.Budget.ShouldBe(new Budget { Tokens = 50_000 });
+    }
+}

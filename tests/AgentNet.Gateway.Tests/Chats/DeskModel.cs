@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using AgentNet.People;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Tests.Chats;
+
+/// <summary>The scripted model of a support desk, with its tools. The first word of a message chooses the script. tests/Conformance uses it too.</summary>
+/// <param name="gates">A folder. The answer to "hold KEY" stops in mid-sentence until the folder has a file KEY, which any process can create.</param>
+internal sealed class DeskModel(string gates) : IChatClient
+{
+    public const string Secret = "Password=hunter2";
+
+    private readonly ConcurrentDictionary<string, int> _attempts = [];
+
+    /// <summary>The last request for each message.</summary>
+    public ConcurrentDictionary<string, (List<ChatMessage> Messages, ChatOptions? Options)> Requests { get; } = [];
+
+    /// <summary>The calls that have run, such as "refund 17".</summary>
+    public ConcurrentQueue<string> Calls { get; } = [];
+
+    public void AddTo(AgentNetBuilder net) => net
+        .AddAgent(CreateAgent("support"), "ask")
+        .AddAgent("painter", "ask", async (TaskContext task) => (await task.AskPersonAsync(Addressee.Person, "Which colour?")).Text);
+
+    public Microsoft.Agents.AI.AIAgent CreateAgent(string name) => this.AsAIAgent(name: name, instructions: "You help customers.", tools:
+    [
+        Tool("find"),
+        Tool("cancel").ApprovedBy(Addressee.Person),
+        Tool("refund").ApprovedBy(Addressee.Role("staff")),
+        AIFunctionFactory.Create(string (string order) => throw new InvalidOperationException(Secret), "break"),
+    ]);
+
+    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var all = messages.ToList();
+        var asked = all.FindLastIndex(message => message.Role == ChatRole.User);
+        var text = all[asked].Text;
+        Requests[text] = (all, options);
+        var results = all.Skip(asked).SelectMany(message => message.Contents).OfType<FunctionResultContent>().ToList();
+        var script = text.Split(' ')[0];
+        var key = text.Split(' ')[^1];
+        var tools = script.Split('+');
+        if (results.Count < tools.Length && tools[0] != "hold" && tools[results.Count] is ("find" or "cancel" or "refund" or "break") and var tool)
+        {
+            yield return Update(new TextReasoningContent("I need a tool."));
+            yield return Say("One moment.");
+
+            // Some servers number their calls anew in each answer.
+            yield return Update(new FunctionCallContent($"call_{results.Count}", tool, new Dictionary<string, object?> { ["order"] = key }));
+        }
+        else if (script == "ask" && results.Count == 0)
+        {
+            yield return Update(new FunctionCallContent("call_0", "ask", new Dictionary<string, object?>()));
+        }
+        else if (results.Count > 0)
+        {
+            yield return Say($"Result: {results[^1].Result}");
+        }
+        else if (tools[0] == "hold")
+        {
+            yield return Update(new TextReasoningContent($"Process {Environment.ProcessId} thinks."));
+            yield return Say($"Process {Environment.ProcessId} begins, ");
+            while (!File.Exists(Path.Combine(gates, key))) await Task.Delay(20, cancellationToken);
+            yield return Say("and ends.");
+            if (tools.Length > 1) yield return Update(new FunctionCallContent("call_0", tools[1], new Dictionary<string, object?> { ["order"] = key }));
+        }
+        else if (script == "stumble" && _attempts.AddOrUpdate(key, 1, (_, count) => count + 1) == 1)
+        {
+            yield return Say("Half a sen");
+            while (!File.Exists(Path.Combine(gates, key))) await Task.Delay(20, cancellationToken);
+            throw new HttpRequestException(Secret);
+        }
+        else if (script == "fail")
+        {
+            throw new HttpRequestException(Secret, null, System.Net.HttpStatusCode.BadRequest);
+        }
+        else if (script == "draw")
+        {
+            yield return Update(new DataContent("<svg onload='alert(1)'/>"u8.ToArray(), "image/svg+xml") { Name = "drawing.svg" });
+        }
+        else
+        {
+            var files = all[asked].Contents.OfType<DataContent>().Select(file => $" [{file.MediaType}, {file.Data.Length} bytes]");
+            yield return Say($"Message {all.Count(message => message.Role == ChatRole.User)}: ");
+            yield return Say(text + string.Concat(files));
+        }
+
+        yield return Update(new UsageContent(new UsageDetails { InputTokenCount = 10, OutputTokenCount = 5, TotalTokenCount = 15 }));
+    }
+
+    public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
+        GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
+
+    public object? GetService(Type serviceType, object? serviceKey = null) => null;
+
+    public void Dispose()
+    {
+    }
+
+    private static ChatResponseUpdate Say(string text) => Update(new TextContent(text));
+
+    private static ChatResponseUpdate Update(AIContent content) => new(ChatRole.Assistant, [content]);
+
+    private AIFunction Tool(string name) => AIFunctionFactory.Create(
+        (string order) =>
+        {
+            Calls.Enqueue($"{name} {order}");
+            return $"{name} {order} done";
+        },
+        name);
+}
