@@ -24,6 +24,7 @@ internal sealed class ExchangeWriter : IAsyncDisposable
     private string? _stepId;
     private int _sentLength;
     private long _sentAt;
+    private Task? _delayedSend;
 
     private ExchangeWriter(ExchangeServices exchanges, TaskInfo task, ChatInput input, List<TranscriptEntry> entries, Action<Payload>? publish, CancellationToken stop)
     {
@@ -83,14 +84,17 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         // A replay passes the messages that earlier attempts have stored.
         if (role == ChatRole.User || (_messageId is not null && _stored.Contains(_messageId))) return;
 
-        _unsent.Append(string.Concat(own.OfType<TextReasoningContent>().Select(content => content.Text)), _updates[^1].Text);
-        if (_unsent.Length == 0 || (_sentLength > 0 && TimeProvider.System.GetElapsedTime(_sentAt) < PartInterval)) return;
+        lock (_unsent)
+        {
+            _unsent.Append(string.Concat(own.OfType<TextReasoningContent>().Select(content => content.Text)), _updates[^1].Text);
+            if (_sentLength > 0 && TimeProvider.System.GetElapsedTime(_sentAt) < PartInterval)
+            {
+                _delayedSend ??= SendLaterAsync();
+                return;
+            }
+        }
 
-        var (reasoning, text) = _unsent.After(new Draft());
-        await PublishAsync(new AnswerPart(_entries.Count, _sentLength, reasoning, text));
-        _sentLength += _unsent.Length;
-        _sentAt = TimeProvider.System.GetTimestamp();
-        _unsent.Clear();
+        await SendDraftAsync();
     }
 
     /// <summary>
@@ -144,6 +148,29 @@ internal sealed class ExchangeWriter : IAsyncDisposable
             await StoreAfterStopAsync(new ChatMessage(ChatRole.Assistant, draft.Text) { MessageId = draft.MessageId });
     }
 
+    // The model may be silent for long after its last words, for example while it writes the arguments of a call.
+    private async Task SendLaterAsync()
+    {
+        await Task.Delay(PartInterval, Ended).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        lock (_unsent) _delayedSend = null;
+        await SendDraftAsync();
+    }
+
+    private Task SendDraftAsync()
+    {
+        lock (_unsent)
+        {
+            if (_unsent.Length == 0) return Task.CompletedTask;
+
+            var (reasoning, text) = _unsent.After(new Draft());
+            var part = new AnswerPart(_entries.Count, _sentLength, reasoning, text);
+            _sentLength += _unsent.Length;
+            _sentAt = TimeProvider.System.GetTimestamp();
+            _unsent.Clear();
+            return PublishAsync(part);
+        }
+    }
+
     private async Task FinishMessageAsync()
     {
         if (TakeMessage() is { } message) await StoreAsync(message, isLast: false, _stop);
@@ -159,9 +186,13 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         var taken = new ChatMessage(_updates[0].Role!.Value, [.. contents]) { MessageId = _messageId };
         _stepId = _messageId ?? $"{_entries.Count}";
         _messageId = null;
-        _sentLength = 0;
         _updates.Clear();
-        _unsent.Clear();
+        lock (_unsent)
+        {
+            _sentLength = 0;
+            _unsent.Clear();
+        }
+
         return taken;
     }
 
