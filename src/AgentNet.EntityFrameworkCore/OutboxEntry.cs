@@ -1,3 +1,4 @@
+using AgentNet.People;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
@@ -9,7 +10,6 @@ namespace AgentNet.EntityFrameworkCore;
 public class OutboxEntry
 {
     internal const int MaxNameLength = 200;
-    internal const int MaxPersonLength = 400;
     internal const int MaxErrorLength = 2000;
     internal const int MaxErrorCodeLength = 100;
 
@@ -29,7 +29,7 @@ public class OutboxEntry
 
     public string? Tenant { get; internal set; }
 
-    /// <summary>The person for whom the entry was added.</summary>
+    /// <summary>The person to whom the task belongs, or whose task has sent the signal.</summary>
     public string? Person { get; internal set; }
 
     public DateTimeOffset CreatedAt { get; internal set; }
@@ -41,6 +41,9 @@ public class OutboxEntry
     public string? ErrorCode { get; internal set; }
 
     public string? Error { get; internal set; }
+
+    /// <summary>Whether the caller has acted as <see cref="Person"/>, so that the ids in the request are those of that person.</summary>
+    internal bool ActsAsPerson { get; set; }
 
     /// <summary>The request or the signal, which is encrypted if the network has seal keys.</summary>
     internal byte[] Content { get; set; } = [];
@@ -85,7 +88,8 @@ public class OutboxEntry
         table.Property(entry => entry.Name).HasMaxLength(MaxNameLength);
         table.Property(entry => entry.TargetId).HasMaxLength(TenantId.MaxLength + 1 + TaskRequestRules.MaxIdLength);
         table.Property(entry => entry.Tenant).HasMaxLength(TenantId.MaxLength);
-        table.Property(entry => entry.Person).HasMaxLength(MaxPersonLength);
+        table.Property(entry => entry.Person).HasMaxLength(PersonId.MaxLength);
+        table.Property(entry => entry.ActsAsPerson);
         table.Property(entry => entry.CreatedAt).HasConversion(time => time.ToUnixTimeMilliseconds(), time => DateTimeOffset.FromUnixTimeMilliseconds(time));
         table.Property(entry => entry.FailedAt)
             .HasConversion(time => time!.Value.ToUnixTimeMilliseconds(), time => DateTimeOffset.FromUnixTimeMilliseconds(time));

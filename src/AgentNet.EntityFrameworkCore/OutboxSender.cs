@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Signals;
 using AgentNet.Storage;
 using AgentNet.Tasks;
@@ -24,7 +25,8 @@ internal sealed class OutboxSender(
         {
             // The task belongs to the trace of the code that has added the entry.
             Activity.Current = null;
-            using var tenant = Tenant.Use(entry.Tenant ?? "");
+            using var tenant = Tenant.UseTrusted(entry.Tenant ?? "");
+            using var person = entry.ActsAsPerson ? CurrentPerson.Use(entry.Person!) : null;
             var content = PayloadStore.Open(entry.Id, entry.Content)!;
             await (entry.Kind == OutboxEntryKind.Task
                 ? SubmitAsync(entry, Parse(() => TaskRequest.Parser.ParseFrom(content)), claimedAt, cancellationToken)

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Schemas;
 using AgentNet.Sealing;
 using AgentNet.Storage;
@@ -43,17 +44,19 @@ internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, Age
         request.Id = entry.TargetId;
         request.TraceParent = Activity.Current?.Id ?? "";
 
-        // The stored request has no tenant in its ids: the relay submits it as that tenant.
-        var entered = request.Clone();
-        Tenant.Current.Enter(entered);
+        // The stored request keeps the ids of the caller, since the relay submits it as the same tenant and person.
+        var entered = TaskClient.Identify(request);
         if (TaskRequestRules.Check(entered) is { } wrong) throw new AgentNetException(Tenant.Current.Leave(wrong)!);
         CheckInput(request);
+        request.Person = entered.Person;
+        entry.Person = entered.Person is "" ? null : entered.Person;
         return Add(db, entry, request.ToByteArray());
     }
 
     public string AddSignal(DbContext db, string name, string key, object? content, string? id, bool forAll, TimeSpan? keepFor)
     {
         ArgumentNullException.ThrowIfNull(key);
+        Tenant.Current.RefusePerson("send signals");
         SignalRules.TopicOf(name, key);
         var entry = Create(OutboxEntryKind.Signal, name, id);
         var json = JsonSerializer.SerializeToUtf8Bytes(content, AgentJson.Options);
@@ -90,6 +93,8 @@ internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, Age
             Name = name,
             TargetId = string.IsNullOrEmpty(targetId) ? id : targetId,
             Tenant = Tenant.Current.Name is "" ? null : Tenant.Current.Name,
+            Person = CurrentPerson.Id,
+            ActsAsPerson = Tenant.Current.IsRestricted,
             CreatedAt = clock.GetUtcNow(),
             Position = Interlocked.Increment(ref _lastPosition),
         };

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Transactions;
+using AgentNet.People;
 using AgentNet.Tenants;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -176,6 +177,45 @@ public sealed class CommitTests : Shop
 
         (await FindTaskIdsAsync()).ShouldBe(["acme~order", "globex~order"], ignoreOrder: true);
         using (Tenant.Use("globex")) (await Network.GetTask<string>("order").ResultAsync()).ShouldBe("from globex");
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("acme")]
+    public async Task A_task_belongs_to_the_person_of_the_call_as_it_would_through_TaskClient(string tenant)
+    {
+        var db = await StartAsync();
+        var options = new TaskCallOptions { Id = "order", Agent = "shipper@chat" };
+        using var scope = Tenant.Use(tenant);
+
+        using (CurrentPerson.Use("ada")) db.SubmitTask("ship", new Order(1), options).ShouldBe("order");
+        using (CurrentPerson.Use("bob")) db.SubmitTask("ship", new Order(2), options);
+        var forCarl = db.SubmitTask("ship", new Order(3), new() { Person = "carl" });
+        db.Set<OutboxEntry>().Local.Select(entry => entry.Person).ShouldBe(["ada", "bob", "carl"], ignoreOrder: true);
+        await db.SaveChangesAsync();
+        (await FindTaskIdsAsync()).Count.ShouldBe(3);
+
+        using (CurrentPerson.Use("carl")) (await FindTaskIdsAsync()).ShouldBe([forCarl]);
+        using (CurrentPerson.Use("bob"))
+        {
+            (await FindTaskIdsAsync()).ShouldBe(["order"]);
+            (await Tasks.CallAsync<string>("ship", new Order(2), options)).ShouldBe("Shipped 2");
+        }
+
+        (await FindTaskIdsAsync()).Count.ShouldBe(3);
+    }
+
+    [Fact]
+    public async Task What_a_person_cannot_do_is_refused_at_the_call()
+    {
+        var db = await StartAsync();
+        using var person = CurrentPerson.Use("ada");
+
+        Should.Throw<AgentNetException>(() => db.SubmitTask("ship", new Order(1), new() { Person = "bob" })).Code.ShouldBe("not-allowed");
+        Should.Throw<AgentNetException>(() => db.SendSignal("payment", "17")).Code.ShouldBe("not-allowed");
+        using (CurrentPerson.Suppress()) db.SendSignal("payment", "17");
+
+        db.Set<OutboxEntry>().Local.ShouldHaveSingleItem().Person.ShouldBeNull();
     }
 
     [Fact]

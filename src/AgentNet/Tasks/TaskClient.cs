@@ -251,7 +251,8 @@ public sealed partial class TaskClient(
         ? AskAsync<Statistics>(new GetStatistics(), cancellationToken)
         : TenantStatistics.CountAsync(this, store, cancellationToken);
 
-    private static TaskRequest Identify(TaskRequest task)
+    /// <summary>Returns a copy of a request as it is stored: with an id, and with the trace, tenant and person of the current code.</summary>
+    internal static TaskRequest Identify(TaskRequest task)
     {
         // Clone would create each list twice.
         var request = new TaskRequest();
