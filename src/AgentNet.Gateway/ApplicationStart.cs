@@ -12,6 +12,7 @@ internal sealed class ApplicationStart(MappedRoutes mapped, AgentNetOptions node
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
         next(app);
+        ShutdownTimeout.Check(app.ApplicationServices.GetRequiredService<IOptions<HostOptions>>().Value, node, log);
 
         // Without the node's probes, the health of the application is its own.
         if (!mapped.Parts.HasFlag(AgentNetRoutes.Health) && node.ManagementPort is null) NodeChecks.RemoveFrom(health.Value);

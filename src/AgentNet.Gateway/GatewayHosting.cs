@@ -31,9 +31,6 @@ namespace AgentNet;
 /// <summary>Adds the HTTP interface to a node.</summary>
 public static class GatewayHosting
 {
-    /// <summary>The time that a stopping node needs after its tasks have ended, to hand over its agents.</summary>
-    private static readonly TimeSpan TimeToHandOver = TimeSpan.FromSeconds(25);
-
     /// <summary>Adds the node, its agents and its HTTP interface to the application. <c>MapAgentNet</c> maps the routes.</summary>
     public static WebApplicationBuilder AddAgentNet(this WebApplicationBuilder builder, Action<AgentNetBuilder>? configure = null)
     {
@@ -62,8 +59,7 @@ public static class GatewayHosting
         services.AddInvitations();
         services.AddTelemetry();
         services.AddManagement();
-
-        services.AddOptions<HostOptions>().Configure<AgentNetOptions>((host, node) => host.ShutdownTimeout = node.TimeToFinish + TimeToHandOver);
+        services.AddShutdownTimeout();
         return builder;
     }
 

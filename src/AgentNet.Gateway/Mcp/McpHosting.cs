@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using AgentNet.Audit;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Audit;
 using ModelContextProtocol.Extensions.Tasks;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
@@ -14,6 +16,14 @@ internal static class McpHosting
     public static void AddMcp(this IServiceCollection services)
     {
         services.AddHttpContextAccessor().AddSingleton<CapabilityTools>().AddSingleton<ToolCalls>().AddSingleton<ToolResults>().AddSingleton<McpTasks>().AddSingleton<McpQuestions>().AddSingleton<McpSessions>();
+        services.AddSingleton(application => new McpServices(application, own => AddServer(own, application)));
+    }
+
+    /// <param name="services">The services of the node's server. Options of MCP that are added to those of the application do not reach it.</param>
+    private static void AddServer(IServiceCollection services, IServiceProvider application)
+    {
+        services.AddSingleton(application.GetRequiredService<CapabilityTools>()).AddSingleton(application.GetRequiredService<McpTasks>());
+        services.AddSingleton(application.GetRequiredService<AgentNetOptions>()).AddSingleton(application.GetRequiredService<AuditLog>()).AddMcpAudit();
         services.AddMcpServer().WithTools<NetworkTools>().WithHttpTransport(transport => transport.ConfigureSessionOptions = (http, server, _) =>
         {
             var (calls, session) = (http.RequestServices.GetRequiredService<ToolCalls>(), McpSessions.Of(http));
@@ -35,7 +45,7 @@ internal static class McpHosting
 
     public static void MapMcp(this IEndpointRouteBuilder app)
     {
-        var endpoints = app.MapMcp(Path);
+        var endpoints = app.ServiceProvider.GetRequiredService<McpServices>().Map(app, Path);
         endpoints.Requires(Permission.Read).RequireAccess();
         endpoints.Finally(endpoint =>
         {

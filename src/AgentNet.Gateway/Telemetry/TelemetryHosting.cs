@@ -1,4 +1,3 @@
-using AgentNet.Gateway.Audit;
 using OpenTelemetry.Trace;
 
 namespace AgentNet.Gateway.Telemetry;
@@ -6,7 +5,6 @@ namespace AgentNet.Gateway.Telemetry;
 internal static class TelemetryHosting
 {
     public static void AddTelemetry(this IServiceCollection services) => services
-        .AddMcpAudit()
         .AddSingleton<MetricsEndpoint>()
         .AddSingleton<Action<TracerProviderBuilder>>(node => tracing => tracing.AddAspNetCoreInstrumentation(requests =>
         {

@@ -2,8 +2,6 @@ using AgentNet.Gateway.Cluster;
 using AgentNet.Messages;
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Options;
 
 namespace AgentNet.Gateway.Tests.Cluster;
 
@@ -49,6 +47,5 @@ public sealed class LoadTests(GatewayNode node)
     {
         var shutdown = node.Services.GetRequiredService<ActorSystem>().Settings.Config.GetConfig("akka.coordinated-shutdown.phases.service-requests-done");
         shutdown.GetTimeSpan("timeout").ShouldBe(TimeSpan.FromSeconds(1));
-        node.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout.ShouldBe(TimeSpan.FromSeconds(26));
     }
 }
