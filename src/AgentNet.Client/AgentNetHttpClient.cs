@@ -81,6 +81,14 @@ public sealed partial class AgentNetHttpClient : IDisposable
     public Task AnswerAsync(string questionId, string answer, string? by = null, CancellationToken cancellationToken = default) => SendAsync(
         HttpMethod.Post, $"/v1/inbox/{Escape(questionId)}", new AnswerToQuestion(answer, by), ApiJson.Default.AnswerToQuestion, ApiJson.Default.JsonElement, cancellationToken);
 
+    /// <summary>Creates a short token, with which the page of a person calls one agent. The client must speak for people, or have the role full.</summary>
+    public Task<RemoteToken> CreateTokenAsync(string person, string agent, RemoteTokenOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var request = new TokenRequest(
+            person, agent, options?.Tenant, options?.Only, options?.Budget, options?.Roles, Duration.ToMilliseconds(options?.Lifetime));
+        return SendAsync(HttpMethod.Post, "/v1/people/tokens", request, ApiJson.Default.TokenRequest, ApiJson.Default.RemoteToken, cancellationToken);
+    }
+
     /// <summary>Sends any other request of the API, which /openapi/v1.json of a node describes. When the node dies, the request is repeated, unless it is a POST.</summary>
     /// <param name="path">The path and query, such as /v1/agents?capability=greet.</param>
     public async Task<T?> SendAsync<T>(HttpMethod method, string path, object? body = null, CancellationToken cancellationToken = default) =>

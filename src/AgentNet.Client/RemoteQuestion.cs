@@ -6,4 +6,14 @@ namespace AgentNet;
 /// <param name="TaskId">The task that the agent is working on.</param>
 /// <param name="AnswerUntil">The time at which the question is withdrawn.</param>
 public sealed record RemoteQuestion(
-    string Id, string Text, IReadOnlyList<string>? Choices, string? AgentId, string? TaskId, DateTimeOffset AskedAt, DateTimeOffset? AnswerUntil);
+    string Id, string Text, IReadOnlyList<string>? Choices, string? AgentId, string? TaskId, DateTimeOffset AskedAt, DateTimeOffset? AnswerUntil)
+{
+    /// <summary>The people who can answer: "person", or a role such as "role:staff". If this is null, only clients with keys can.</summary>
+    public string? Addressee { get; init; }
+
+    /// <summary>The person to whom the asking task belongs.</summary>
+    public string? Person { get; init; }
+
+    /// <summary>Whether the answers are "yes" and "no".</summary>
+    public bool IsApproval { get; init; }
+}

@@ -114,7 +114,7 @@ public static class GatewayHosting
         if (parts.HasFlag(AgentNetRoutes.Mcp)) open.MapMcp();
         if (parts.HasFlag(AgentNetRoutes.A2A)) open.MapA2A();
         if (parts.HasFlag(AgentNetRoutes.Catalog)) open.MapCatalog();
-        if (hasClients) open.MapProtectedResource(app.Services.GetRequiredService<GatewayOptions>());
+        if (hasClients) open.MapGroup("").ForPeople().MapProtectedResource(app.Services.GetRequiredService<GatewayOptions>());
         if (parts.HasFlag(AgentNetRoutes.OpenApi)) open.MapApiDescription();
         if (parts.HasFlag(AgentNetRoutes.Metrics))
             app.Services.GetRequiredService<MetricsEndpoint>().Map(all).Requires(Permission.Read).WithPerson().WithTenant().RequireAccess();
@@ -131,6 +131,7 @@ public static class GatewayHosting
         api.MapWorkflows();
         api.MapAgents();
         api.MapInbox();
+        api.MapPeople();
         api.MapSchedules();
         api.MapWorkers();
         api.MapHostedWorkers();

@@ -28,7 +28,15 @@ public sealed class ProblemFilter : IEndpointFilter
     }
 
     /// <summary>Returns the problem that caused an exception, or null for an unexpected exception, which is a bug.</summary>
-    internal static Problem? Explain(Exception failure) => failure switch
+    internal static Problem? Explain(Exception failure) =>
+        FindProblem(failure) is { } problem ? Tenant.Current.IsRestricted ? ForPerson(problem) : problem : null;
+
+    /// <summary>Leaves out the details of the network's own faults, which may name nodes or quote an exception.</summary>
+    private static Problem ForPerson(Problem problem) => ProblemCatalog.Find(problem.Code) is { Status: >= 500 } || problem.Code == "update-unfinished"
+        ? new Problem(problem.Code, "The service is not available at the moment. Try again later.")
+        : problem;
+
+    private static Problem? FindProblem(Exception failure) => failure switch
     {
         AgentNetException refused => refused.Problem,
 
@@ -62,7 +70,8 @@ public sealed class ProblemFilter : IEndpointFilter
             var status = ProblemCatalog.Find(problem.Code)?.Status ?? StatusCodes.Status500InternalServerError;
             if (status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden)
                 http.RequestServices.GetRequiredService<ClientRefusals>().Count(http.User);
-            return (http.GetEndpoint()?.Metadata.GetMetadata<ProblemFormat>()?.Answer(http, problem, status) ?? ToDetails(problem)).ExecuteAsync(http);
+            var shown = PersonIdentity.Of(http.User) is null ? problem : ForPerson(problem);
+            return (http.GetEndpoint()?.Metadata.GetMetadata<ProblemFormat>()?.Answer(http, shown, status) ?? ToDetails(shown)).ExecuteAsync(http);
         }
     }
 }

@@ -58,7 +58,7 @@ public sealed partial class TestNetwork
         _node.Import(history.TaskId);
         var trace = _node.Trace = new RunTrace(crashAt: null, ignoresHolds: false);
 
-        using var tenant = Tenant.Use(TenantId.TenantOf(history.TaskId));
+        using var tenant = Tenant.UseTrusted(TenantId.TenantOf(history.TaskId));
         TaskInfo task;
         try
         {
@@ -66,6 +66,7 @@ public sealed partial class TestNetwork
             {
                 request.Id = history.TaskId;
                 request.Agent = history.Conversation;
+                request.Person = history.Person ?? "";
                 request.Labels.Add(history.Labels);
                 request.UsesResults = false;
                 request.MaxRetries = 0;

@@ -45,6 +45,7 @@ public sealed partial class TestNetwork : IAsyncDisposable
     public static async Task<TestNetwork> StartAsync(Action<AgentNetBuilder> configure, TestNetworkOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(configure);
+        using var scope = CurrentPerson.Suppress();
         var system = SharedSystem.StartAsync();
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>

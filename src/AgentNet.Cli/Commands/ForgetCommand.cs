@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AgentNet.Agents;
 using AgentNet.Gateway.Agents;
 
 namespace AgentNet.Cli.Commands;
@@ -7,14 +8,43 @@ internal static class ForgetCommand
 {
     public static CliCommand Create()
     {
-        var conversation = new Argument<string>("CONVERSATION") { Description = "The conversation, such as writer@alice: an agent and the name of a person" };
-        var command = new CliCommand("forget", "Deletes a conversation with its tasks, and lists what remains", "agentnet forget writer@alice") { conversation };
+        var conversation = new Argument<string>("CONVERSATION")
+        {
+            Description = "The conversation, such as writer@alice: an agent and the name of a person", Arity = ArgumentArity.ZeroOrOne,
+        };
+        var person = new Option<string?>("--person") { HelpName = "ID", Description = "Deletes all conversations and tasks of this person instead" };
+        var tenant = new Option<string?>("--tenant") { HelpName = "NAME", Description = "The tenant of the person" };
+        var command = new CliCommand("forget", "Deletes a conversation or a person with all tasks, and lists what remains", "agentnet forget writer@alice")
+        {
+            conversation, person, tenant,
+        };
+        command.Validators.Add(typed =>
+        {
+            var hasPerson = typed.GetResult(person) is not null;
+            if (hasPerson == typed.GetResult(conversation) is { Tokens.Count: > 0 }) typed.AddError("Name either a CONVERSATION or --person ID.");
+            else if (!hasPerson && typed.GetResult(tenant) is not null) typed.AddError("--tenant needs --person. Name a conversation as writer@acme~alice.");
+        });
         command.SetAction(async context =>
         {
+            if (context.Get(person) is { } id)
+            {
+                var result = await context.PostAsync<ForgetResult>("/v1/people/forget", new { person = id, tenant = context.Get(tenant) });
+                context.Print(result, Describe(id, result));
+                return;
+            }
+
             var forgotten = await context.PostAsync<ForgottenResource>($"/v1/agents/{context.GetId(conversation)}/forget");
             context.Print(forgotten, Describe(forgotten));
         });
         return command;
+    }
+
+    private static string Describe(string person, ForgetResult result)
+    {
+        var deleted = result.Turns + result.Tasks == 0
+            ? $"There is no task or conversation of {person}."
+            : $"Deleted all tasks and conversations of {person} (tasks: {result.Tasks}, turns: {result.Turns}).";
+        return $"{deleted} This may remain:{string.Concat(result.Remains.Select(place => $"\n  {place}"))}";
     }
 
     private static string Describe(ForgottenResource forgotten)

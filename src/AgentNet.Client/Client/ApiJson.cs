@@ -16,11 +16,16 @@ namespace AgentNet.Client;
 [JsonSerializable(typeof(RemoteRetryOptions))]
 [JsonSerializable(typeof(RemoteRetry))]
 [JsonSerializable(typeof(TaskHistory))]
+[JsonSerializable(typeof(TokenRequest))]
+[JsonSerializable(typeof(RemoteToken))]
 [JsonSerializable(typeof(Refusal))]
 [JsonSerializable(typeof(TalkingAgent))]
 internal sealed partial class ApiJson : JsonSerializerContext;
 
 internal sealed record AnswerToQuestion(string Answer, string? By);
+
+internal sealed record TokenRequest(
+    string Person, string Agent, string? Tenant, IReadOnlyList<string>? Only, RemoteBudget? Budget, IReadOnlyList<string>? Roles, long? LifetimeMs);
 
 internal sealed record Cancellation(string? Reason);
 

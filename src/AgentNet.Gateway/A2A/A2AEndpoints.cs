@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using A2A;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.People;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
@@ -26,36 +27,39 @@ internal static class A2AEndpoints
 
     public static void MapA2A(this IEndpointRouteBuilder app)
     {
-        app.MapGet(Card, GetCardAsync).ExcludeFromDescription();
+        app.MapGet(Card, GetCardAsync).ForPeople().ExcludeFromDescription();
         foreach (var path in new[] { AgentAddress.NetworkPath, AgentAddress.AgentPath })
         {
-            app.MapGet($"{path}{Card}", GetCardAsync).ExcludeFromDescription();
+            app.MapGet($"{path}{Card}", GetCardAsync).ForPeople().ExcludeFromDescription();
             var agent = app.MapGroup(path).ExcludeFromDescription();
             agent.Requires(Permission.Read).RequireAccess();
-            agent.MapPost("", AnswerRpcAsync);
-            Map("POST", "/message:send", A2AMethods.SendMessage);
-            Map("POST", "/message:stream", A2AMethods.SendStreamingMessage);
-            Map("GET", "/tasks", A2AMethods.ListTasks);
-            Map("GET", "/tasks/{id}", A2AMethods.GetTask);
-            Map("POST", "/tasks/{id}:cancel", A2AMethods.CancelTask);
-            Map("POST", "/tasks/{id}:subscribe", A2AMethods.SubscribeToTask);
-            Map("GET", "/tasks/{id}:subscribe", A2AMethods.SubscribeToTask);
+            agent.MapPost("", AnswerRpcAsync).ForPeople();
+            Map("POST", "/message:send", A2AMethods.SendMessage).ForPeople();
+            Map("POST", "/message:stream", A2AMethods.SendStreamingMessage).ForPeople();
+            Map("GET", "/tasks", A2AMethods.ListTasks).ForPeople();
+            Map("GET", "/tasks/{id}", A2AMethods.GetTask).ForPeople();
+            Map("POST", "/tasks/{id}:cancel", A2AMethods.CancelTask).ForPeople();
+            Map("POST", "/tasks/{id}:subscribe", A2AMethods.SubscribeToTask).ForPeople();
+            Map("GET", "/tasks/{id}:subscribe", A2AMethods.SubscribeToTask).ForPeople();
             Map("POST", Configs, A2AMethods.CreateTaskPushNotificationConfig);
             Map("GET", Configs, A2AMethods.ListTaskPushNotificationConfig);
             Map("GET", $"{Configs}/{{id}}", A2AMethods.GetTaskPushNotificationConfig);
             Map("DELETE", $"{Configs}/{{id}}", A2AMethods.DeleteTaskPushNotificationConfig);
-            Map("GET", "/extendedAgentCard", A2AMethods.GetExtendedAgentCard);
+            Map("GET", "/extendedAgentCard", A2AMethods.GetExtendedAgentCard).ForPeople();
 
-            void Map(string verb, string operation, string method) => agent.MapMethods(operation, [verb], (HttpContext http, A2AOperations operations) => AnswerHttpAsync(http, method, operations));
+            RouteHandlerBuilder Map(string verb, string operation, string method) =>
+                agent.MapMethods(operation, [verb], (HttpContext http, A2AOperations operations) => AnswerHttpAsync(http, method, operations));
         }
     }
 
     private static async Task<IResult> GetCardAsync(HttpContext http, AgentCards cards, GatewayOptions options)
     {
-        var isSignedIn = (await http.AuthenticateAsync(AccessHandler.SchemeName)).Succeeded;
+        var client = (await http.AuthenticateAsync(AccessHandler.SchemeName)).Principal;
         try
         {
-            var card = JsonSerializer.SerializeToUtf8Bytes(await cards.DescribeAsync(AgentAddress.Of(http, options), isSignedIn, http.RequestAborted), A2AJson.Options);
+            var address = AgentAddress.Of(http, options);
+            var described = await cards.DescribeAsync(address, A2AOperations.SeesSkills(client, address), http.RequestAborted);
+            var card = JsonSerializer.SerializeToUtf8Bytes(described, A2AJson.Options);
             http.Response.Headers.CacheControl = "private, max-age=60";
             http.Response.Headers.Vary = "Authorization";
             return Results.Bytes(card, "application/json", entityTag: new EntityTagHeaderValue($"\"{Convert.ToHexStringLower(SHA256.HashData(card).AsSpan(0, 8))}\""));

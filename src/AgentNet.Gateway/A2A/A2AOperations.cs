@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using System.Text.Json.Nodes;
 using A2A;
 using AgentNet.Gateway.Access;
@@ -14,6 +15,10 @@ internal sealed class A2AOperations(AgentServer server, AgentCards cards, PushNo
     // Operations for read-only keys. Push notification settings are not among them, since they contain secrets.
     private static readonly string[] ReadOperations = [A2AMethods.GetTask, A2AMethods.ListTasks, A2AMethods.SubscribeToTask, A2AMethods.GetExtendedAgentCard];
 
+    /// <summary>Whether the card has all that a signed-in client sees. For a person, only that of an agent which their token names does.</summary>
+    public static bool SeesSkills(ClaimsPrincipal? client, AgentAddress address) =>
+        PersonIdentity.Of(client) is { } person ? person.Agents?.Contains(address.Agent) == true : client is not null;
+
     /// <summary>Runs an operation. Returns its result, a stream of task updates, or a refusal. Even for a stream, errors are thrown before anything is sent.</summary>
     public async Task<object?> RunAsync(string method, JsonObject parameters, HttpContext http)
     {
@@ -23,7 +28,7 @@ internal sealed class A2AOperations(AgentServer server, AgentCards cards, PushNo
         if (method.Contains('/')) throw new A2AException($"'{method}' is a method of A2A 0.3. This network speaks {Version}.", A2AErrorCode.VersionNotSupported);
 
         var (address, user, stop) = (AgentAddress.Of(http, options), http.User, http.RequestAborted);
-        if (!ReadOperations.Contains(method) && !http.User.May(Permission.Use)) return ProblemFilter.Answer(AccessHandler.Refuse(http.User, Permission.Use));
+        if (!ReadOperations.Contains(method) && !user.MayForOwn(Permission.Use)) return ProblemFilter.Answer(AccessHandler.Refuse(user, Permission.Use));
 
         return method switch
         {
@@ -33,7 +38,7 @@ internal sealed class A2AOperations(AgentServer server, AgentCards cards, PushNo
             A2AMethods.ListTasks => await server.ListAsync(Read<ListTasksRequest>(), address, stop),
             A2AMethods.CancelTask => await server.CancelAsync(Read<CancelTaskRequest>(), address, stop),
             A2AMethods.SubscribeToTask => await server.SubscribeAsync(Read<SubscribeToTaskRequest>(), ReadPosition(http), address, stop),
-            A2AMethods.GetExtendedAgentCard when options.HasSignIn => await cards.DescribeAsync(address, isSignedIn: true, stop),
+            A2AMethods.GetExtendedAgentCard when options.HasSignIn => await cards.DescribeAsync(address, SeesSkills(user, address), stop),
             A2AMethods.GetExtendedAgentCard => throw new A2AException("This network has no extended card: the public one contains everything.", A2AErrorCode.UnsupportedOperation),
             _ when method.Contains("PushNotificationConfig", StringComparison.Ordinal) => await RunPushAsync(method, parameters, address, http.Request.Headers.UserAgent.Count == 0, stop),
             _ => throw new A2AException($"There is no method '{method}'.", A2AErrorCode.MethodNotFound),
@@ -51,6 +56,7 @@ internal sealed class A2AOperations(AgentServer server, AgentCards cards, PushNo
 
     private async Task<object?> RunPushAsync(string method, JsonObject parameters, AgentAddress address, bool isDotNet, CancellationToken stop)
     {
+        Tenant.Current.RefusePerson("use push notifications");
         var (taskId, id) = ($"{parameters["taskId"]}", $"{parameters["configId"] ?? parameters["id"]}");
         await server.FindAsync(taskId, address, stop);
         switch (method)

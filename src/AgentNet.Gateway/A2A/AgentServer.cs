@@ -124,7 +124,7 @@ internal sealed class AgentServer(
         var question = await view.FindQuestionAsync(task, cancellationToken) ?? throw new A2AException(
             $"Task '{message.TaskId}' {(task.EndedAt > 0 ? "has ended" : "waits for no answer")}. Send the message without taskId to begin another task in the same context.",
             A2AErrorCode.UnsupportedOperation);
-        await inbox.AnswerAsync(question.Id, string.Join("\n\n", message.Parts.Select(part => part.Text ?? $"{part.Data}")), user.Identity?.Name, cancellationToken);
+        await inbox.AnswerAsync(question.Id, string.Join("\n\n", message.Parts.Select(part => part.Text ?? $"{part.Data}")), user.NameInAnswers(), cancellationToken);
         return task;
     }
 
@@ -135,13 +135,14 @@ internal sealed class AgentServer(
         if (message.ContextId is { Length: > 0 } given && !TaskRequestRules.IsValidId(given))
             throw new A2AException($"'{given}' cannot be a context here. Use letters, digits, '.', '_' and '-', or leave it out.", A2AErrorCode.InvalidParams);
 
-        var (agent, capability) = await ChooseSkillAsync(request, address, cancellationToken);
+        var (agent, capability) = await ChooseSkillAsync(request, address, user, cancellationToken);
         var schema = await descriptors.GetInputSchemaAsync(agent, capability, cancellationToken);
         var input = MessageInput.Read(message, schema.Text);
 
         // The id depends only on the message, since a client that got no answer sends it again.
         var id = Convert.ToHexStringLower(SHA256.HashData([.. Encoding.UTF8.GetBytes($"{message.MessageId}\n{message.ContextId}\n{capability}\n"), .. input.Inline.Span]).AsSpan(0, 16));
         var push = request.Configuration?.PushNotificationConfig;
+        if (push is not null) Tenant.Current.RefusePerson("use push notifications");
         if (push is not null) await notifications.CheckAsync(push, cancellationToken);
         var context = string.IsNullOrEmpty(message.ContextId) ? id : message.ContextId;
         var submitted = await tasks.SubmitAsync(
@@ -178,7 +179,8 @@ internal sealed class AgentServer(
     }
 
     /// <summary>Chooses the skill that the message names, or else that of its context, or else the only one, or the one that matches its words.</summary>
-    private async Task<(RegisteredAgent Agent, string Skill)> ChooseSkillAsync(SendMessageRequest request, AgentAddress address, CancellationToken cancellationToken)
+    private async Task<(RegisteredAgent Agent, string Skill)> ChooseSkillAsync(
+        SendMessageRequest request, AgentAddress address, ClaimsPrincipal user, CancellationToken cancellationToken)
     {
         var (skill, pool) = (Find(request.Message.Metadata) ?? Find(request.Metadata), address.Agent);
         if (request.Message.ContextId is { Length: > 0 } context
@@ -191,7 +193,7 @@ internal sealed class AgentServer(
         if (skill is null && address.Agent == "" && await UnderstandAsync(request.Message, cancellationToken) is { } meant) skill = meant;
 
         // A conversation stays with its agent. A new one prefers an active agent.
-        var agent = registry.View.Offering(skill ?? "").Where(agent => address.Agent == "" || agent.Name == address.Agent)
+        var agent = registry.View.Offering(skill ?? "").Where(IsOffered)
             .OrderByDescending(agent => agent.Name == pool).ThenByDescending(agent => registry.StatusOf(agent) == AgentStatus.Active).FirstOrDefault();
         if (agent is not null) return (agent, skill!);
 
@@ -200,7 +202,10 @@ internal sealed class AgentServer(
             $"{(skill is null ? "The message does not say which skill it is for" : $"There is no skill '{skill}'")}. Name one in its metadata as '{AgentCards.SkillKey}': {string.Join(", ", known.Take(20))}{(known.Count > 20 ? ", ..." : ".")}",
             A2AErrorCode.InvalidParams);
 
-        List<string> FindSkills() => [.. registry.View.Capabilities.Where(one => address.Agent == "" || registry.View.Offering(one).Any(agent => agent.Name == address.Agent)).Order(StringComparer.Ordinal)];
+        List<string> FindSkills() =>
+            [.. registry.View.Capabilities.Where(one => user.Sees(one) && registry.View.Offering(one).Any(IsOffered)).Order(StringComparer.Ordinal)];
+
+        bool IsOffered(RegisteredAgent by) => (address.Agent == "" || by.Name == address.Agent) && PersonIdentity.Of(user)?.MayUseAgent(by.Name) != false;
 
         static string? Find(Dictionary<string, JsonElement>? metadata) =>
             metadata?.GetValueOrDefault(AgentCards.SkillKey) is { ValueKind: JsonValueKind.String } name ? name.GetString() : null;

@@ -18,6 +18,13 @@ internal static class ClientClaims
     public static bool MayUse(this ClaimsPrincipal? client, string capability) =>
         !client.HasLimitedCapabilities() || client!.HasClaim(CapabilityType, capability);
 
+    /// <summary>Whether lists show a capability to the client. A person sees only those that they can use.</summary>
+    public static bool Sees(this ClaimsPrincipal? client, string capability) =>
+        PersonIdentity.Of(client) is not { } person || (person.MaySubmit(capability) && client.MayUse(capability));
+
+    /// <summary>Returns the name that is stored with the client's answer to a question.</summary>
+    public static string? NameInAnswers(this ClaimsPrincipal? client) => PersonIdentity.Of(client)?.Person ?? client?.Identity?.Name;
+
     /// <summary>Refuses a capability that the client may neither use nor offer.</summary>
     public static void RequireCapability(this ClaimsPrincipal? client, string capability)
     {

@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Security.Claims;
 using AgentNet.People;
+using AgentNet.Workflows;
 
 namespace AgentNet.Gateway.Access;
 
@@ -48,13 +49,20 @@ internal sealed class PersonIdentity : ClaimsIdentity
     /// <summary>Refuses an agent or a conversation that is not one of the <see cref="Agents"/>.</summary>
     public void RequireAgent(string agent)
     {
-        if (Agents is not null && !Agents.Contains(agent.Split('@')[0]))
-            throw new AgentNetException("not-allowed", $"This token is for the agent {string.Join(" or ", Agents)}, not for '{agent}'.");
+        if (!MayUseAgent(agent)) throw Refuse(agent);
     }
+
+    public bool MayUseAgent(string agent) => Agents?.Contains(agent.Split('@')[0]) != false;
+
+    /// <summary>Whether the person can submit a task for a capability. A workflow of their own could take signals and ask the staff.</summary>
+    public bool MaySubmit(string capability) =>
+        !capability.StartsWith('.') && capability != RunWorkflow.Capability && Offers?.Contains(capability) != false;
 
     /// <summary>Applies the limits to a task, which can only narrow them.</summary>
     public void Limit(TaskRequest task)
     {
+        // Right after its start, a node may not know the agents yet. Only they can get the task anyway.
+        if (!MaySubmit(task.Capability) && Offers is not { Count: 0 }) throw Refuse(task.Capability);
         if (task.Agent == "" && Agents is not null) task.Agent = Offers?[task.Capability].FirstOrDefault() ?? Agents[0];
         RequireAgent(task.Agent);
         task.Only = CapabilityList.Intersect(Only, task.Only);
@@ -69,6 +77,9 @@ internal sealed class PersonIdentity : ClaimsIdentity
             Depth = Lower(Budget.Depth, asked.Depth),
         };
     }
+
+    private AgentNetException Refuse(string name) => new(
+        "not-allowed", Agents is null ? $"A person cannot use '{name}'." : $"This token is for the agent {string.Join(" or ", Agents)}, not for '{name}'.");
 
     /// <summary>0 means no limit.</summary>
     private static T Lower<T>(T limit, T other)

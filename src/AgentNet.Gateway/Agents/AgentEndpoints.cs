@@ -2,6 +2,7 @@ using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Cluster;
+using AgentNet.Gateway.People;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Gateway.Tenants;
 
@@ -46,7 +47,7 @@ internal static class AgentEndpoints
         api.MapGet("/capabilities", FindCapabilitiesAsync).ForTenants()
             .WithQuery([ApiParameter.Text("search", "What you want to do, in plain words."), .. ApiParameter.Page])
             .WithSummary("Lists the capabilities of the network by name. With ?search= and a request in plain words, the best fit comes first, with the reason.");
-        api.MapGet("/conversations", FindConversationsAsync).ForTenants()
+        api.MapGet("/conversations", FindConversationsAsync).ForTenants().ForPeople()
             .WithQuery(
                 ApiParameter.Text("agent", "Only conversations of this agent."),
                 ApiParameter.Text("after", "The id of the last conversation that the client has."),

@@ -26,7 +26,7 @@ internal static class CatalogEndpoints
     /// <summary>Returns the catalogue. Clients that have not signed in learn how to reach the network, but not which agents it has.</summary>
     private static async Task<IResult> GetAsync(HttpContext http, CatalogEntries entries, GatewayOptions options)
     {
-        var isSignedIn = (await http.AuthenticateAsync(AccessHandler.SchemeName)).Succeeded;
+        var isSignedIn = (await http.AuthenticateAsync(AccessHandler.SchemeName)).Principal is { } client && PersonIdentity.Of(client) is null;
         var address = AgentAddress.Of(http, options);
         http.Response.Headers.Vary = "Authorization";
         return Results.Json(new JsonObject

@@ -1,6 +1,7 @@
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.People;
 using AgentNet.Gateway.Tenants;
 
 namespace AgentNet.Gateway.Events;
@@ -12,6 +13,7 @@ internal static class EventEndpoints
         ApiParameter.Header("Last-Event-ID", "The last event that the client has. The stream continues after it.");
 
     public static void MapEvents(this IEndpointRouteBuilder api) => api.MapTopic("events", Permission.Use).ForTenants().MapGet("/events", FollowAsync)
+        .ForPeople()
         .WithQuery(
             ApiParameter.Text("task", "Only events of this task and its sub-tasks."),
             ApiParameter.Text("agent", "Only events of this agent."),

@@ -1,3 +1,4 @@
+using AgentNet.Gateway.Access;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 
@@ -13,9 +14,9 @@ internal sealed class CapabilityTools(AgentRegistry registry, AgentClient agents
     public async ValueTask<ListToolsResult> ListAsync(RequestContext<ListToolsRequestParams> request, CancellationToken cancellationToken)
     {
         var answer = new ListToolsResult { TimeToLive = GoodFor, CacheScope = CacheScope.Private };
-        if (registry.View.Capabilities.Count > options.MaxTools) return answer;
+        if (registry.View.Capabilities.Count(request.User.Sees) > options.MaxTools) return answer;
 
-        foreach (var (capability, name) in GetNames(request.Server).OrderBy(one => one.Key, StringComparer.Ordinal))
+        foreach (var (capability, name) in GetNames(request.Server).Where(one => request.User.Sees(one.Key)).OrderBy(one => one.Key, StringComparer.Ordinal))
             if (await DescribeAsync(capability, cancellationToken) is { } function) answer.Tools.Add(ToTool(function, name));
         return answer;
     }

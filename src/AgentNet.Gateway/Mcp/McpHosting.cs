@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using AgentNet.Audit;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.People;
 using ModelContextProtocol.Extensions.Tasks;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
@@ -46,7 +47,7 @@ internal static class McpHosting
     public static void MapMcp(this IEndpointRouteBuilder app)
     {
         var endpoints = app.ServiceProvider.GetRequiredService<McpServices>().Map(app, Path);
-        endpoints.Requires(Permission.Read).RequireAccess();
+        endpoints.Requires(Permission.Read).ForPeople().RequireAccess();
         endpoints.Finally(endpoint =>
         {
             var next = endpoint.RequestDelegate!;
@@ -58,7 +59,7 @@ internal static class McpHosting
         RequestContext<CallToolRequestParams> call, McpRequestHandler<CallToolRequestParams, ResultOrAlternate<CallToolResult>> next, CancellationToken cancellationToken)
     {
         var isReading = call.MatchedPrimitive is McpServerTool { ProtocolTool.Annotations.ReadOnlyHint: true };
-        if (!isReading && !call.User.May(Permission.Use))
+        if (!isReading && !call.User.MayForOwn(Permission.Use))
             return ToolResults.Error($"This key is read-only. It can use only {NetworkTools.Find} and {NetworkTools.Get}. (read-only)");
 
         try

@@ -39,7 +39,7 @@ internal sealed class McpTasks(TaskClient tasks, CapabilityTools tools, ToolResu
 
     private async Task<JsonNode?> AnswerAsync(string id, JsonRpcRequest request, CancellationToken cancellationToken)
     {
-        await questions.AnswerAsync(id, request.Params?["inputResponses"] as JsonObject ?? [], request.Context?.User?.Identity?.Name, cancellationToken);
+        await questions.AnswerAsync(id, request.Params?["inputResponses"] as JsonObject ?? [], request.Context?.User.NameInAnswers(), cancellationToken);
         return Done();
     }
 
@@ -86,7 +86,7 @@ internal sealed class McpTasks(TaskClient tasks, CapabilityTools tools, ToolResu
         {
             if (!AreKnownTo(request))
                 throw new MissingRequiredClientCapabilityException(new ClientCapabilities { Extensions = new Dictionary<string, object> { [TasksProtocol.ExtensionId] = new JsonObject() } });
-            if (method != TasksProtocol.MethodTasksGet && request.Context?.User.May(Permission.Use) != true)
+            if (method != TasksProtocol.MethodTasksGet && request.Context?.User.MayForOwn(Permission.Use) != true)
                 throw new McpProtocolException("This key can read tasks, but not change them. Use another key.", McpErrorCode.InvalidRequest);
             try
             {
@@ -94,7 +94,8 @@ internal sealed class McpTasks(TaskClient tasks, CapabilityTools tools, ToolResu
             }
             catch (AgentNetException refused)
             {
-                throw new McpProtocolException(refused.Message, refused.Code == "unknown-task" ? McpErrorCode.InvalidParams : McpErrorCode.InternalError);
+                throw new McpProtocolException(
+                    ProblemFilter.Explain(refused)!.Message, refused.Code == "unknown-task" ? McpErrorCode.InvalidParams : McpErrorCode.InternalError);
             }
         },
     };

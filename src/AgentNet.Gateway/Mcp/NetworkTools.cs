@@ -21,7 +21,7 @@ internal sealed class NetworkTools(CapabilitySearch capabilities, TaskClient tas
         [Description("What you want to do, in plain words. Leave it out to list all capabilities.")] string query = "", int limit = 10, CancellationToken cancellationToken = default)
     {
         var found = query == "" ? await capabilities.ListAsync(cancellationToken) : (await capabilities.RankAsync(query, cancellationToken)).Found;
-        return Write(found.Take(limit).Select(FoundCapabilityResource.Of));
+        return Write(found.Where(one => (http.HttpContext?.User).Sees(one.Capability.Name)).Take(limit).Select(FoundCapabilityResource.Of));
     }
 
     [McpServerTool(Name = Submit)]

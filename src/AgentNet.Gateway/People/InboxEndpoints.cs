@@ -9,7 +9,7 @@ internal static class InboxEndpoints
 {
     public static void MapInbox(this IEndpointRouteBuilder routes)
     {
-        var api = routes.MapTopic("inbox", Permission.Use).ForTenants();
+        var api = routes.MapTopic("inbox", Permission.Use).ForTenants().ForPeople();
         api.MapGet("/inbox", (InboxClient inbox, CancellationToken stop) => inbox.GetAsync(stop))
             .WithSummary("Lists the questions that wait for a person, oldest first.");
         api.MapPost("/inbox/{id}", AnswerAsync)
@@ -21,7 +21,7 @@ internal static class InboxEndpoints
         var body = await GatewayJson.ReadAsync<AnswerBody>(http);
 
         // A person whose name is known from a token cannot answer under another name.
-        return await inbox.AnswerAsync(id, body.Answer, http.User.Identity?.Name ?? body.By, http.RequestAborted);
+        return await inbox.AnswerAsync(id, body.Answer, http.User.NameInAnswers() ?? body.By, http.RequestAborted);
     }
 }
 

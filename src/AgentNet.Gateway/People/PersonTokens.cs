@@ -38,13 +38,13 @@ public sealed class PersonTokens
     internal async Task<PersonToken> CreateAsync(
         string person, string agent, PersonTokenOptions options, ClaimsPrincipal? client, CancellationToken cancellationToken)
     {
-        if (!PersonId.IsValid(person ?? "")) throw Query.Invalid(PersonId.Advice);
+        if (!PersonId.IsValid(person ?? "")) throw Invalid(PersonId.Advice);
         if (Tenant.Current.Person != person || options.Roles?.Except(Tenant.Current.Roles).Any() == true)
             Tenant.Current.RefusePerson("create a token for another person or role");
 
         var lifetime = options.Lifetime ?? (DefaultLifetime < _gateway.MaxTokenLifetime ? DefaultLifetime : _gateway.MaxTokenLifetime);
         if (lifetime < TimeSpan.FromSeconds(1) || lifetime > _gateway.MaxTokenLifetime)
-            throw Query.Invalid($"A token lasts from a second to {_gateway.MaxTokenLifetime}. For a longer time, raise Gateway:MaxTokenLifetime.");
+            throw Invalid($"A token lasts from a second to {_gateway.MaxTokenLifetime}. For a longer time, raise Gateway:MaxTokenLifetime.");
         if (string.IsNullOrEmpty(agent) || (await _agents.DescribeAsync(agent, cancellationToken))?.Name != agent)
             throw new AgentNetException("unknown-agent", $"There is no agent '{agent}'. Name one without a number or a conversation, such as support.");
 
@@ -60,6 +60,8 @@ public sealed class PersonTokens
         var token = _tokens.Sign(grant, expiresAt);
         return token.Length <= MaxLength
             ? new PersonToken(token, expiresAt)
-            : throw Query.Invalid($"The token would have {token.Length} characters, and the limit is {MaxLength}. Name fewer tools or roles.");
+            : throw Invalid($"The token would have {token.Length} characters, and the limit is {MaxLength}. Name fewer tools or roles.");
     }
+
+    private static AgentNetException Invalid(string message) => new("invalid-request", message);
 }

@@ -26,6 +26,19 @@ public sealed record TaskBody(
     /// <summary>Whether the input is taken as it is, so that {"$from":"ID"} is data and not the result of another task.</summary>
     public bool? LiteralInput { get; init; }
 
+    /// <summary>Refuses the fields that decide how the network works on a task, and labels, which agents may trust.</summary>
+    internal TaskBody CheckForPerson()
+    {
+        var harmless = new TaskBody(Capability, Input, Id, Name, Agent, Dependencies: Dependencies, OnDependencyFailure: OnDependencyFailure)
+        {
+            Person = Person, Only = Only, LiteralInput = LiteralInput, Budget = Budget is null ? null : Budget with { Depth = null, AskPerson = false },
+        };
+        return this == harmless ? this : throw new AgentNetException(
+            "not-allowed",
+            "A person can set only capability, input, id, name, agent, dependencies, onDependencyFailure, only, literalInput, "
+            + "and tokens, cost and timeMs of the budget. Leave out the other fields.");
+    }
+
     public TaskRequest ToRequest(string id)
     {
         var request = new TaskRequest

@@ -1,6 +1,7 @@
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Events;
+using AgentNet.Gateway.People;
 using AgentNet.Gateway.Tenants;
 using AgentNet.Retries;
 using Microsoft.AspNetCore.Http.Features;
@@ -18,12 +19,12 @@ internal static class TaskEndpoints
     public static void MapTasks(this IEndpointRouteBuilder routes)
     {
         var api = routes.MapTopic("tasks", Permission.Use).ForTenants();
-        api.MapPost("/tasks", SubmitAsync)
+        api.MapPost("/tasks", SubmitAsync).ForPeople()
             .WithQuery(ApiParameter.Wait, ApiParameter.Flag("stream", "Answers with server-sent events, as GET /v1/events does."))
             .WithHeader(IdempotencyKey.Header).WithHeader(EventEndpoints.LastEventId).AuditOnlyRefusals()
             .WithSummary("Submits a task. In its input, {\"$from\":\"ID\"} stands for the result of another task, and {\"$from\":\"ID/title\"} for a part of it. The task is stored before the request is answered. ?wait waits until the task has ended. ?stream=true answers with the events of the task as server-sent events; to resume after a lost connection, repeat the request at any node with the last event in Last-Event-ID.")
             .Accepts<TaskBody>("application/json").Produces<SubmittedTask>(StatusCodes.Status201Created).Produces<TaskResource>().ProducesProblem(StatusCodes.Status422UnprocessableEntity);
-        api.MapGet("/tasks", FindAsync)
+        api.MapGet("/tasks", FindAsync).ForPeople()
             .WithQuery([
                 State,
                 ApiParameter.Text("capability", "Only tasks for this capability."),
@@ -37,18 +38,18 @@ internal static class TaskEndpoints
                 .. Submitted,
                 .. ApiParameter.Page])
             .WithSummary("Lists open and ended tasks, newest first.");
-        api.MapGet("/tasks/{id}", GetAsync)
+        api.MapGet("/tasks/{id}", GetAsync).ForPeople()
             .WithQuery(ApiParameter.Wait)
             .WithSummary("Returns a task with its input and attempts. ?wait waits until it has ended.").ProducesProblem(StatusCodes.Status404NotFound);
-        api.MapGet("/tasks/{id}/input", GetInputAsync)
+        api.MapGet("/tasks/{id}/input", GetInputAsync).ForPeople()
             .WithSummary("Returns only the input, of any size and type, as it was submitted.");
-        api.MapGet("/tasks/{id}/result", GetResultAsync)
+        api.MapGet("/tasks/{id}/result", GetResultAsync).ForPeople()
             .WithSummary("Returns only the result, of any size and type.");
         api.MapPost("/tasks/{id}/priority", ChangePriorityAsync)
             .WithSummary("Changes the priority of a waiting task, from 0 to 10. Tasks with a higher priority start first.").Accepts<PriorityBody>("application/json");
         api.MapPost("/tasks/{id}/start", StartAsync)
             .WithSummary("Starts a task now that was to start later.");
-        api.MapPost("/tasks/{id}/cancel", CancelAsync)
+        api.MapPost("/tasks/{id}/cancel", CancelAsync).ForPeople()
             .WithSummary("Cancels a task and its sub-tasks.").AcceptsReason();
         api.MapGet("/statistics", async (TaskClient tasks, TaskStore store, CancellationToken stop) =>
                 StatisticsResource.Of(await tasks.GetStatisticsAsync(stop), Tenant.Current.Name == "" ? await store.GetSizeAsync(stop) : 0))
@@ -59,7 +60,8 @@ internal static class TaskEndpoints
     {
         var query = Query.Of(http);
         var wait = query.Wait(options);
-        var request = (await GatewayJson.ReadAsync<TaskBody>(http)).ToRequest(IdempotencyKey.Of(http.Request)).SubmittedBy(http.User);
+        var body = await GatewayJson.ReadAsync<TaskBody>(http);
+        var request = (PersonIdentity.Of(http.User) is null ? body : body.CheckForPerson()).ToRequest(IdempotencyKey.Of(http.Request)).SubmittedBy(http.User);
         if (query.Text("stream") == "true")
         {
             // Submit before the stream begins, so that a refusal is an ordinary answer.

@@ -28,6 +28,7 @@ public sealed partial class FindTasks
             && (BatchId == "" || BatchId == request.BatchId)
             && (ParentId == "" || ParentId == request.ParentId)
             && (Tenant == "" || Tenant == TenantId.TenantOf(request.Id))
+            && (!WithoutTenant || TenantId.TenantOf(request.Id) == "")
             && (SubmittedAfter == 0 || task.SubmittedAt >= SubmittedAfter)
             && (SubmittedBefore == 0 || task.SubmittedAt < SubmittedBefore)
             && (Person == "" || Person == request.Person)

@@ -7,7 +7,7 @@ namespace AgentNet.Agents;
 
 /// <summary>Finds and deletes conversations.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConversationClient(TaskClient tasks, AgentRegions regions, ConversationStore store)
+public sealed partial class ConversationClient(TaskClient tasks, AgentRegions regions, ConversationStore store)
 {
     private const int TasksAtOnce = 10_000;   // in one message
     private const int CallersAtOnce = 500;

@@ -14,7 +14,7 @@ namespace AgentNet.Storage;
 
 /// <summary>Finds conversations, most of which are only in the store, and deletes the content of a conversation from every table.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConversationStore(Database database)
+public sealed partial class ConversationStore(Database database)
 {
     private const string Coordinator = CoordinatorJournal.PersistenceId;
     private const string Prefix = SystemNames.AgentJournalPrefix;
@@ -171,13 +171,7 @@ public sealed class ConversationStore(Database database)
     {
         // The second condition lets the database use the index, which has the same one.
         var found = await db.ReadListAsync<string>($"SELECT id FROM tasks WHERE agent = {agentId} AND agent LIKE '%@%'", cancellationToken);
-        for (var next = 0; next < found.Count; next += BatchSize)
-        {
-            var parents = found.Skip(next).Take(BatchSize).ToList();
-            found.AddRange(await db.GetTable<TaskRow>().Where(row => row.ParentId.In(parents) && row.ParentId != "").Select(row => row.Id).ToListAsync(cancellationToken));
-        }
-
-        return found;
+        return await AddSubTasksAsync(db, found, cancellationToken);
     });
 
     /// <summary>Returns the ended tasks of a conversation that other tasks have asked for: their numbers, by the ids of their parents.</summary>
@@ -240,12 +234,15 @@ public sealed class ConversationStore(Database database)
     });
 
     /// <summary>Returns the ended tasks of these conversations that the coordinator's journal has, with their sub-tasks. Their rows may have expired.</summary>
-    internal async Task<HashSet<string>> FindInJournalAsync(IEnumerable<string> agentIds, CancellationToken cancellationToken)
+    internal async Task<HashSet<string>> FindInJournalAsync(IEnumerable<string> agentIds, CancellationToken cancellationToken) =>
+        (await ReadJournalTasksAsync(cancellationToken)).FindEnded(agentIds);
+
+    internal async Task<JournalTasks> ReadJournalTasksAsync(CancellationToken cancellationToken)
     {
         var tasks = new JournalTasks();
         await foreach (var row in ReadJournalAsync("snapshot", "snapshot", cancellationToken)) tasks.Add(CoordinatorSnapshot.Parser.ParseFrom(row.Content));
         await foreach (var row in ReadJournalAsync("journal", "message", cancellationToken)) tasks.Add(Turn.Parser.ParseFrom(row.Content));
-        return tasks.FindEnded(agentIds);
+        return tasks;
     }
 
     /// <summary>Removes content and names of these tasks from the coordinator's journal. Their events stay, since it restores its state from them.</summary>

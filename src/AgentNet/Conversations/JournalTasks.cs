@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Tenants;
 
 namespace AgentNet.Conversations;
 
@@ -12,7 +13,7 @@ internal sealed class JournalTasks
     {
         foreach (var turn in snapshot.RecentTurns) Add(turn);
         foreach (var task in snapshot.OpenTasks.Concat(snapshot.UnstoredTasks.Select(unstored => unstored.Task)))
-            _tasks[task.Request.Id] = new KnownTask(task.Request.Agent, task.Request.ParentId, HasEnded: task.EndedAt > 0);
+            _tasks[task.Request.Id] = new KnownTask(task.Request.Agent, task.Request.ParentId, HasEnded: task.EndedAt > 0, task.Request.Person);
     }
 
     public void Add(Turn turn)
@@ -20,7 +21,7 @@ internal sealed class JournalTasks
         foreach (var happened in turn.Events)
         {
             if ((happened.Submitted ?? happened.Woken?.Task?.Request) is { } request)
-                _tasks[happened.TaskId] = new KnownTask(request.Agent, request.ParentId, HasEnded: false);
+                _tasks[happened.TaskId] = new KnownTask(request.Agent, request.ParentId, HasEnded: false, request.Person);
             else if (happened.Ended is { } ended)
                 _tasks[happened.TaskId] = (_tasks.GetValueOrDefault(happened.TaskId) ?? new KnownTask(ended.AgentId, "", HasEnded: true)) with { HasEnded = true };
         }
@@ -30,8 +31,17 @@ internal sealed class JournalTasks
     public HashSet<string> FindEnded(IEnumerable<string> conversations)
     {
         var names = conversations.ToHashSet();
+        return FindEndedBelow(_tasks.Where(task => names.Contains(task.Value.Agent)).Select(task => task.Key));
+    }
+
+    /// <summary>Returns the ended tasks of a person, with all their ended sub-tasks.</summary>
+    public HashSet<string> FindEndedOfPerson(string tenant, string person) =>
+        FindEndedBelow(_tasks.Where(task => task.Value.Person == person && TenantId.TenantOf(task.Key) == tenant).Select(task => task.Key));
+
+    private HashSet<string> FindEndedBelow(IEnumerable<string> roots)
+    {
         var subTasks = _tasks.ToLookup(task => task.Value.ParentId, task => task.Key);
-        var next = new Stack<string>(_tasks.Where(task => names.Contains(task.Value.Agent)).Select(task => task.Key));
+        var next = new Stack<string>(roots);
         var found = new HashSet<string>();
         while (next.TryPop(out var id))
             if (found.Add(id))
@@ -39,5 +49,5 @@ internal sealed class JournalTasks
         return [.. found.Where(id => _tasks[id].HasEnded)];
     }
 
-    private sealed record KnownTask(string Agent, string ParentId, bool HasEnded);
+    private sealed record KnownTask(string Agent, string ParentId, bool HasEnded, string Person = "");
 }

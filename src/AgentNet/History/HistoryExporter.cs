@@ -47,7 +47,10 @@ internal sealed class HistoryExporter(TaskClient tasks, HistoryStore histories, 
             task.AsleepSince > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(task.AsleepSince) : clock.GetUtcNow(),
             JsonElement.Parse(input.Span),
             values,
-            JsonElement.Parse(JsonFormatter.Default.Format(row)));
+            JsonElement.Parse(JsonFormatter.Default.Format(row)))
+        {
+            Person = task.Request.Person == "" ? null : task.Request.Person,
+        };
         return JsonSerializer.Serialize(file, HistoryFile.Options);
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using AgentNet.Messages;
 
 namespace AgentNet.History;
@@ -26,6 +27,10 @@ internal sealed record HistoryFile(
     {
         WriteIndented = true, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true, MaxDepth = 128,
     };
+
+    /// <summary>The person to whom the task belongs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Person { get; init; }
 
     public HistoryRow ReadEntries() => new JsonParser(JsonParser.Settings.Default.WithIgnoreUnknownFields(true)).Parse<HistoryRow>(History.GetRawText());
 }

@@ -34,7 +34,7 @@ public static class CurrentPerson
     }
 
     internal static string[] RolesOf(ClaimsPrincipal user) =>
-        [.. user.Identities.Where(identity => identity.IsAuthenticated).SelectMany(identity => identity.FindAll(identity.RoleClaimType)).Select(role => role.Value)];
+        [.. user.Identities.Where(one => one.IsAuthenticated).SelectMany(one => one.FindAll(one.RoleClaimType)).Select(role => role.Value)];
 
     internal static string Check(string? id) => id is not null && PersonId.IsValid(id) ? id : throw new AgentNetException("person-required", PersonId.Advice);
 }

@@ -26,6 +26,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         using var scope = caller.WithoutPerson();
         (query.Capability, query.Limit) = (Question.Capability, int.MaxValue);
         query.States.Add(TaskState.Pending);
+        query.WithoutTenant = caller is { IsRestricted: true, Name: "" };
         if (caller is { IsRestricted: true, Roles.Count: 0 }) query.Person = caller.Person;
         var found = new List<OpenQuestion>();
         foreach (var some in (await tasks.FindAsync(query, cancellationToken)).Where(task => MayAnswer(caller, task.Request)).Reverse().Chunk(BatchSize))
@@ -44,7 +45,8 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         : caller.Roles.Any(role => question.Addressee == TaskRequest.ToRole + role));
 
     /// <summary>A person may name a task of their own, or one of a customer.</summary>
-    private static IEnumerable<string> StoredIdsOf(string taskId) => ((string[])[Tenant.Current.Enter(taskId), TenantId.Add(Tenant.Current.Name, taskId)]).Distinct();
+    private static IEnumerable<string> StoredIdsOf(string taskId) =>
+        ((string[])[Tenant.Current.Enter(taskId), TenantId.Add(Tenant.Current.Name, taskId)]).Distinct();
 
     private async Task<OpenQuestion[]> DescribeAsync(TaskInfo[] questions, CancellationToken cancellationToken)
     {
@@ -81,6 +83,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         if (caller.IsRestricted)
         {
             by ??= caller.Person;
+            named.WithoutTenant = caller.Name == "";
             questionId = (await tasks.FindAsync(named, cancellationToken)).FirstOrDefault(found => MayAnswer(caller, found.Request))?.Request.Id
                 ?? throw new AgentNetException("unknown-task", $"There is no question '{questionId}' for you. The inbox lists those that are open.");
         }

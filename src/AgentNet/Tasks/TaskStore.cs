@@ -214,6 +214,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     {
         var rows = db.GetTable<TaskRow>().AsQueryable();
         if (query.Tenant != "") rows = rows.Where(row => row.Tenant == query.Tenant && row.Tenant != "");
+        if (query.WithoutTenant) rows = rows.Where(row => row.Tenant == "");
         if (query.Person != "") rows = rows.Where(row => row.Person == query.Person && row.Person != "");
         if (query.WithoutHidden) rows = rows.Where(row => row.IsHidden == 0);
         if (query.BeforeNumber > 0) rows = rows.Where(row => row.Number < query.BeforeNumber);

@@ -12,7 +12,7 @@ public sealed partial class Tenant
     internal bool Includes(string id) => Name == "" || TenantId.TenantOf(id) == Name;
 
     /// <summary>Returns the stored id. For a person, that is a task which they have submitted, or one of its sub-tasks.</summary>
-    internal string Enter(string id) => IsRestricted && !id.Contains(Mark, StringComparison.Ordinal) ? EnterNew(id) : TenantId.Add(Name, id);
+    internal string Enter(string id) => IsRestricted && !id.Contains(Mark, StringComparison.Ordinal) ? EnterNew(id) : AddTenant(id);
 
     internal string EnterAgent(string agentId) => EnterAgent(agentId, Person);
 
@@ -42,7 +42,7 @@ public sealed partial class Tenant
 
         var own = new FindTasks(query) { BatchId = EnterNew(query.BatchId), ParentId = TenantId.Add(Name, query.ParentId) };
         if (Name != "") own.Tenant = Name;
-        if (IsRestricted) (own.Person, own.WithoutHidden) = (Person, true);
+        if (IsRestricted) (own.Person, own.WithoutHidden, own.WithoutTenant) = (Person, true, Name == "");
         own.Agent = EnterAgent(query.Agent, own.Person == "" ? Person : own.Person);
         Change(own.Ids, id => TenantId.Add(Name, id));
         Change(own.BelowIds, id => TenantId.Add(Name, id));

@@ -27,7 +27,7 @@ public sealed partial class Tenant
     internal IDisposable WithoutPerson() => Person == "" ? Resume() : UseTrusted(Name);
 
     /// <summary>Whether a task exists for the current code.</summary>
-    internal bool Sees(TaskRequest task) => !IsRestricted || (task.Person == Person && !task.IsHiddenFromPerson);
+    internal bool Sees(TaskRequest task) => !IsRestricted || (task.Person == Person && TenantId.TenantOf(task.Id) == Name && !task.IsHiddenFromPerson);
 
     /// <summary>Refuses what belongs to the whole tenant, such as signals, while the code acts as a person.</summary>
     /// <param name="action">Such as "send signals".</param>
@@ -38,7 +38,10 @@ public sealed partial class Tenant
     }
 
     /// <summary>Returns the stored id of a task or batch that the current code submits.</summary>
-    internal string EnterNew(string id) => TenantId.Add(Name, IsRestricted ? PersonId.AddToTask(Mark, id) : id);
+    internal string EnterNew(string id) => AddTenant(IsRestricted ? PersonId.AddToTask(Mark, id) : id);
+
+    /// <summary>A person without a tenant is no operator: for them too, the id of a tenant becomes one that does not exist.</summary>
+    private string AddTenant(string id) => IsRestricted && Name == "" && id.IndexOf('~') > 0 ? $"~{id}" : TenantId.Add(Name, id);
 
     /// <summary>Code that is not restricted can name the conversation of another person by its stored name.</summary>
     private string EnterAgent(string agentId, string person)

@@ -12,8 +12,9 @@ namespace AgentNet.Gateway.Tests.Access;
 public sealed partial class PermissionTests : IAsyncLifetime
 {
     private const string Tenant = "tenant";
+    private const string Person = "person";
 
-    private static readonly string[] Clients = ["read-only", "user", "worker", "operator", "full", Tenant];
+    private static readonly string[] Clients = ["read-only", "user", "worker", "operator", "full", Tenant, Person];
 
     private readonly TemporaryFolder _folder = new();
     private WebApplication _node = null!;
@@ -23,8 +24,9 @@ public sealed partial class PermissionTests : IAsyncLifetime
         net => net.AddAgent<TestAgent>(),
         [
             .. Clients.Select(name => ($"Gateway:Clients:{name}:Key", name)),
-            .. Clients.Select(name => ($"Gateway:Clients:{name}:Role", name == Tenant ? "full" : name)),
+            .. Clients.Select(name => ($"Gateway:Clients:{name}:Role", name is Tenant or Person ? "full" : name)),
             ($"Gateway:Clients:{Tenant}:Tenant", "acme"),
+            ($"Gateway:Clients:{Person}:SpeaksForPeople", "true"),
         ]);
 
     public async Task DisposeAsync()
@@ -39,16 +41,17 @@ public sealed partial class PermissionTests : IAsyncLifetime
         var requests = _node.Services.GetServices<EndpointDataSource>().SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()
             .SelectMany(endpoint => endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Select(method => (Method: method, Path: $"/{endpoint.RoutePattern.RawText!.Trim('/')}")) ?? [])
             .Concat([("GET", "/metrics"), ("GET", "/health/live"), ("GET", "/health/ready")]).Distinct().OrderBy(request => request.Item2, StringComparer.Ordinal);
-        var open = new List<(string Request, string Roles, string Tenants)>();
+        var open = new List<(string Request, string Roles, string Tenants, string People)>();
         foreach (var (method, path) in requests)
         {
             var accepted = new List<string>();
             foreach (var client in Clients.Prepend("")) if (await IsAcceptedAsync(client, method, Parameter().Replace(path, "nothing"))) accepted.Add(client);
-            open.Add(($"`{method} {path}`", accepted.Contains("") ? "everyone" : string.Join(", ", accepted.Except([Tenant])), accepted.Contains(Tenant) ? "yes" : "no"));
+            var roles = accepted.Contains("") ? "everyone" : string.Join(", ", accepted.Except([Tenant, Person]));
+            open.Add(($"`{method} {path}`", roles, accepted.Contains(Tenant) ? "yes" : "no", accepted.Contains(Person) ? "yes" : "no"));
         }
 
         // The table is not generated, so that a person confirms each new permission.
-        var rows = open.Select(request => $"| {request.Request} | {request.Roles} | {request.Tenants} |").ToList();
+        var rows = open.Select(request => $"| {request.Request} | {request.Roles} | {request.Tenants} | {request.People} |").ToList();
         var documented = (await ReadDocumentationAsync()).Where(line => line.StartsWith("| `", StringComparison.Ordinal)).ToList();
         rows.Except(documented).ShouldBeEmpty("Add these rows to docs/reference/requests.md.");
         documented.Except(rows).ShouldBeEmpty("Remove these rows from docs/reference/requests.md.");
@@ -58,6 +61,7 @@ public sealed partial class PermissionTests : IAsyncLifetime
     {
         using var http = new HttpClient { BaseAddress = new Uri(_node.Urls.First()) };
         if (client != "") http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", client);
+        if (client == Person) http.DefaultRequestHeaders.Add("X-AgentNet-Person", "alice");
         using var request = new HttpRequestMessage(new HttpMethod(method), path) { Content = method == "GET" ? null : JsonContent.Create(new { }) };
         using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
 

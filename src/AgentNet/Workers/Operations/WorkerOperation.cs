@@ -45,6 +45,7 @@ internal sealed record WorkerOperation(OperationKind Kind, string Name)
             throw Invalid($"The name of a step, race, delay or capability may have up to {MaxNameLength} characters, and no control characters.");
         if (Count < 1) throw Invalid($"'count' is {Count}. Use 1 for the first of several equal operations, 2 for the second, and so on.");
         if (Key == "") throw Invalid($"The key of the call of '{Name}' is empty. Name what the call concerns, or leave the key out.");
+        if (Call is { Person: not "" }) throw Invalid($"The call of '{Name}' names a person, but a sub-task has the person of its parent. Leave it out.");
         if (Call is { Id: not "" }) throw Invalid($"The call of '{Name}' has an id, but the network chooses the ids of sub-tasks. Give it a key instead.");
         if (Kind == OperationKind.Race && Contenders.Count is 0 or > MaxContenders)
             throw Invalid($"The race '{Name}' has {Contenders.Count} contenders. List 1 to {MaxContenders} in 'of'.");

@@ -85,6 +85,19 @@ public sealed class TaskCommandTests(TestNode node)
     }
 
     [Fact]
+    public async Task Forgets_a_person()
+    {
+        await node.RunAsync("ask", "greet", "name=Zoe", "--id", "of-zoe", "--person", "zoe", "--agent", "tester@t1");
+        (await node.RunAsync("tasks", "--person", "zoe")).Output.ShouldContain("of-zoe");
+
+        (await node.RunAsync("forget", "--person", "zoe", "--tenant", "acme")).Output.ShouldContain("There is no task or conversation of zoe.");
+        (await node.RunAsync("forget", "--person", "zoe")).Output.ShouldContain("(tasks: 1, turns: 1). This may remain:");
+        (await node.RunAsync("tasks", "--person", "zoe")).Output.ShouldNotContain("of-zoe");
+        (await node.RunAsync("forget")).Error.ShouldContain("either a CONVERSATION or --person ID");
+        (await node.RunAsync("forget", "tester@t1", "--person", "zoe")).Error.ShouldContain("either a CONVERSATION or --person ID");
+    }
+
+    [Fact]
     public async Task Submit_prints_the_id_alone_for_the_next_command()
     {
         var id = (await node.RunAsync("submit", "greet", "name=Ada")).Output.Trim();

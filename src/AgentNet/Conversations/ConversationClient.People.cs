@@ -1,0 +1,66 @@
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tenants;
+
+namespace AgentNet.Agents;
+
+/// <summary>Deletes all that belongs to a person.</summary>
+public sealed partial class ConversationClient
+{
+    private static readonly string[] AlwaysRemainsOfPerson =
+    [
+        "The ids and times of their tasks in events. The ids that they have chosen contain a hash of their own id.",
+        "Their answers to questions in the tasks of others, groups, schedules, signals and shared state that name them, and tasks that used their results.",
+        "Short tokens until they expire, backups, logs, traces, and what agents sent to models, workers or other systems.",
+    ];
+
+    /// <summary>Deletes all conversations and tasks of a person of the current tenant, and returns what remains. Open tasks are cancelled.</summary>
+    public async Task<ForgetResult> ForgetPersonAsync(string person, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(person);
+        if (!PersonId.IsValid(person)) throw new AgentNetException("invalid-request", PersonId.Advice);
+
+        var caller = Tenant.Current;
+        if (caller.Person != person) caller.RefusePerson("forget another person");
+        string owner;
+        using (Tenant.UseTrusted(caller.Name, person)) owner = OwnerOf(Tenant.Current);
+        using var scope = caller.WithoutPerson();
+
+        // The journal is read first, so that all tasks that have ended in it are in the store below.
+        var ended = (await store.ReadJournalTasksAsync(cancellationToken)).FindEndedOfPerson(caller.Name, person);
+        await EndTasksOfPersonAsync(person, cancellationToken);
+        ended.UnionWith(await store.FindTasksOfPersonAsync(caller.Name, person, cancellationToken));
+
+        // A conversation can outlive its tasks, and one whose first turn has failed has only tasks.
+        var used = (await store.FindConversationsAsync(ended, cancellationToken)).ToLookup(id => id.AsSpan(id.IndexOf('@')).StartsWith(owner));
+        var remembered = await store.FindAsync(agent: "", after: "", before: null, int.MaxValue, owner, cancellationToken);
+        var conversations = used[true].Union(remembered.Select(conversation => conversation.Id)).ToList();
+        ended.UnionWith(await EndAllTasksAsync(conversations, cancellationToken));
+        var turns = await DeleteAsync(conversations, ended, cancellationToken);
+
+        List<string> remains = [];
+        if (caller is { Name: "", IsRestricted: false } && await store.FindTenantsOfPersonAsync(person, cancellationToken) is { Count: > 0 } tenants)
+            remains.Add($"People with this id in tenants, who were not deleted: {NamesOf(tenants)}. Name the tenant that you mean.");
+        if (!caller.IsRestricted && used[false].Select(caller.LeaveAgent).ToList() is { Count: > 0 } called)
+            remains.Add($"The memory of conversations of others that their tasks called: {NamesOf(called)}.");
+        remains.AddRange(await store.WipeAsync(cancellationToken));
+        return new ForgetResult(turns, ended.Count, [.. remains, .. AlwaysRemainsOfPerson]);
+    }
+
+    /// <summary>Cancels open tasks, including those that sleep in the store, and returns when all of them are stored.</summary>
+    private async Task EndTasksOfPersonAsync(string person, CancellationToken cancellationToken)
+    {
+        var all = new FindTasks { Person = person, WithoutTenant = Tenant.Current.Name == "", Limit = 1000 };
+        var open = new FindTasks(all) { States = { TaskState.Pending, TaskState.Waiting, TaskState.Assigned, TaskState.InProgress } };
+        while (true)
+        {
+            var found = await tasks.FindAsync(open, cancellationToken);
+            if (found.Count == 0 && (await tasks.AskAsync<TasksFound>(Tenant.Current.Enter(all), cancellationToken)).Tasks.Count == 0) return;
+
+            // The oldest first: a parent that outlived its sub-task would react to that.
+            foreach (var task in found.Reverse())
+                await tasks.CancelAsync(new CancelTasks { TaskId = task.Request.Id, Reason = "The person is to be forgotten." }, cancellationToken);
+            await Task.Delay(LookAgainAfter, cancellationToken);
+        }
+    }
+}

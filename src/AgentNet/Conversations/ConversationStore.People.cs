@@ -1,0 +1,38 @@
+using LinqToDB;
+using LinqToDB.Async;
+using LinqToDB.Data;
+
+namespace AgentNet.Storage;
+
+/// <summary>Finds the tasks of a person.</summary>
+public sealed partial class ConversationStore
+{
+    /// <summary>Returns the ended tasks of a person, with all their sub-tasks.</summary>
+    internal Task<List<string>> FindTasksOfPersonAsync(string tenant, string person, CancellationToken cancellationToken) => database.ReadAsync(async db =>
+    {
+        var own = await RowsOf(db, person).Where(row => row.Tenant == tenant).Select(row => row.Id).ToListAsync(cancellationToken);
+        return await AddSubTasksAsync(db, own, cancellationToken);
+    });
+
+    /// <summary>Returns the tenants that have stored tasks of a person with this id.</summary>
+    internal Task<List<string>> FindTenantsOfPersonAsync(string person, CancellationToken cancellationToken) =>
+        database.ReadAsync(db => RowsOf(db, person).Where(row => row.Tenant != "").Select(row => row.Tenant).Distinct().ToListAsync(cancellationToken));
+
+    // The second condition lets the database use the index, which has the same one.
+    private static IQueryable<TaskRow> RowsOf(DataConnection db, string person) =>
+        db.GetTable<TaskRow>().Where(row => row.Person == person && row.Person != "");
+
+    private static async Task<List<string>> AddSubTasksAsync(DataConnection db, List<string> found, CancellationToken cancellationToken)
+    {
+        var known = found.ToHashSet();
+        for (var next = 0; next < found.Count;)
+        {
+            var parents = found.GetRange(next, Math.Min(BatchSize, found.Count - next));
+            next += parents.Count;
+            var subTasks = db.GetTable<TaskRow>().Where(row => row.ParentId.In(parents) && row.ParentId != "").Select(row => row.Id);
+            found.AddRange((await subTasks.ToListAsync(cancellationToken)).Where(known.Add));
+        }
+
+        return found;
+    }
+}
