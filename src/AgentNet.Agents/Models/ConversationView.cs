@@ -15,9 +15,9 @@ internal sealed class ConversationView(TaskContext context, IReadOnlyList<ChatMe
     /// <summary>Inserts the exchanges that wait before the message that the model answers.</summary>
     public List<ChatMessage> AddPaused(List<ChatMessage> messages)
     {
-        // Later requests of the same attempt only add messages at the end.
-        _pausedAt ??= Math.Max(0, messages.FindLastIndex(message => message.Role == ChatRole.User));
-        messages.InsertRange(_pausedAt.Value, paused);
+        // Later requests add messages at the end. If the server keeps the history, they have only the results of calls.
+        var at = _pausedAt ??= Math.Max(0, messages.FindLastIndex(message => message.Role == ChatRole.User));
+        if (messages.ElementAtOrDefault(at)?.Role == ChatRole.User) messages.InsertRange(at, paused);
         return messages;
     }
 
