@@ -11,6 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks [-- --postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- network CONNECTION|replicated
 //   dotnet run -c Release --project tests/Benchmarks -- cost
+//   dotnet run -c Release --project tests/Benchmarks -- durable [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
 //   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants NUMBER
 //   dotnet run -c Release --project tests/Benchmarks -- start PROGRAM... | idle PROGRAM
@@ -30,6 +31,8 @@ return args switch
     ["start" or "idle", _, ..] when args[1..].FirstOrDefault(program => !File.Exists(program)) is { } missing => RefuseMissing(missing),
     ["start", _, ..] => await InFolderAsync(folder => NodeProcesses.MeasureStartAsync(folder, args[1..])),
     ["idle", var program] => await InFolderAsync(folder => NodeProcesses.MeasureIdleAsync(folder, program)),
+    ["durable"] => await InFolderAsync(folder => DurableWork.MeasureAsync(folder, postgres: null)),
+    ["durable", "--postgres", var connection] => await InFolderAsync(folder => DurableWork.MeasureAsync(folder, connection)),
     ["cost"] => await MeasureCostAsync(),
     ["network", var connection] => await InFolderAsync(folder => MeasureNetworkAsync(folder, connection)),
     ["--postgres", var connection] => await MeasureAsync(connection),
@@ -175,6 +178,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable [--postgres CONNECTION] | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants NUMBER");
     return 2;
 }

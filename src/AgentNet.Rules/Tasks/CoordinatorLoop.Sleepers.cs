@@ -12,6 +12,7 @@ public sealed partial class CoordinatorLoop
     private List<(IMessage Command, Action<IMessage> Answer)> _next = [];
     private SleeperQuery _query = new(0, 0, [], []);
     private bool _isStoring;
+    private bool _isStoringWaits;
     private bool _isLooking;
     private bool _isTimeToLook;
     private bool _hasMoreDue;

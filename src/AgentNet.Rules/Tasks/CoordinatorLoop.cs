@@ -109,6 +109,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         if (_isStoring || _isLooking || unstored.Next(_writtenTurn) is not { Tasks.Count: > 0 } next) return null;
 
         _isStoring = true;
+        _isStoringWaits = next.Tasks.Exists(task => task.AwaitedSignals.Count > 0);
         return next;
     }
 
@@ -118,8 +119,8 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         _isStoring = false;
         if (turn is { } last) unstored.ForgetUntil(last);
 
-        // Until now, the store would have returned the same tasks again.
-        _isTimeToLook |= _hasMoreDue;
+        // Until now, the store would have returned the same tasks again. It has also marked new waits whose signals had arrived before.
+        _isTimeToLook |= _hasMoreDue || (_isStoringWaits && turn is not null);
     }
 
     /// <summary>Returns what the store must know about these tasks before it deletes any that have expired.</summary>
@@ -167,8 +168,8 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             case RenewLeases renewal: return new LeasesRenewed { Unwanted = { tasks.Renew(renewal) } };
             case FindTasks query: return Find(query);
             case StartTask start: return tasks.Start(start) ?? (IMessage)new TaskStarting();
-            case SignalSent:
-                _isTimeToLook = true;
+            case SignalSent signal:
+                _isTimeToLook |= !signal.WakesNone;
                 return null;
             case AttemptRejected rejected:
                 tasks.Reject(rejected);

@@ -13,6 +13,7 @@ public sealed class UnstoredTasks(long storedTurn)
 
     private readonly Queue<(long Turn, TaskInfo Task)> _inOrder = [];
     private readonly Dictionary<string, TaskInfo> _byId = [];
+    private long _lastChangeOfWaits;
 
     public IReadOnlyCollection<TaskInfo> All => _byId.Values;
 
@@ -23,6 +24,9 @@ public sealed class UnstoredTasks(long storedTurn)
 
     /// <summary>Whether more tasks wait than are stored at once.</summary>
     public bool IsBehind => _inOrder.Count > StoredAtOnce;
+
+    /// <summary>Whether a task has begun to wait for a signal, or has woken. Signals find the right tasks only once that is stored.</summary>
+    internal bool HasChangedWaits => _lastChangeOfWaits > StoredTurn;
 
     /// <summary>The last turn of which all ended tasks are in the store.</summary>
     public long StoredTurn { get; private set; } = storedTurn;
@@ -36,6 +40,7 @@ public sealed class UnstoredTasks(long storedTurn)
         foreach (var task in tasks)
         {
             _inOrder.Enqueue((turn, task));
+            if (task.IsInMemory || (task.EndedAt == 0 && task.AwaitedSignals.Count > 0)) _lastChangeOfWaits = turn;
             if (task.IsInMemory) _byId.Remove(task.Request.Id);
             else _byId[task.Request.Id] = task;
         }

@@ -60,7 +60,7 @@ internal sealed partial class TestNode
 
     public void NoteSignal() => Change(() => _hasNewSignal = true);
 
-    /// <summary>Lets tasks that are awake look for new signals, which a real node does twice a second. Returns false if there are none.</summary>
+    /// <summary>Lets tasks that are awake look for new signals, as a real node does when one is sent. Returns false if there are none.</summary>
     public bool TryDeliverSignals()
     {
         lock (_lock)

@@ -21,7 +21,7 @@ internal sealed record HistoryTimes
     /// <summary>Entries on which nothing depends are written after this time, unless the task ends before.</summary>
     public TimeSpan WriteDelay { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How often a task that is awake looks for its signals.</summary>
+    /// <summary>How often a task that is awake looks for its signals, in case it has missed the news of one.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Measures these times in a test network, where they pass without moving the clock of the tasks. Null on a real node.</summary>

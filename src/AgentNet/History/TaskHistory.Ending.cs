@@ -263,6 +263,7 @@ internal sealed partial class TaskHistory
             _timer?.Dispose();
             _cancellation.Unregister();
             _leaving.Unregister();
+            StopListening();
         }
     }
 }

@@ -73,6 +73,7 @@ internal sealed partial class TaskHistory
     {
         wait.ReadyAt = wait.Until;
         _waits.Add(wait);
+        if (wait is SignalWait signalWait) Listen(signalWait);
     }
 
     /// <summary>Takes the end of a new wait from a version without a history, or stores it for such a version.</summary>
@@ -162,6 +163,7 @@ internal sealed partial class TaskHistory
         if (waits.Count == 0) return false;
 
         var now = Now;
+        waits.ForEach(wait => wait.HasNews = false);
         _looking++;
         InBackground(async () =>
         {

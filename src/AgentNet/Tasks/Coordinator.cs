@@ -103,6 +103,12 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
             foreach (var follower in _followers) follower.Tell(erase);
             Reply(new TasksErased());
         });
+        Command<SignalSent>(signal => signal.Topic != "", signal =>
+        {
+            foreach (var follower in _followers) follower.Tell(signal);
+            Loop.Receive(signal, _ => { });
+            Write();
+        });
         Command<GetStatistics>(_ => Reply(GetStatistics()));
         Command<CheckAttempts>(_ =>
         {
@@ -126,6 +132,9 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
         Command<SleepersRead>(read =>
         {
             Loop.FinishLooking(read.Found);
+
+            // Looking and storing take turns. Otherwise a stream of signals would keep new waits out of the store.
+            StoreSoon();
             Write();
         });
         Command<Status.Failure>(failure =>
@@ -278,12 +287,12 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
         foreach (var turn in _recentTurns.After(after)) follower.Tell(turn);
     }
 
-    /// <summary>Stores the tasks that have ended: at once if they are many, and otherwise together with those of the next moment.</summary>
+    /// <summary>Stores the tasks that have ended: at once if they are many or signals need them, and otherwise together with those of the next moment.</summary>
     private void StoreSoon()
     {
         if (Loop.Unstored.IsEmpty || Timers.IsTimerActive(StoreAgain)) return;
 
-        if (Loop.Unstored.IsBehind) StoreEnded();
+        if (Loop.Unstored.IsBehind || Loop.Unstored.HasChangedWaits) StoreEnded();
         else if (!Timers.IsTimerActive(StoreLater)) Timers.StartSingleTimer(StoreLater, new StoreEndedTasks(), StoreDelay);
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using AgentNet.Messages;
+using AgentNet.Storage;
 using AgentNet.Tenants;
 
 namespace AgentNet.Tasks;
@@ -42,6 +43,10 @@ public sealed partial class TaskClient
             if (happened.Ended is not null) yield break;
         }
     }
+
+    internal SignalListeners SignalListeners => results.SignalListeners;
+
+    internal StoreFormat Format => format;
 
     /// <summary>Returns the turns of the coordinator, each with all events that were decided together.</summary>
     internal IAsyncEnumerable<Turn> FollowTurnsAsync(long after, CancellationToken cancellationToken) => turns.FollowAsync(after, cancellationToken);

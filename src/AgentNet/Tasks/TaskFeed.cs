@@ -23,6 +23,7 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
         Receive<Turn>(ReadTurn);
         Receive<TurnsForgotten>(SkipTurns);
         Receive<WaitForTurns>(wait => AnswerOrWait(new Waiter(Sender, Environment.TickCount64 + (long)wait.Timeout.TotalMilliseconds, wait.After)));
+        Receive<SignalSent>(signal => results.SignalListeners.Notify(signal.Topic));
         Receive<EraseTasks>(erase =>
         {
             _turns.Erase(erase);

@@ -17,6 +17,9 @@ public sealed class TaskResults(TimeProvider clock)
     private ITimer? _timer;
     private long _nextEnd = long.MaxValue;
 
+    /// <summary>The attempts that wait for signals instead of results. The same feed informs them.</summary>
+    internal SignalListeners SignalListeners { get; } = new();
+
     private long Now => (long)clock.GetElapsedTime(0).TotalMilliseconds;
 
     /// <summary>Waits for the end of a task. Returns null after the time, or if this node may have missed the end: then ask the coordinator or the store.</summary>

@@ -25,6 +25,9 @@ internal sealed class SignalWait : WaitOperation
     /// <summary>The time of the last look; 0 if the next one is due.</summary>
     public long LookedAt { get; set; }
 
+    /// <summary>Whether a signal was sent since the last look began.</summary>
+    public bool HasNews { get; set; }
+
     public bool HasLookedBeforeSleep { get; set; }
 
     /// <summary>Whether the last look has found a signal that this wait can take.</summary>
@@ -40,7 +43,7 @@ internal sealed class SignalWait : WaitOperation
     public override string UntilSlotOf(string slot) => Slots.OfStep($"{slot} until");
 
     /// <summary>A wait looks once more before it gives up.</summary>
-    public bool MustLook(long now, TimeSpan interval) => LookedAt + interval.TotalMilliseconds <= now || (Until <= now && LookedAt < Until);
+    public bool MustLook(long now, TimeSpan interval) => HasNews || LookedAt + interval.TotalMilliseconds <= now || (Until <= now && LookedAt < Until);
 
     /// <summary>Finds out when the wait ends: at the time of a signal, or when its own time is over.</summary>
     public async Task LookAsync(long now)
