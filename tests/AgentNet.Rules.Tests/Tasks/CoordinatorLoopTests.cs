@@ -60,6 +60,20 @@ public sealed class CoordinatorLoopTests
     }
 
     [Fact]
+    public void A_new_wait_is_stored_at_once_and_then_looked_at_since_its_signal_may_have_arrived()
+    {
+        var loop = CreateLoop(new TaskOptions());
+        loop.Unstored.Add(1, [new TaskInfo { Request = new TaskRequest { Id = "1" }, AsleepSince = 1, AwaitedSignals = { "paid/17" } }]);
+        loop.Finish(loop.NextWrite()!);
+        loop.Unstored.HasChangedWaits.ShouldBeTrue();
+
+        loop.FinishStoring(loop.BeginStoring()!.Value.Turn);
+
+        loop.Unstored.HasChangedWaits.ShouldBeFalse();
+        loop.BeginLooking().ShouldNotBeNull();
+    }
+
+    [Fact]
     public void A_task_and_its_dependencies_are_in_use_until_the_store_has_the_task()
     {
         var loop = CreateLoop(new TaskOptions());

@@ -28,8 +28,8 @@ public sealed class SignalNewsTests
         {
             var paid = context.WaitForAsync<string>("paid", "17");
 
-            // The wait has looked once when this step ends.
-            await context.Steps.OnceAsync("pause", () => Task.Delay(100));
+            // A signal that is sent before the first look would be found anyway.
+            await Task.Delay(100);
             hasBegun.SetResult();
             return await paid;
         }
