@@ -30,12 +30,13 @@ internal static class AgUiEndpoint
 
         var history = body.Items("messages");
         var resume = body.Items("resume");
-        var last = history.LastOrDefault(message => message.Text("role") == "user");
+        var last = history.LastOrDefault(one => one.Text("role") == "user");
         var isNew = history is [.., var final] && final.Text("role") == "user" && await thread.FindAsync(thread.ExchangeIdOf(final.Text("id"))) is null;
+        var message = isNew ? Read(last, request.Options) : null;
 
         var run = await AnswerAsync(thread, resume, stopsIfCancelled: !isNew);
-        if (body.Field("forwardedProps").Text("exchange") is { } named) run = thread.Continue(await thread.GetAsync(named));
-        else if (isNew) run = await thread.SendAsync(Read(last, request.Options));
+        if (message is not null) run = await thread.SendAsync(message);
+        else if (run is null && body.Field("forwardedProps").Text("exchange") is { } named) run = thread.Continue(await thread.GetAsync(named));
         else if (run is null && last.ValueKind == JsonValueKind.Undefined) throw NewMessage.Missing();
         run ??= thread.Continue(await thread.FindRepeatedAsync(last.Text("id"), TextOf(last)) ?? throw NewMessage.Missing());
         return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, runId, history));

@@ -6,15 +6,10 @@ namespace AgentNet.Gateway.Chats;
 /// <summary>The part of an answer that one response contains: from a step until the answer pauses or ends.</summary>
 internal sealed class AnswerRun(ExchangeView view, Func<CancellationToken, IAsyncEnumerable<ExchangeUpdate>> follow)
 {
-    private static readonly TimeSpan WakeTimeout = TimeSpan.FromSeconds(3);
-
     public ExchangeView View => view;
 
     /// <summary>The number of steps that the client has already. They go into the view, but not to the encoder.</summary>
     public int KnownSteps { get; set; }
-
-    /// <summary>The questions that this request has answered. The task needs a moment to wake from its pause.</summary>
-    public IReadOnlyCollection<string> Answered { get; set; } = [];
 
     public static Problem ProblemOf(ExchangeUpdate.Ended failed) => failed.Problem ?? new Problem("internal-error", "The agent could not answer.");
 
@@ -41,43 +36,10 @@ internal sealed class AnswerRun(ExchangeView view, Func<CancellationToken, IAsyn
     /// <summary>Reads the updates that the person may see, until the end or a pause.</summary>
     public async IAsyncEnumerable<ExchangeUpdate> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var waking = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await using var updates = follow(waking.Token).GetAsyncEnumerator(waking.Token);
-        ExchangeUpdate.Paused? pause = null;
-        var isWaking = Answered.Count > 0;
-        while (await MoveNextAsync())
+        await foreach (var update in follow(cancellationToken))
         {
-            if (updates.Current is ExchangeUpdate.Paused paused)
-            {
-                pause = paused with { Questions = [.. paused.Questions.Where(question => !Answered.Contains(question.Id))] };
-                if (!isWaking || pause.Questions.Count > 0) break;
-
-                waking.CancelAfter(WakeTimeout);
-                continue;
-            }
-
-            if (pause is not null)
-            {
-                waking.CancelAfter(Timeout.InfiniteTimeSpan);
-                isWaking = false;
-                pause = null;
-            }
-
-            if (view.IsShown(updates.Current)) yield return updates.Current;
-        }
-
-        if (pause is not null) yield return pause;
-
-        async Task<bool> MoveNextAsync()
-        {
-            try
-            {
-                return await updates.MoveNextAsync();
-            }
-            catch (OperationCanceledException) when (pause is not null && !cancellationToken.IsCancellationRequested)
-            {
-                return false;
-            }
+            if (view.IsShown(update)) yield return update;
+            if (update is ExchangeUpdate.Paused) yield break;
         }
     }
 

@@ -1,5 +1,6 @@
 using AgentNet.Exchanges;
 using AgentNet.Gateway;
+using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Chats;
 using AgentNet.Gateway.People;
 using Microsoft.Extensions.Logging;
@@ -30,7 +31,7 @@ public static class ChatHosting
         configure?.Invoke(options);
         options.Validate();
 
-        var group = app.MapForPeople(prefix);
+        var group = app.MapForPeople(prefix).AuditOnlyRefusals();
         var routes = new ChatRoutes(group, agent, options);
         routes.MapThreads();
         routes.MapAgUi();

@@ -1,5 +1,6 @@
 using AgentNet.Exchanges;
 using AgentNet.Gateway.Access;
+using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Gateway.Chats;
 
@@ -22,9 +23,14 @@ internal sealed class ChatRoutes(RouteGroupBuilder group, string agent, AgentCha
     private static IResult AsDetails(HttpContext http, Problem problem, int status) => ProblemFilter.ToDetails(problem);
 
     // The messages of server errors are for operators, and may quote an exception.
-    private static Problem ForPeople(HttpContext http, Problem problem, int status) => status < StatusCodes.Status500InternalServerError
-        ? problem
-        : new Problem(problem.Code, $"The chat is not available at the moment. Try again later. (Request {http.TraceIdentifier})");
+    private static Problem ForPeople(HttpContext http, Problem problem, int status)
+    {
+        if (status < StatusCodes.Status500InternalServerError) return problem;
+
+        http.RequestServices.GetRequiredService<ILogger<ChatRoutes>>()
+            .LogWarning("Request {Request} to a chat was refused with {Code}: {Reason}", http.TraceIdentifier, problem.Code, problem.Message);
+        return new Problem(problem.Code, $"The chat is not available at the moment. Try again later. (Request {http.TraceIdentifier})");
+    }
 
     private async Task<ChatRequest> OpenAsync(HttpContext http, int depth, CancellationToken cancellationToken)
     {

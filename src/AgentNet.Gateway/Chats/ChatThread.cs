@@ -12,6 +12,7 @@ namespace AgentNet.Gateway.Chats;
 internal sealed class ChatThread
 {
     private const int MaxIdLength = 100;
+    private const int MaxAnswers = 100;
     private const int PageSize = 20;
 
     private readonly ChatRequest _request;
@@ -62,7 +63,7 @@ internal sealed class ChatThread
         return new AnswerRun(new ExchangeView(id, "", request.Options), stop => exchanges.FollowAsync(id, stop));
     }
 
-    /// <summary>Returns the id of the task for a message. A repeated request has the same one, and no other person or thread has.</summary>
+    /// <summary>Returns the id of the task for a message. A repeated request has the same one. No other person or thread has it.</summary>
     public string ExchangeIdOf(string? messageId) => $"chat-{Hash($"{CurrentPerson.Id}\n{Conversation}\n{NewMessage.CheckId(messageId)}")}";
 
     public async Task<AnswerRun> SendAsync(ChatMessage message)
@@ -80,13 +81,9 @@ internal sealed class ChatThread
     public async Task<Exchange?> FindAsync(string exchangeId)
     {
         if ((await ReadAsync()).FirstOrDefault(exchange => exchange.TaskId == exchangeId) is { } recent) return recent;
-        if (await FindTaskAsync(exchangeId) is not { } task || task.Request.Agent != Conversation) return null;
+        if (await FindTaskAsync(exchangeId) is not { } task) return null;
 
-        // Workers write no transcript.
-        var sentAt = DateTimeOffset.FromUnixTimeMilliseconds(task.SubmittedAt);
-        return await ReadAsync(before: task.Number + 1, limit: 1) is [var stored] && stored.TaskId == exchangeId
-            ? stored
-            : new Exchange(exchangeId, task.Number, sentAt, ExchangeServices.StateOf(task), [], []);
+        return (await ReadAsync(before: task.Number + 1, limit: 1)).FirstOrDefault(exchange => exchange.TaskId == exchangeId);
     }
 
     public async Task<Exchange> GetAsync(string exchangeId) => await FindAsync(exchangeId) ?? throw Unknown("answer");
@@ -95,7 +92,7 @@ internal sealed class ChatThread
     public async Task<Exchange?> FindRepeatedAsync(string? messageId, string text)
     {
         var known = await FindAsync(ExchangeIdOf(messageId));
-        return known is null or { Input: [] } || TextOf(known) == text
+        return known is null || TextOf(known) == text
             ? known
             : throw new AgentNetException("duplicate-id", "A message that was sent cannot be changed. Send a new one.");
     }
@@ -152,6 +149,8 @@ internal sealed class ChatThread
     /// <summary>Answers questions of one exchange, and continues it. Repeating an answer changes nothing.</summary>
     public async Task<AnswerRun> AnswerAsync(IReadOnlyList<(string? Question, string Text)> answers)
     {
+        if (answers.Count > MaxAnswers) throw new AgentNetException("invalid-request", $"A request can answer at most {MaxAnswers} questions.");
+
         Exchange? asking = null;
         foreach (var (question, text) in answers)
         {
@@ -161,10 +160,8 @@ internal sealed class ChatThread
                 throw new AgentNetException("invalid-request", "The questions belong to different answers. Send them separately.");
         }
 
-        foreach (var (question, text) in answers) await Inbox.AnswerAsync(question!, text, _request.Http.User.Identity?.Name, Aborted);
-        var run = Continue(asking!);
-        run.Answered = [.. answers.Select(answer => answer.Question!)];
-        return run;
+        foreach (var (question, text) in answers) await Inbox.AnswerAsync(question!, text, cancellationToken: Aborted);
+        return Continue(asking!);
     }
 
     private static AgentNetException Unknown(string kind) => new("unknown-exchange", $"This thread has no such {kind}. Reload the chat.");

@@ -37,15 +37,16 @@ internal static class OpenAIEndpoints
         var isAside = request.Header("X-OpenWebUI-Task") is not null || (!isStreamed && message.Text.StartsWith("### Task:", StringComparison.Ordinal));
         var run = isAside
             ? await ChatThread.SendAsideAsync(request, message)
-            : await SendAsync(request, await OpenAIThreads.FindAsync(request, body, message.MessageId!), message, hasId: key is not null);
+            : await SendAsync(request, body, message, hasId: key is not null);
 
         var includesUsage = body.Field("stream_options").Flag("include_usage") == true;
         var encoder = new OpenAIEncoder(run.View, request.Agent, request.Get<TimeProvider>().GetUtcNow(), includesUsage);
         return isStreamed ? new AnswerStream(run, encoder) : await CollectAsync(request, run, encoder);
     }
 
-    private static async Task<AnswerRun> SendAsync(ChatRequest request, ChatThread thread, ChatMessage message, bool hasId)
+    private static async Task<AnswerRun> SendAsync(ChatRequest request, JsonElement body, ChatMessage message, bool hasId)
     {
+        var thread = await OpenAIThreads.FindAsync(request, body, message.MessageId!);
         request.Http.Response.Headers["X-Thread-Id"] = thread.Id;
         if (hasId && await thread.FindRepeatedAsync(message.MessageId, message.Text) is { } known) return thread.Follow(known);
 
@@ -61,9 +62,14 @@ internal static class OpenAIEndpoints
         var answer = question.Choices is [_, ..] choices ? choices.FirstOrDefault(choice => IsChosen(choice, message.Text)) : message.Text;
         if (answer is null) return await thread.SendAsync(message);
 
-        // A repeated answer must not approve the next call.
-        return request.Header("X-Stainless-Retry-Count") is null or "0" ? await thread.AnswerAsync([(question.Id, answer)]) : thread.Continue(last);
+        return HasSeen(request, body, question) ? await thread.AnswerAsync([(question.Id, answer)]) : thread.Continue(last);
     }
+
+    /// <summary>A repeated or regenerated "yes" must not approve the next call. Its client gets the new question instead.</summary>
+    private static bool HasSeen(ChatRequest request, JsonElement body, QuestionView question) =>
+        request.Header("X-Stainless-Retry-Count") is null or "0"
+        && (body.Items("messages") is not [.., var asked, _] || asked.Text("role") != "assistant"
+            || OpenAIThreads.TextOf(asked).Contains(question.Text.Trim(), StringComparison.Ordinal));
 
     private static bool IsChosen(string choice, string text) =>
         choice.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase) || choice.Equals(text.Trim().TrimEnd('.', '!'), StringComparison.OrdinalIgnoreCase);

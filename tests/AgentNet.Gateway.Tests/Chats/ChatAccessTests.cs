@@ -94,6 +94,7 @@ public sealed class ChatAccessTests(ChatApplication app)
         app.Model.Requests[text].Options!.Tools!.Select(tool => tool.Name).ShouldBe(["find"]);
         (await (page with { Prefix = "/steered" }).SayAsync("Hello")).Refusal.ShouldBe("403 not-allowed");
         (await (page with { Prefix = "/steered" }).GetAsync()).Refusal.ShouldBe("403 not-allowed");
+        (await (page with { Prefix = "/chat" }).SayAsync("Hello")).Status.ShouldBe(401);
         (await owner.GetExchangesAsync()).Count.ShouldBe(1);
         using var person = CurrentPerson.Use(owner.User!);
         (await app.Services.GetRequiredService<TaskClient>().GetAsync(exchange)).Request.Budget.Tokens.ShouldBe(40_000);

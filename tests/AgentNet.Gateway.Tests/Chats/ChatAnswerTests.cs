@@ -62,7 +62,7 @@ public sealed class ChatAnswerTests(ChatApplication app)
 
         var exchange = (await page.GetExchangesAsync())[0]!;
         (await page.PostAsync($"threads/{page.Thread}/questions/{exchange["questions"]![0]!["id"]}", new { answer = "yes" })).Status.ShouldBe(200);
-        await Wait.UntilAsync(() => page.GetAsync($"/exchanges/{exchange["id"]}/stream?format=ag-ui"), run => run.Text.EndsWith($"cancel {order} done"));
+        (await page.GetAsync($"/exchanges/{exchange["id"]}/stream?format=ag-ui")).Text.ShouldEndWith($"cancel {order} done");
     }
 
     [Fact]
@@ -112,12 +112,33 @@ public sealed class ChatAnswerTests(ChatApplication app)
         await page.SayAsync($"cancel {order}", protocol: ChatPage.OpenAI);
 
         var repeated = await (page with { Headers = new() { ["X-Stainless-Retry-Count"] = "1" } }).SayAsync("yes", protocol: ChatPage.OpenAI);
+        var body = page.BodyOf("yes");
+        body["messages"]!.AsArray().Insert(0, MessageOf("assistant", "May I do something else?", ""));
+        var regenerated = await page.PostAsync(ChatPage.OpenAI, body);
         await page.SayAsync("Why?", protocol: ChatPage.OpenAI);
         var later = await page.SayAsync("yes", protocol: ChatPage.OpenAI);
 
         repeated.Text.ShouldEndWith("[Answer with yes or no.]");
+        regenerated.Text.ShouldEndWith("[Answer with yes or no.]");
         later.Text.ShouldEndWith(": yes");
         app.Model.Calls.ShouldNotContain($"cancel {order}");
+    }
+
+    [Fact]
+    public async Task An_OpenAI_client_without_ids_joins_the_same_text_only_while_it_is_answered()
+    {
+        var page = app.Open();
+        var key = NewKey();
+        await page.SayUntilAsync($"hold {key}", "begins");
+        using var repeated = await page.SendAsync(HttpMethod.Post, ChatPage.OpenAI, page.BodyOf($"hold {key}"));
+
+        app.Release(key);
+
+        (await ChatResult.ReadAsync(repeated)).Body.ShouldContain("reasoning_content");
+        (await page.GetExchangesAsync()).Count.ShouldBe(1);
+        await page.SayAsync($"hold {key}", protocol: ChatPage.OpenAI);
+        (await page.GetExchangesAsync()).Count.ShouldBe(2);
+        (await page.SayAsync("draw", protocol: ChatPage.OpenAI)).Text.ShouldStartWith($"![drawing.svg](/chat/threads/{page.Thread}/files/");
     }
 
     [Theory]
@@ -145,7 +166,7 @@ public sealed class ChatAnswerTests(ChatApplication app)
         var answered = await page.PostAsync($"threads/{page.Thread}/questions/{question["id"]}", new { answer = "no" });
 
         $"{question["text"]}".ShouldBe("Close the account?");
-        await Wait.UntilAsync(() => page.GetAsync($"/exchanges/{answered.Json["exchange"]}/stream?format=ai-sdk"), run => run.Text == "Not done.");
+        (await page.GetAsync($"/exchanges/{answered.Json["exchange"]}/stream?format=ai-sdk")).Text.ShouldBe("Not done.");
     }
 
     private static string InterruptOf(ChatResult run) => $"{run.Event("RUN_FINISHED")["outcome"]!["interrupts"]![0]!["id"]}";

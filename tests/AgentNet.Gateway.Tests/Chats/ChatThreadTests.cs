@@ -68,6 +68,32 @@ public sealed class ChatThreadTests(ChatApplication app)
     }
 
     [Fact]
+    public async Task Deleting_a_thread_ends_its_answer_and_removes_its_files()
+    {
+        var page = app.Open();
+        var file = $"{(await page.SayAsync("draw")).Event("file")["url"]}".Split('/')[^1];
+        using var running = await page.SendAsync(HttpMethod.Post, AiSdk, page.BodyOf($"hold {NewKey()}", "m2"));
+
+        (await page.CallAsync(HttpMethod.Delete, $"threads/{page.Thread}")).Status.ShouldBe(204);
+
+        (await ChatResult.ReadAsync(running)).Body.ShouldEndWith("data: [DONE]\n\n");
+        (await page.GetExchangesAsync()).ShouldBeEmpty();
+        (await page.GetAsync($"/files/{file}")).Refusal.ShouldBe("404 unknown-file");
+    }
+
+    [Fact]
+    public async Task An_exchange_can_be_reached_after_many_later_ones()
+    {
+        var page = app.Open();
+        var paused = await page.SayAsync("cancel 1");
+        for (var count = 0; count < 21; count++) await page.SayAsync("Hello", $"later-{count}");
+
+        await page.PostAsync($"threads/{page.Thread}/questions/{paused.Event("tool-approval-request")["approvalId"]}", new { answer = "yes" });
+
+        (await page.GetAsync($"/exchanges/{paused.Event("start")["messageId"]}/stream?format=ai-sdk")).Text.ShouldEndWith("Result: cancel 1 done");
+    }
+
+    [Fact]
     public async Task Pictures_are_shown_and_other_files_are_only_downloaded()
     {
         var page = app.Open();

@@ -23,6 +23,7 @@ public sealed class CodeTests
     [InlineData("docs/messages.md")]
     [InlineData("docs/model-agents.md")]
     [InlineData("docs/calls.md")]
+    [InlineData("docs/chat.md")]
     [InlineData("docs/conversations.md")]
     [InlineData("docs/existing-app.md")]
     [InlineData("docs/models.md")]

@@ -1,0 +1,124 @@
+using AgentNet.Messages;
+using AgentNet.Storage;
+using AgentNet.Tasks;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using static AgentNet.Gateway.Tests.Chats.ChatPage;
+
+namespace AgentNet.Gateway.Tests.Chats;
+
+/// <summary>Tests that change a whole node, so each has its own.</summary>
+[NotUnder(Profile.Tenant, "These tests concern the node, and their users have no tenant.")]
+public sealed class ChatNodeTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_node_that_stops_breaks_its_streams_so_that_no_client_takes_half_an_answer_for_the_whole()
+    {
+        await using var app = await StartAsync();
+        var page = PageOf(app);
+        using var response = await page.SendAsync(HttpMethod.Post, AgUi, page.BodyOf("hold forever"));
+
+        await app.StopAsync();
+
+        await Should.ThrowAsync<HttpRequestException>(() => ChatResult.ReadAsync(response));
+    }
+
+    [Fact]
+    public async Task A_message_is_not_answered_again_when_its_task_has_expired()
+    {
+        await using var app = await StartAsync();
+        var page = PageOf(app);
+        var first = await page.SayAsync("Hello");
+        await Wait.UntilAsync(ExpireAsync, left => left.Count == 0);
+
+        var again = await page.SayAsync("Hello");
+
+        again.Text.ShouldBe(first.Text);
+        $"{again.Event("finish")["messageMetadata"]!["state"]}".ShouldBe("completed");
+        (await page.GetExchangesAsync()).Count.ShouldBe(1);
+        await app.StopAsync();
+
+        async Task<IReadOnlyList<TaskInfo>> ExpireAsync()
+        {
+            await app.Services.GetRequiredService<TaskStore>().DeleteAsync(DateTimeOffset.UtcNow.AddDays(1));
+            return await app.Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { Capability = "support", Limit = 10 });
+        }
+    }
+
+    [Fact]
+    public async Task A_person_is_not_told_the_reason_of_a_server_error()
+    {
+        await using var app = await StartAsync(("AgentNet:Tasks:MaxOpen", "1"));
+        var page = PageOf(app);
+        await page.SayUntilAsync("hold forever", "begins");
+
+        var refused = await page.SayAsync("Hello", "m2");
+
+        refused.Refusal.ShouldBe("503 queue-full");
+        refused.Body.ShouldStartWith("The chat is not available at the moment.");
+        await app.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_worker_is_refused_since_it_has_no_conversations()
+    {
+        await using var app = await StartAsync();
+        using var worker = new HttpClient { BaseAddress = new Uri(app.Urls.First()) };
+        await worker.GetAsync("/v1/work?capability=yell&wait=0");
+
+        await Wait.UntilAsync(() => (PageOf(app) with { Prefix = "/yell" }).SayAsync("hello"), refused => refused.Body.Contains("yell is a worker"));
+
+        await app.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_key_that_speaks_for_people_keeps_the_users_of_Open_WebUI_apart()
+    {
+        await using var app = await StartAsync(("Gateway:Clients:webui:Key", "webui"), ("Gateway:Clients:webui:SpeaksForPeople", "true"));
+        var page = PageOf(app) with { User = null, Headers = new() { ["Authorization"] = "Bearer webui", ["X-OpenWebUI-Chat-Id"] = "local:17" } };
+
+        (await page.CallAsync(HttpMethod.Get, "openai/v1/models")).Refusal.ShouldBe("401 person-required");
+        (await SayAsync("alice")).ShouldBe("Message 1: Hello");
+        (await SayAsync("bob")).ShouldBe("Message 1: Hello");
+        (await SayAsync("alice")).ShouldBe("Message 2: Hello");
+        await app.StopAsync();
+
+        async Task<string> SayAsync(string user)
+        {
+            var body = new { stream = true, messages = new[] { MessageOf("user", "Hello", "") } };
+            return (await (page with { Headers = new(page.Headers) { ["X-OpenWebUI-User-Id"] = user } }).PostAsync(ChatPage.OpenAI, body)).Text;
+        }
+    }
+
+    [Fact]
+    public async Task Wrong_arguments_are_refused_when_the_chat_is_mapped()
+    {
+        await using var without = TestHost.CreateWebBuilder(_folder.Path).Build();
+        await using var app = GatewayNode.Create(_folder.Path, _ => { });
+
+        Should.Throw<InvalidOperationException>(() => without.MapAgentChat("/chat", "support")).Message.ShouldContain("AddAgentNet");
+        Should.Throw<ArgumentException>(() => app.MapAgentChat("/chat", "support@alice")).Message.ShouldContain("is a conversation");
+        Should.Throw<ArgumentException>(() => app.MapAgentChat("/chat", "support", chat => chat.AiSdkVersion = 5)).Message.ShouldContain("6 or 7");
+    }
+
+    private static ChatPage PageOf(WebApplication app) => new(app.Urls.First(), "/chat", "alice", "thread");
+
+    private async Task<WebApplication> StartAsync(params (string Key, string Value)[] settings)
+    {
+        var builder = TestHost.CreateWebBuilder(_folder.Path, settings);
+        builder.UseProfile();
+        HeaderSignIn.AddTo(builder.Services);
+        builder.AddAgentNet(new DeskModel(_folder.Path).AddTo);
+        var app = builder.Build();
+        app.MapAgentNet("", AgentNetRoutes.Api);
+        app.MapAgentChat("/chat", "support");
+        app.MapAgentChat("/yell", "yell");
+        await app.StartNodeAsync();
+        await app.UntilReadyAsync();
+        return app;
+    }
+}
