@@ -127,6 +127,7 @@ public static class GatewayHosting
         api.RequireAccess();
         api.MapTasks();
         api.MapRetries();
+        api.MapSteps();
         api.MapBatches();
         api.MapWorkflows();
         api.MapAgents();

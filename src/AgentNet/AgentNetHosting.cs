@@ -21,6 +21,7 @@ using AgentNet.Search;
 using AgentNet.Security;
 using AgentNet.Signals;
 using AgentNet.State;
+using AgentNet.Steps;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Telemetry;
@@ -72,6 +73,7 @@ public static class AgentNetHosting
             .AddWebhooks()
             .AddGroups()
             .AddHistory()
+            .AddSteps()
             .AddRunning()
             .AddConversations()
             .AddAgents()

@@ -77,7 +77,8 @@ internal sealed class Network : IAsyncDisposable
         Environment.SetEnvironmentVariable("AgentNet__Service", "shop");
         Environment.SetEnvironmentVariable("AgentNet__Tasks__ChangedCalls", "hold");
         network._shop = await AgentNetClient.JoinAsync(
-            new Uri(network.Dashboard, "/").ToString(), net => net.AddAgent<Support>().AddAgent<Archivist>().AddAgent<Writer>().AddAgent<Postman>().AddAgent<Checkout>());
+            new Uri(network.Dashboard, "/").ToString(),
+            net => net.AddAgent<Support>().AddAgent<Archivist>().AddAgent<Writer>().AddAgent<Postman>().AddAgent<Checkout>().AddAgent(HelpDesk.CreateAgent()));
         _ = network.KeepBusyAsync();
         return network;
     }

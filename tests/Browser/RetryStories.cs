@@ -15,7 +15,24 @@ internal sealed class RetryStories(Network network, Visitor visitor, string? pic
         ("a retry from an earlier step asks first", RetryFromAsync),
         ("all failed tasks of a filter are retried", RetryAllAsync),
         ("a held task goes on with the earlier result", ContinueHeldAsync),
+        ("steps show why a function failed", OpenStepsAsync),
     ];
+
+    private async Task OpenStepsAsync()
+    {
+        const string question = "Where is order 17? <img src=x onerror=alert(1)>";
+        await network.Shop.Tasks.RunAsync(new TaskRequest { Id = "help", Capability = "help-desk", Input = Payload.FromObject(question) }).WaitAsync(Patience);
+        await visitor.StartAnewAsync();
+        await visitor.GoToAsync(new Uri(network.Dashboard, "tasks/help"));
+        await visitor.SeeAsync("find_order failed");
+
+        await visitor.ClickAsync("Show steps");
+        await visitor.SeeAsync("no such column: carrier");
+        var steps = visitor.Page.GetByRole(AriaRole.Region, new() { Name = "Steps" });
+        await steps.GetByText("model 1").ClickAsync();
+        await steps.GetByText(question).WaitForAsync();
+        await CheckAsync("steps");
+    }
 
     private async Task RetryAsync()
     {

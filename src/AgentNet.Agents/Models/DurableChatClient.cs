@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using AgentNet.Messages;
 using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Steps;
 using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace AgentNet.ReadyAgents.Models;
@@ -27,6 +29,7 @@ internal sealed class DurableChatClient : DelegatingChatClient
     private readonly TaskContext _context;
     private readonly ILogger _logger;
     private readonly FunctionRunner _functions;
+    private readonly PromptRecorder _prompts;
     private readonly ContextFit _fit;
     private readonly ModelFiles _files;
     private readonly ConversationView _view;
@@ -41,6 +44,7 @@ internal sealed class DurableChatClient : DelegatingChatClient
         (_context, _fit, _logger) = (context, fit, logger);
         (_files, _view) = (files, view);
         _functions = new FunctionRunner(context, logger);
+        _prompts = model.GetRequiredService<PromptRecorder>();
         _model = this.GetService<ModelOptions>() ?? new ModelOptions();
         _modelName = this.GetService<ChatClientMetadata>()?.DefaultModelId ?? "a language model";
     }
@@ -52,7 +56,8 @@ internal sealed class DurableChatClient : DelegatingChatClient
         // Otherwise the agent's own client would answer calls of functions that it does not know, and repeat the request, here without a budget or an end.
         if (model.GetService<FunctionInvokingChatClient>() is { } own) own.TerminateOnUnknownCalls = true;
 
-        var client = new DurableChatClient(AnswerReader.Over(model), context, fit, files, view, loggers.CreateLogger<DurableChatClient>());
+        var recorder = new PromptRecorder(AnswerReader.Over(model), context, files, services.GetRequiredService<PromptStore>());
+        var client = new DurableChatClient(recorder, context, fit, files, view, loggers.CreateLogger<DurableChatClient>());
         var caller = new FunctionInvokingChatClient(client, loggers, services)
         {
             FunctionInvoker = client._functions.InvokeAsync, MaximumIterationsPerRequest = MaxCalls,
@@ -97,6 +102,7 @@ internal sealed class DurableChatClient : DelegatingChatClient
 
         var question = await _fit.FitAsync(await _files.LoadAsync(conversation), options);
         var step = new TaskStep { Name = name, What = _modelName, StartedAt = Now(), Usage = CostOf(HistoryFit.EstimateTokens(question), 0) };
+        _prompts.Begin(step, options);
         var wanted = options?.MaxOutputTokens ?? 0;
         var reserved = await _context.Budget.ReserveAsync(new TaskStep(step) { Usage = new Usage(step.Usage) { OutputTokens = wanted } }, _model.OutputPrice / PricedTokens);
         if (reserved is { OutputTokens: 0 })
@@ -142,7 +148,8 @@ internal sealed class DurableChatClient : DelegatingChatClient
         await _context.Budget.RecordAsync(step);
 
         // These providers always say why an answer ends.
-        ModelFailure.Check(response, endsWithReason: this.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic");
+        var endsWithReason = this.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
+        _prompts.Check(response, () => ModelFailure.Check(response, endsWithReason));
         _functions.NoteUnknown(_calls, response, options);
         await _context.Steps.SaveAsync(name, JsonSerializer.SerializeToElement(response, AIJsonUtilities.DefaultOptions));
     }

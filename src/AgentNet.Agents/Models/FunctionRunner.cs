@@ -1,6 +1,7 @@
 using System.Text.Json;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
+using AgentNet.Steps;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 
@@ -59,14 +60,14 @@ internal sealed class FunctionRunner(TaskContext context, ILogger logger)
         var result = await context.Steps.OnceAsync(step.Name, () =>
         {
             step.StartedAt = Now();
-            return RunAsync(call, cancellationToken);
+            return RunAsync(call, step, cancellationToken);
         });
         step.EndedAt = Now();
         if (step.StartedAt > 0) await context.Budget.RecordAsync(step);
         return ToResult(result);
     }
 
-    private async Task<JsonElement> RunAsync(FunctionInvocationContext call, CancellationToken cancellationToken)
+    private async Task<JsonElement> RunAsync(FunctionInvocationContext call, TaskStep step, CancellationToken cancellationToken)
     {
         object? result;
         try
@@ -76,7 +77,9 @@ internal sealed class FunctionRunner(TaskContext context, ILogger logger)
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
             logger.LogWarning(error, "The function {Function} failed. The failure is reported to the language model.", call.Function.Name);
-            result = "Error: the function failed.";
+            step.Failed = true;
+            context.TaskHistory.ReportFailure(error);
+            result = StepReader.FunctionFailed;
         }
 
         if (result is DataContent file && context.Exchange is not null) result = await context.Exchange.StoreFileAsync(file);

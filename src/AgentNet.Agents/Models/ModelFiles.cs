@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AgentNet.Exchanges;
 using AgentNet.ReadyAgents.Files;
 using Microsoft.Extensions.AI;
@@ -11,6 +12,7 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
     private const int MaxEarlierBytes = 15 << 20;
 
     private readonly Dictionary<string, DataContent?> _loaded = [];
+    private readonly ConditionalWeakTable<AIContent, HostedFileContent> _references = [];
 
     /// <summary>Returns the messages with their files. Earlier files are left out beyond a limit, the oldest first.</summary>
     /// <param name="hasEarlier">False leaves out all files of earlier messages, since the model has refused one.</param>
@@ -41,9 +43,17 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
             if (file is null) return Describe(reference, "no longer exists");
 
             bytes += file.Data.Length;
-            return file.HasTopLevelMediaType("text") ? new TextContent($"{Describe(reference, "contains:").Text}\n{Decode(file)}") : file;
+            AIContent content = file.HasTopLevelMediaType("text") ? new TextContent($"{Describe(reference, "contains:").Text}\n{Decode(file)}") : file;
+            _references.AddOrUpdate(content, reference);
+            return content;
         }
     }
+
+    /// <summary>Returns content as a recorded prompt has it, which is without the bytes of files.</summary>
+    public AIContent ToReference(AIContent content) =>
+        _references.TryGetValue(content, out var reference) ? reference
+        : content is DataContent file ? new TextContent($"[A file of the type {file.MediaType} with {file.Data.Length} bytes, which is not recorded]")
+        : content;
 
     public bool HasEarlier(IEnumerable<ChatMessage> messages) => messages.Where(message => message.Role == ChatRole.User)
         .Any(message => message.Contents.Any(content => MessageFiles.IsStored(content) && !IsCurrent((HostedFileContent)content)));

@@ -9,6 +9,7 @@ using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Messages;
 using AgentNet.Retries;
+using AgentNet.Steps;
 using AgentNet.Tasks;
 using Akka.Actor;
 using Microsoft.AspNetCore.Components.Authorization;
@@ -27,6 +28,7 @@ internal sealed class Operator(
     ActorSystem system,
     AgentClient agents,
     TaskClient tasks,
+    StepClient steps,
     AgentNetOptions node,
     DashboardOptions options,
     AuditLog audit,
@@ -63,6 +65,17 @@ internal sealed class Operator(
     public void Require(Permission permission)
     {
         if (!_user.May(permission)) throw new AgentNetException(AccessHandler.Refuse(_user, permission));
+    }
+
+    public bool MayReadSteps(string capability) => MayOperate && _user.MayUse(capability);
+
+    /// <summary>Reads a page of steps, and records that in the audit log, as the API does.</summary>
+    public async Task<StepPage> ReadStepsAsync(string task, long after, int limit)
+    {
+        Require(Permission.Operate);
+        var page = await steps.ListAsync(task, after, limit, _user.MayUse, CancellationToken.None);
+        Record("tasks.steps.get", task, AuditEntry.Done);
+        return page;
     }
 
     /// <summary>Notes on a task that the user submits it. Refuses a capability that the user may not use.</summary>

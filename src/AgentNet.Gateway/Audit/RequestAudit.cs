@@ -20,6 +20,9 @@ internal static partial class RequestAudit
     public static TBuilder AuditOnlyRefusals<TBuilder>(this TBuilder routes)
         where TBuilder : IEndpointConventionBuilder => routes.WithMetadata(new OnlyRefusals());
 
+    /// <summary>Declares that a route is recorded although it only reads.</summary>
+    public static RouteHandlerBuilder AuditReads(this RouteHandlerBuilder route) => route.WithMetadata(new RecordedRead());
+
     /// <summary>Records a request that was answered, unless it has only read something.</summary>
     /// <param name="outcome"><see cref="AuditEntry.Done"/>, or the code of the problem.</param>
     /// <param name="answer">The answer, which has the id of a new agent or group.</param>
@@ -29,7 +32,7 @@ internal static partial class RequestAudit
             && http.GetEndpoint()?.Metadata.GetMetadata<OnlyRefusals>() is null
             && RequiredPermission.Of(http) is not Permission.Read
             && !http.Items.ContainsKey(OnlyReads);
-        if (!isChange && !IsRefusal(outcome)) return;
+        if (!isChange && !IsRefusal(outcome) && http.GetEndpoint()?.Metadata.GetMetadata<RecordedRead>() is null) return;
 
         var route = http.GetEndpoint() as RouteEndpoint;
         var prefix = route?.Metadata.GetMetadata<MappedRoutes>()?.Prefix ?? "";
@@ -70,4 +73,6 @@ internal static partial class RequestAudit
     private static partial Regex Placeholder();
 
     internal sealed record OnlyRefusals;
+
+    private sealed record RecordedRead;
 }

@@ -12,12 +12,16 @@ public sealed record AttemptResource(
     /// <summary>Since when its worker is away, with which the task stays.</summary>
     public DateTimeOffset? AwaySince { get; init; }
 
+    /// <summary>The version of the program or worker that has run it.</summary>
+    public string? Version { get; init; }
+
     public static AttemptResource Of(Attempt attempt) => new(
         attempt.AgentId, attempt.Node.OrNull(), Describe(attempt.Choice), attempt.Token.Epoch,
         attempt.AssignedAt.ToTime(), attempt.StartedAt.ToTime(), attempt.EndedAt.ToTime(),
         attempt.Outcome == TaskState.Pending ? null : attempt.Outcome, attempt.Problem, attempt.Late ? true : null)
     {
         AwaySince = attempt.EndedAt == 0 ? attempt.AwaySince.ToTime() : null,
+        Version = attempt.Version.OrNull(),
     };
 
     private static string? Describe(AgentChoice? choice)

@@ -24,7 +24,7 @@ internal static class RetryEndpoints
             .WithSummary("Returns the calls, steps and waits of a task, or the stages of a run, without their content.")
             .ProducesProblem(StatusCodes.Status404NotFound);
 
-        // A POST, so that the audit log records it: no other request shows the results of steps.
+        // A POST, so that the audit log records it.
         api.MapPost("/tasks/{id}/export", ExportAsync).Requires(Permission.Operate)
             .WithSummary("Returns the history of a task with all its content, as a file for tests that replay it.")
             .ProducesProblem(StatusCodes.Status404NotFound);

@@ -114,9 +114,12 @@ public sealed record ProgressResource(double Fraction, string? Message, RawJson?
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StepResource(string Name, string What, DateTimeOffset? StartedAt, DateTimeOffset? EndedAt, UsageResource? Usage)
 {
+    /// <summary>True for a function that has thrown an exception. GET /v1/tasks/{id}/steps has the exception.</summary>
+    public bool? IsFailed { get; init; }
+
     public static StepResource? Of(TaskStep? step) => step is null
         ? null
-        : new(step.Name, step.What, step.StartedAt.ToTime(), step.EndedAt.ToTime(), UsageResource.Of(step.Usage));
+        : new(step.Name, step.What, step.StartedAt.ToTime(), step.EndedAt.ToTime(), UsageResource.Of(step.Usage)) { IsFailed = step.Failed ? true : null };
 }
 
 /// <summary>The tokens and cost of language models for a task and all its sub-tasks.</summary>

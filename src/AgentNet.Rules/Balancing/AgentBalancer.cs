@@ -160,6 +160,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         var choice = new AgentChoice { Rivals = rivals, PassedOver = able - rivals, Running = best.Running };
         if (strategy.Name != LeastLoaded.StrategyName) choice.Strategy = strategy.Name;
         var assigned = new AttemptAssigned { AgentId = best.Agent.Id, Node = best.Agent.IsWorker ? OutsideOfNodes : best.Agent.Node, Choice = choice };
+        if (best.Agent.IsWorker) assigned.Version = best.Agent.Version;
         if (task.Needs.Count > 0) assigned.Host = best.Agent.Host;
         return assigned;
     }

@@ -27,6 +27,7 @@ internal sealed class SealKey(byte[] secret)
 
     // A cipher serves one thread at a time, and takes longer to create than to use.
     private readonly ThreadLocal<AesGcm> _cipher = new(() => new AesGcm(secret, Tag.End.Value - Tag.Start.Value));
+    private byte[]? _hashKey;
 
     /// <summary>A name that tells keys apart, and does not reveal them.</summary>
     public string Name => Convert.ToHexStringLower(_id);
@@ -43,6 +44,10 @@ internal sealed class SealKey(byte[] secret)
 
     /// <summary>Uses this key for <see cref="TryOpenPayload"/>.</summary>
     public void Publish() => Known[Name] = this;
+
+    /// <summary>Returns a hash that cannot be used to test guesses of the content without this key.</summary>
+    internal byte[] Hash(ReadOnlySpan<byte> content) =>
+        HMACSHA256.HashData(_hashKey ??= HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, 32, info: "names"u8.ToArray()), content);
 
     /// <summary>Encrypts this key itself with another one.</summary>
     public byte[] SealWith(SealKey other) => other.Seal("", secret);

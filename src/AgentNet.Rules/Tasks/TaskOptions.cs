@@ -57,6 +57,9 @@ public sealed class TaskOptions
     /// <summary>Whether a task sleeps while it waits for the answer of a person. Its method then runs again after the answer.</summary>
     public bool SleepOnQuestions { get; set; }
 
+    /// <summary>Whether the prompts of models and the stack traces of failures are stored, for `agentnet task ID --steps`. See docs/steps.md.</summary>
+    public bool RecordSteps { get; set; } = true;
+
     /// <summary>How long ended tasks are stored.</summary>
     public TimeSpan Retention { get; set; } = TimeSpan.FromDays(30);
 

@@ -33,6 +33,7 @@ public sealed partial class TaskQueue
         // For workers, only the coordinator knows the start time.
         _agents.AgentAnswered(attempt.AgentId);
         SetPlace(task, result.Node, StartOf(result, attempt));
+        SetVersion(task, result.Version);
 
         if (result.Declined)
         {
@@ -119,7 +120,7 @@ public sealed partial class TaskQueue
         if (Find(report.Attempt) is not { Attempt: { } attempt } task) return report.FirstPart;
 
         // The first parts may have been recorded with an older token.
-        Confirm(task, report.Node);
+        Confirm(task, report.Node, report.Version);
         var next = Math.Max(attempt.Parts, report.FirstPart);
         foreach (var part in report.Parts.Skip(next - report.FirstPart))
             Decide(task.Id, attempt.Token, new TaskEvent { Part = part, PartNumber = next++ });
@@ -134,7 +135,7 @@ public sealed partial class TaskQueue
         if (renewal.Leaving) _agents.NodeIsLeaving(renewal.Node);
 
         foreach (var task in renewal.Attempts.Select(Find).OfType<OpenTask>())
-            Confirm(task, renewal.Node);
+            Confirm(task, renewal.Node, renewal.Version);
 
         return [.. renewal.Attempts.Where(attempt => Find(attempt) is null)];
     }
@@ -227,6 +228,7 @@ public sealed partial class TaskQueue
     private void EndAttempt(OpenTask task, AttemptEnded ended, TaskSlept? slept = null)
     {
         (ended.Node, ended.StartedAt) = (task.Attempt!.Node, task.Attempt.StartedAt);
+        ended.Version = task.Attempt.Version;
         Decide(task.Id, task.Attempt.Token, new TaskEvent { AttemptEnded = ended });
         if (slept is not null) DecideSleep(task, slept);
         else Wait(task);
@@ -241,7 +243,7 @@ public sealed partial class TaskQueue
     }
 
     /// <summary>Renews the lease of a task. The first time, this also confirms that its node has received the attempt.</summary>
-    private void Confirm(OpenTask task, string node)
+    private void Confirm(OpenTask task, string node, string version)
     {
         task.RenewedAt = Now;
         if (task.Attempt is { AwaySince: > 0 } away)
@@ -250,7 +252,7 @@ public sealed partial class TaskQueue
 
         task.TellAgainAt = null;
         _agents.AgentAnswered(task.Attempt!.AgentId);
-        if (task.Attempt.StartedAt == 0) Decide(task.Id, task.Attempt.Token, new TaskEvent { Started = new AttemptStarted { Node = node } });
+        if (task.Attempt.StartedAt == 0) Decide(task.Id, task.Attempt.Token, new TaskEvent { Started = new AttemptStarted { Node = node, Version = version } });
     }
 
     /// <summary>Adds the task to its waiting line, immediately or when its retry is due.</summary>

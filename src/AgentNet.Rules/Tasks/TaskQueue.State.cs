@@ -158,7 +158,7 @@ public sealed partial class TaskQueue
         var attempt = new Attempt
         {
             Token = happened.Token, AgentId = assigned.AgentId, Node = assigned.Node, AssignedAt = happened.At, Choice = assigned.Choice,
-            WaitedBefore = info.WaitedForPersonUntil(happened.At), Host = assigned.Host,
+            WaitedBefore = info.WaitedForPersonUntil(happened.At), Host = assigned.Host, Version = assigned.Version,
         };
         if (info.Attempts.Count == AttemptsToRemember) info.Attempts.RemoveAt(1);
 
@@ -176,6 +176,7 @@ public sealed partial class TaskQueue
     {
         var attempt = task.Attempt!;
         if (attempt.StartedAt == 0) SetPlace(task, started.Node, now);
+        SetVersion(task, started.Version);
         (attempt.AwaySince, attempt.AwayTime) = (started.AwaySince, attempt.AwayTime + started.AwayTime);
         task.Info.State = TaskState.InProgress;
     }
@@ -184,6 +185,7 @@ public sealed partial class TaskQueue
     private void ApplyAttemptEnded(OpenTask task, AttemptEnded ended, long now)
     {
         var info = task.Info;
+        SetVersion(task, ended.Version);
         CloseAttempt(task, ended.Node, ended.StartedAt, ended.Outcome, ended.Problem, now);
         (info.State, info.Problem, info.RetryAt) = (TaskState.Pending, ended.Problem, ended.RetryAt);
         if (ended.Declined) info.DeclinedBy.Add(info.Attempts[^1].AgentId);
@@ -194,6 +196,7 @@ public sealed partial class TaskQueue
     private void Close(OpenTask task, TaskEvent happened)
     {
         var (info, ended, attempt) = (task.Info, happened.Ended, task.Attempt);
+        SetVersion(task, ended.Version);
         if (attempt is not null) CloseAttempt(task, ended.Node, ended.StartedAt, ended.State, ended.Problem, happened.At);
 
         if (task.IsAsleep) EndSleep(task, happened.At);
@@ -245,6 +248,11 @@ public sealed partial class TaskQueue
         LeavePlace(task);
         task.Attempt.Node = node;
         TakePlace(task);
+    }
+
+    private static void SetVersion(OpenTask task, string version)
+    {
+        if (version != "" && task.Attempt is { } attempt) attempt.Version = version;
     }
 
     // A task that a worker has fetched must not be sent to it again.

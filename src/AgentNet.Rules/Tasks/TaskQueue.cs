@@ -214,7 +214,7 @@ public sealed partial class TaskQueue(
     private void EndAlone(OpenTask task, TaskState state, Problem? problem, Payload? result = null)
     {
         var attempt = task.Attempt;
-        var ended = new TaskEnded { State = state, Result = result, Problem = problem };
+        var ended = new TaskEnded { State = state, Result = result, Problem = problem, Version = attempt?.Version ?? "" };
         if (attempt is null) Waiting.Remove(task);
         else (ended.AgentId, ended.Node, ended.StartedAt) = (attempt.AgentId, attempt.Node, attempt.StartedAt);
         SetAlarm(task, 0);

@@ -2,6 +2,7 @@ using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Registry;
+using AgentNet.Steps;
 using AgentNet.Storage;
 using Akka.DependencyInjection;
 using Akka.Persistence;
@@ -100,7 +101,7 @@ public sealed class AgentActor : ReceivePersistentActor
         Command<Leftovers>(found =>
         {
             var needed = _state.FindStored();
-            Delete(found.Names.Where(name => !needed.Contains(name) && !TranscriptStore.Owns(name)));
+            Delete(found.Names.Where(name => !needed.Contains(name) && !TranscriptStore.Owns(name) && !PromptStore.Owns(name)));
         });
         Command<SaveSnapshotSuccess>(saved => DeleteSnapshots(new SnapshotSelectionCriteria(saved.Metadata.SequenceNr - 1)));
     }

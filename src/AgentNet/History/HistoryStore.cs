@@ -45,9 +45,11 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
     {
         var (name, content) = ($"{RowPrefix}{number:d10}", row.ToByteArray());
         List<Statement> statements = [_payloads.NoteWrite(taskId), Statement.MustChange(_payloads.Insert(taskId, name, content))];
+        var owner = taskId;
         foreach (var value in values)
         {
-            var insert = _payloads.Insert(taskId, value.Name, value.Content);
+            if (value.Owner is { } other && other != owner) statements.Add(_payloads.NoteWrite(owner = other));
+            var insert = _payloads.Insert(value.Owner ?? taskId, value.Name, value.Content);
             statements.Add(value.MustBeNew ? Statement.MustChange(insert) : insert);
         }
 

@@ -25,11 +25,12 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
 
     /// <summary>Returns the new <see cref="Count"/>.</summary>
     /// <param name="input">The input of a call that begins. Its fields are hashed only if the entry is ever written.</param>
-    public int Add(HistoryEntry entry, NamedValue? value = null, byte[]? input = null)
+    /// <param name="shared">Values of the task's conversation that the entry refers to.</param>
+    public int Add(HistoryEntry entry, NamedValue? value = null, byte[]? input = null, IReadOnlyList<NamedValue>? shared = null)
     {
         lock (_lock)
         {
-            _unwritten.Enqueue(new Item(entry, value, input));
+            _unwritten.Enqueue(new Item(entry, value, input, shared));
             return ++Count;
         }
     }
@@ -81,12 +82,13 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
         {
             if (item.Input is { } input) item.Entry.Begun.Fields = new FieldHashes { ByPath = { JsonFields.Hash(input) } };
             if (item.Value is { } value) values.Add(value);
+            if (item.Shared is { } shared) values.AddRange(shared);
             row.Entries.Add(item.Entry);
-            bytes += item.Entry.CalculateSize() + (item.Value?.Content.Length ?? 0);
+            bytes += item.Entry.CalculateSize() + (item.Value?.Content.Length ?? 0) + (item.Shared?.Sum(part => part.Content.Length) ?? 0);
         }
 
         return (row, values);
     }
 
-    private readonly record struct Item(HistoryEntry Entry, NamedValue? Value, byte[]? Input);
+    private readonly record struct Item(HistoryEntry Entry, NamedValue? Value, byte[]? Input, IReadOnlyList<NamedValue>? Shared);
 }

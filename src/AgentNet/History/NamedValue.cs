@@ -2,4 +2,8 @@ namespace AgentNet.History;
 
 /// <summary>A payload that is stored together with entries of a history, such as the result of a step.</summary>
 /// <param name="MustBeNew">Whether an existing value of this name shows that another attempt was faster.</param>
-internal readonly record struct NamedValue(string Name, byte[] Content, bool MustBeNew);
+internal readonly record struct NamedValue(string Name, byte[] Content, bool MustBeNew)
+{
+    /// <summary>The conversation that keeps the value; null for the task itself.</summary>
+    public string? Owner { get; init; }
+}

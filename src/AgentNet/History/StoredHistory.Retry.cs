@@ -82,7 +82,7 @@ internal sealed partial class StoredHistory
                operation.Number,
                begun.Kind == OperationKind.Saved ? "step" : begun.Kind.ToString().ToLowerInvariant(),
                begun is { Kind: OperationKind.Delay, Name: "" } ? begun.Identity : begun.Name,
-               operation.IsCompleted ? "completed" : operation.FailedAfter is null ? "open" : "failed",
+               operation.End is { HasThrown: true } ? "failed" : operation.IsCompleted ? "completed" : operation.FailedAfter is null ? "open" : "failed",
                operation.End?.TaskId is { Length: > 0 } id ? id : null),
     ];
 }

@@ -94,7 +94,7 @@ internal sealed partial class TaskHistory
         if (_failures.Count > 0) Append(new HistoryEntry { Amended = amendment });
     }
 
-    private static IEnumerable<Exception> CausesOf(Exception error) => error switch
+    public static IEnumerable<Exception> CausesOf(Exception error) => error switch
     {
         AggregateException several => [error, .. several.InnerExceptions.SelectMany(CausesOf)],
         { InnerException: { } inner } => [error, .. CausesOf(inner)],

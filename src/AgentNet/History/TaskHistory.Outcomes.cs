@@ -83,6 +83,7 @@ internal sealed partial class TaskHistory
     {
         var record = operation.Record!;
         outcome.End.Operation = record.Number;
+        if (operation is StepOperation step) DescribeFailure(step, outcome);
         operation.Outcome = outcome;
         record.End = outcome.End;
         if (operation is WaitOperation || operation.ReadyAt != long.MaxValue) _waits.Remove(operation);

@@ -232,7 +232,7 @@ internal sealed partial class TaskHistory
         operation.Unparked?.SetResult();
     }
 
-    private int Append(HistoryEntry entry, NamedValue? value = null, byte[]? input = null)
+    private int Append(HistoryEntry entry, NamedValue? value = null, byte[]? input = null, IReadOnlyList<NamedValue>? shared = null)
     {
         if (_writeAt is null)
         {
@@ -240,7 +240,7 @@ internal sealed partial class TaskHistory
             WakeIn(Times.WriteDelay);
         }
 
-        return _writer.Add(entry, value, input);
+        return _writer.Add(entry, value, input, shared);
     }
 
     /// <summary>Brings an operation to its outcome. It starts on the caller's thread, so the work has the caller's tenant, trace and log scope.</summary>

@@ -9,6 +9,7 @@ using AgentNet.Messaging;
 using AgentNet.Running;
 using AgentNet.Signals;
 using AgentNet.State;
+using AgentNet.Steps;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Telemetry;
@@ -52,11 +53,16 @@ public sealed class AgentRunner(
 
     private ExchangeServices Exchanges => field ??= GetService<ExchangeServices>();
 
+    private FailureStore Failures => field ??= GetService<FailureStore>();
+
+    /// <summary>The version of the program, which each attempt records.</summary>
+    internal string Version => options.Version;
+
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
     {
         using var tenant = Tenant.UseFor(run.Task);
-        var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now() };
+        var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now(), Version = Version };
         var timeout = run.Task.Timeout > 0 ? TimeSpan.FromMilliseconds(run.Task.Timeout) : options.Tasks.Timeout;
         using var time = new AttemptTimeout(run.Task.Id, timeout, tasks, clock, cancellationToken);
         TaskHistory? taskHistory = null;
@@ -94,6 +100,9 @@ public sealed class AgentRunner(
                 logger.LogWarning(
                     result.Problem.Code == Problem.AgentError ? error : null,
                     "{AgentId} failed at task {TaskId} ({Code}): {Message}", run.AgentId, run.Task.Id, result.Problem.Code, result.Problem.Message);
+
+                // The stack of a timeout would show only this method.
+                if (options.Tasks.RecordSteps && !isTimeout) await Failures.TryAddAsync(run, error);
             }
         }
 

@@ -137,7 +137,10 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         var next = attempt.RecordedParts;
         foreach (var parts in attempt.Parts.Chunk(PartsAtOnce).DefaultIfEmpty([]))
         {
-            _coordinator.Tell(new ReportProgress { Attempt = attempt.Id, Node = _node, Progress = attempt.Progress, FirstPart = next, Parts = { parts } });
+            _coordinator.Tell(new ReportProgress
+            {
+                Attempt = attempt.Id, Node = _node, Version = _runner.Version, Progress = attempt.Progress, FirstPart = next, Parts = { parts },
+            });
             next += parts.Length;
         }
 
@@ -176,7 +179,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
 
     private void RenewLeases()
     {
-        var renewal = new RenewLeases { Node = _node, Leaving = _waitingForEnd.Count > 0 };
+        var renewal = new RenewLeases { Node = _node, Version = _runner.Version, Leaving = _waitingForEnd.Count > 0 };
         foreach (var attempt in _attempts.Values)
         {
             if (attempt.Result is not null)

@@ -52,6 +52,9 @@ public sealed class PayloadSeal(AgentNetOptions options)
     /// <summary>Sets the cluster whose nodes must be able to decrypt payloads.</summary>
     internal void Follow(Cluster cluster) => _cluster = cluster;
 
+    /// <summary>Returns a hash for the name of content that is short enough to be guessed. Null if the network has no key.</summary>
+    internal byte[]? TryHash(ReadOnlySpan<byte> content) => _current?.Hash(content);
+
     /// <summary>Returns null if the content is to be stored as it is.</summary>
     internal byte[]? TrySeal(string owner, ReadOnlySpan<byte> content) =>
         _current is not null && (_cluster is null || _cluster.State.Members.All(NodeId.HasSealKeys)) ? _current.Seal(owner, content) : null;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Conversations;
@@ -13,6 +14,8 @@ internal sealed class StagedModel : IChatClient
     public static Task Never { get; } = new TaskCompletionSource().Task;
 
     public ConcurrentQueue<(List<ChatMessage> Messages, ChatOptions? Options)> Requests { get; } = [];
+
+    public ContextWindow? Window { get; set; }
 
     public IEnumerable<string> LastRequest => Describe(Requests.Last().Messages);
 
@@ -29,6 +32,7 @@ internal sealed class StagedModel : IChatClient
 
     public void Reset()
     {
+        Window = null;
         _answers.Clear();
         Requests.Clear();
     }
@@ -61,7 +65,7 @@ internal sealed class StagedModel : IChatClient
         yield return new ChatResponseUpdate(ChatRole.Assistant, [new UsageContent(new() { InputTokenCount = 100, OutputTokenCount = 10 })]);
     }
 
-    public object? GetService(Type serviceType, object? serviceKey = null) => null;
+    public object? GetService(Type serviceType, object? serviceKey = null) => serviceType == typeof(ContextWindow) ? Window : null;
 
     public void Dispose()
     {

@@ -23,17 +23,19 @@ internal static class TaskCommand
         var start = new Option<bool>("--start") { Description = "Start it now, although it was to start later" };
         var timeline = new Option<bool>("--timeline") { Description = "Show everything that happened to the task: when, where and why" };
         var history = new Option<bool>("--history") { Description = "List its calls, steps and waits, or its stages, with their numbers" };
+        var steps = new Option<bool>("--steps") { Description = "Show its prompts, answers, arguments, results and stack traces; long texts are cut" };
+        var step = new Option<string?>("--step") { HelpName = "NUMBER", Description = "Show all of one step, by its number or name" };
         var input = new Option<bool>("--input") { Description = "Print only its input, of any size" };
         var export = new Option<bool>("--export") { Description = "Print its history with all content, as a file for tests that replay it" };
         var command = new CliCommand("task", "Shows a task, waits for it, or cancels it", "agentnet task answer --wait")
         {
-            id, wait, cancel, reason, priority, start, timeline, history, input, export,
+            id, wait, cancel, reason, priority, start, timeline, history, steps, step, input, export,
         };
         command.Validators.Add(typed =>
         {
-            Option[] actions = [wait, cancel, priority, start, timeline, history, input, export];
+            Option[] actions = [wait, cancel, priority, start, timeline, history, steps, step, input, export];
             var given = actions.Where(option => typed.GetResult(option) is { Implicit: false }).ToList();
-            if (given is [var other, .., var last] && (last == history || last == input || last == export)) typed.AddError($"Use {last.Name} without {other.Name}.");
+            if (given is [var other, .., var last] && actions.IndexOf(last) >= actions.IndexOf(history)) typed.AddError($"Use {last.Name} without {other.Name}.");
         });
         command.SetAction(RunAsync);
         return command;
@@ -50,6 +52,8 @@ internal static class TaskCommand
             }
 
             if (context.Get(history)) return await PrintHistoryAsync(context, path);
+            if (context.Get(steps)) return await StepOutput.PrintAllAsync(context, path);
+            if (context.Get(step) is { } chosen) return await StepOutput.PrintOneAsync(context, path, chosen);
             if (context.Get(input) || context.Get(export))
             {
                 var content = context.Get(input) ? context.GetContentAsync($"{path}/input") : context.GetContentAsync($"{path}/export", HttpMethod.Post);
@@ -174,6 +178,7 @@ internal static class TaskCommand
             var took = step.EndedAt is { } end ? Format.Duration((end - step.StartedAt!.Value).TotalMilliseconds) : "not ended";
             if (TaskStep.IsRefusal(step.Name)) events.Add((step.StartedAt!.Value, step.Name, attempt, "the task may not use this"));
             else if (TaskStep.FindWarningCode(step.Name) is { } warning) events.Add((step.StartedAt!.Value, "warning", attempt, $"{step.What} ({warning})"));
+            else if (step.IsFailed == true) events.Add((step.StartedAt!.Value, $"{step.What} failed", attempt, $"{took}, see --steps"));
             else events.Add((step.StartedAt!.Value, step.Usage is null ? $"used {step.What}" : $"asked {step.What}", attempt, step.Usage is null ? took : $"{took}, {UsageOf(step.Usage)}"));
         }
 

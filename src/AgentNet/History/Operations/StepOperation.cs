@@ -14,6 +14,9 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     /// <summary>An earlier use of the same name that is still running, and whose result this one gets.</summary>
     public Task? Earlier { get; init; }
 
+    /// <summary>An exception that its code has turned into a result, as the function of a model does.</summary>
+    public Exception? Reported { get; set; }
+
     /// <summary>Whether its code has begun and not ended.</summary>
     public bool IsRunning => Branches.Length > 0 && Outcome is null;
 
