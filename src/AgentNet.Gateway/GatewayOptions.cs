@@ -98,8 +98,8 @@ public sealed class GatewayOptions : IValidatableObject
 
     private bool IsEntra => JwtAuthority is { IsAbsoluteUri: true } && EntraDomains.Any($".{JwtAuthority.Host}".EndsWith);
 
-    private static bool IsOrigin(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Host != "" && $"{url.Scheme}://{url.Authority}".Equals(text, StringComparison.OrdinalIgnoreCase);
+    private static bool IsOrigin(string text) => Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Host != ""
+        && $"{url.Scheme}://{url.Authority}".Equals(text, StringComparison.OrdinalIgnoreCase);
 
     IEnumerable<ValidationResult> IValidatableObject.Validate(ValidationContext validationContext)
     {

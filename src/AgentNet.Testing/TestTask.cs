@@ -51,7 +51,8 @@ public sealed class TestTask<TResult>
     public async Task<string> ExportAsync()
     {
         await _network.SettleAsync();
-        using (Tenant.UseTrusted(TenantId.TenantOf(Id))) return await _network.Services.GetRequiredService<HistoryExporter>().ExportAsync(Id, CancellationToken.None);
+        using (Tenant.UseTrusted(TenantId.TenantOf(Id)))
+            return await _network.Services.GetRequiredService<HistoryExporter>().ExportAsync(Id, CancellationToken.None);
     }
 
     private async Task<TaskInfo> FindAsync()

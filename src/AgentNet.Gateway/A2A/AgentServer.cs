@@ -124,7 +124,8 @@ internal sealed class AgentServer(
         var question = await view.FindQuestionAsync(task, cancellationToken) ?? throw new A2AException(
             $"Task '{message.TaskId}' {(task.EndedAt > 0 ? "has ended" : "waits for no answer")}. Send the message without taskId to begin another task in the same context.",
             A2AErrorCode.UnsupportedOperation);
-        await inbox.AnswerAsync(question.Id, string.Join("\n\n", message.Parts.Select(part => part.Text ?? $"{part.Data}")), user.NameInAnswers(), cancellationToken);
+        var answer = string.Join("\n\n", message.Parts.Select(part => part.Text ?? $"{part.Data}"));
+        await inbox.AnswerAsync(question.Id, answer, user.NameInAnswers(), cancellationToken);
         return task;
     }
 

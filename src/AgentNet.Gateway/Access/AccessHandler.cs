@@ -65,8 +65,10 @@ internal sealed class AccessHandler(
         var admitted = Admit(signedIn);
         if (admitted.Principal is not { Identity.AuthenticationType: not SchemeName } subject) return admitted;
 
-        PersonSignIn.OfHeader(Request, client: null);
-        return access.JwtPeople.Length > 0 && subject.FindMissingRole() is not null ? SignIn(PersonSignIn.OfToken(Context, subject, access.JwtPeople)) : admitted;
+        PersonSignIn.RefuseHeader(Request);
+        return access.JwtPeople.Length > 0 && subject.FindMissingRole() is not null
+            ? SignIn(PersonSignIn.OfToken(Context, subject, access.JwtPeople))
+            : admitted;
     }
 
     private AuthenticateResult Admit(AuthenticateResult signedIn)
@@ -134,5 +136,6 @@ internal sealed class AccessHandler(
 
     private static AuthenticateResult SignIn(ClaimsPrincipal client) => AuthenticateResult.Success(new AuthenticationTicket(client, SchemeName));
 
-    private AuthenticateResult SignIn(KnownClient client) => PersonSignIn.OfHeader(Request, client) is { } person ? SignIn(person) : SignIn(client.ToPrincipal());
+    private AuthenticateResult SignIn(KnownClient client) =>
+        PersonSignIn.OfHeader(Request, client) is { } person ? SignIn(person) : SignIn(client.ToPrincipal());
 }

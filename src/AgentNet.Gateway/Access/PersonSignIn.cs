@@ -11,14 +11,12 @@ internal static class PersonSignIn
     private const string OpenWebUIHeader = "X-OpenWebUI-User-Id";
 
     /// <summary>Returns the person that a client with a key names, or null. Open WebUI may send its header to servers that have no use for it.</summary>
-    public static PersonIdentity? OfHeader(HttpRequest request, KnownClient? client)
+    public static PersonIdentity? OfHeader(HttpRequest request, KnownClient client)
     {
-        if (client is not { Options.SpeaksForPeople: true })
+        if (!client.Options.SpeaksForPeople)
         {
-            // Ignoring the header would give the person all rights of the client.
-            return request.Headers.ContainsKey(Header)
-                ? throw new AgentNetException("not-allowed", $"Only a client with Gateway:Clients:NAME:SpeaksForPeople may send the header {Header}.")
-                : null;
+            RefuseHeader(request);
+            return null;
         }
 
         if (!request.Headers.TryGetValue(Header, out var named) && !request.Headers.TryGetValue(OpenWebUIHeader, out named)) return null;
@@ -26,14 +24,22 @@ internal static class PersonSignIn
         return new PersonIdentity(named is [{ } person] ? person : "", client.Options.Tenant, client.Name, client.Options.May);
     }
 
+    /// <summary>Refuses a person from a client that cannot speak for people. Ignoring the header would give the person all rights of the client.</summary>
+    public static void RefuseHeader(HttpRequest request)
+    {
+        if (request.Headers.ContainsKey(Header))
+            throw new AgentNetException("not-allowed", $"Only a client with Gateway:Clients:NAME:SpeaksForPeople may send the header {Header}.");
+    }
+
     /// <summary>Returns the subject of a token from Gateway:JwtAuthority.</summary>
     /// <param name="agents">The agents that the person can use; null for all.</param>
-    public static PersonIdentity OfToken(HttpContext http, ClaimsPrincipal subject, string[]? agents) => new(CurrentPerson.IdOf(subject), subject.Tenant())
-    {
-        Roles = subject.RolesOfPerson(),
-        Agents = agents,
-        Offers = agents is null ? null : PersonIdentity.FindOffers(http, agents),
-    };
+    public static PersonIdentity OfToken(HttpContext http, ClaimsPrincipal subject, string[]? agents) =>
+        new(CurrentPerson.IdOf(subject), subject.Tenant(), may: subject.FindAll(ClientClaims.CapabilityType).Select(claim => claim.Value))
+        {
+            Roles = subject.RolesOfPerson(),
+            Agents = agents,
+            Offers = agents is null ? null : PersonIdentity.FindOffers(http, agents),
+        };
 
     /// <summary>Returns the signed-in user of the application.</summary>
     public static PersonIdentity OfUser(ClaimsPrincipal user, GatewayOptions options)

@@ -29,12 +29,17 @@ internal sealed class ShortTokens(SecretStore secrets, TimeProvider clock)
         // Only this network has the secret, so there is no issuer or audience to check.
         var result = await _handler.ValidateTokenAsync(token[Prefix.Length..], new TokenValidationParameters
         {
-            IssuerSigningKey = Key, ValidAlgorithms = [SecurityAlgorithms.HmacSha256], ValidateIssuer = false, ValidateAudience = false, ValidateLifetime = false,
+            IssuerSigningKey = Key,
+            ValidAlgorithms = [SecurityAlgorithms.HmacSha256],
+            ValidateIssuer = false,
+            ValidateAudience = false,
+            ValidateLifetime = false,
         });
         if (!result.IsValid) throw new AgentNetException("sign-in-required", "The token was changed, or is from another network. Get a new one.");
 
         var read = (JsonWebToken)result.SecurityToken;
-        if (read.ValidTo <= clock.GetUtcNow().UtcDateTime) throw new AgentNetException("token-expired", $"The token has expired at {read.ValidTo:u}. Get a new one.");
+        if (read.ValidTo <= clock.GetUtcNow().UtcDateTime)
+            throw new AgentNetException("token-expired", $"The token has expired at {read.ValidTo:u}. Get a new one.");
 
         var grant = JsonSerializer.Deserialize<Grant>(read.GetPayloadValue<string>(GrantClaim), AgentJson.Options)!;
         return new PersonIdentity(grant.Person, grant.Tenant, grant.Client, grant.May)

@@ -9,6 +9,7 @@ internal static class TokenClaims
 {
     private const string MissingRoleType = "agentnet:missing-role";
     private const string PersonRoleType = "agentnet:person-role";
+    private const string CheckedType = "agentnet:checked";
 
     private static readonly string[] NameClaims = ["name", "preferred_username", ClaimTypes.Name, "sub", ClaimTypes.NameIdentifier];
 
@@ -25,6 +26,7 @@ internal static class TokenClaims
 
         var roles = Read(options.JwtRoleClaim, identity.RoleClaimType);
         Replace(identity, identity.RoleClaimType, roles.Intersect(Roles.OfTokens));
+        Replace(identity, CheckedType, [""]);
         Replace(identity, PersonRoleType, roles);
         Replace(identity, MissingRoleType, roles.Intersect(Roles.OfTokens).Any() ? [] : [ExplainRoles(roles, payload.RootElement, options)]);
 
@@ -47,6 +49,9 @@ internal static class TokenClaims
 
     /// <summary>Returns why the token of this client gives it no role; null if it has one, or has no token.</summary>
     public static string? FindMissingRole(this ClaimsPrincipal? client) => client?.FindFirst(MissingRoleType)?.Value;
+
+    /// <summary>Whether the node has signed in this identity, by a key or a token. Its scheme can be the default one of the application.</summary>
+    public static bool IsOfNode(this ClaimsIdentity identity) => identity.AuthenticationType == AccessHandler.SchemeName || identity.HasClaim(CheckedType, "");
 
     /// <summary>Returns all roles of a token, including those that mean nothing to the node.</summary>
     public static string[] RolesOfPerson(this ClaimsPrincipal client) => [.. client.FindAll(PersonRoleType).Select(claim => claim.Value)];

@@ -33,9 +33,7 @@ internal static class PeopleRoutes
     {
         var options = http.RequestServices.GetRequiredService<GatewayOptions>();
         var key = AccessHandler.KeyOf(http.Request);
-
-        // In an application without a sign-in, the node's scheme is the default one.
-        var user = new ClaimsPrincipal(http.User.Identities.Where(one => one is { IsAuthenticated: true, AuthenticationType: not AccessHandler.SchemeName }));
+        var user = new ClaimsPrincipal(http.User.Identities.Where(identity => identity.IsAuthenticated && !identity.IsOfNode()));
         var isOurs = ShortTokens.IsToken(key) || (key != "" && http.RequestServices.GetRequiredService<ClientKeys>().Find(key) is not null);
         if (!isOurs && user.Identity is not null)
         {
@@ -53,7 +51,8 @@ internal static class PeopleRoutes
         }
 
         throw new AgentNetException(
-            "person-required", $"Sign in first. A program sends a short token, or the key of a client that speaks for people with the header {PersonSignIn.Header}.");
+            "person-required",
+            $"Sign in first. A program sends a short token, or the key of a client that speaks for people with the header {PersonSignIn.Header}.");
     }
 
     /// <summary>A browser sends its cookies with the requests of any site's pages. Only a page that may read answers can send a token.</summary>
@@ -62,8 +61,10 @@ internal static class PeopleRoutes
         var origin = request.Headers.Origin.ToString();
         var isOwn = request.Headers["Sec-Fetch-Site"] is [{ } site]
             ? site is "same-origin" or "none"
-            : origin == "" || (Uri.TryCreate(origin, UriKind.Absolute, out var page) && page.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase));
-        if (!isOwn)
-            throw new AgentNetException("origin-refused", "A page of another site cannot use the sign-in of this one. Send a short token from one of Gateway:AllowedOrigins.");
+            : origin == "" || origin.EndsWith($"://{request.Host}", StringComparison.OrdinalIgnoreCase);
+        if (isOwn) return;
+
+        throw new AgentNetException(
+            "origin-refused", "A page of another site cannot use the sign-in of this one. Send a short token from one of Gateway:AllowedOrigins.");
     }
 }

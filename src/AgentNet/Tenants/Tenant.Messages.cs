@@ -16,7 +16,7 @@ public sealed partial class Tenant
 
     internal string EnterAgent(string agentId) => EnterAgent(agentId, Person);
 
-    /// <summary>Does the same as <see cref="EnterAgent(string)"/>, but refuses "writer@": without a name, it would be the same conversation for all tenants.</summary>
+    /// <summary>Does the same as <see cref="EnterAgent(string)"/>, but refuses "writer@", which would be the same conversation for all tenants.</summary>
     internal string EnterReceiver(string agentId) => !ChangesNothing && agentId != "" && agentId.IndexOf('@') == agentId.Length - 1
         ? throw new AgentNetException("invalid-request", $"'{agentId}' is not a conversation. Write it like 'greeter@alice'.")
         : EnterAgent(agentId);

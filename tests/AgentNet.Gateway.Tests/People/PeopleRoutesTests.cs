@@ -3,6 +3,7 @@ using System.Security.Claims;
 using System.Text.Json.Nodes;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.People;
+using AgentNet.Gateway.Tests.Access;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
@@ -105,6 +106,24 @@ public sealed class PeopleRoutesTests(PeopleRoutesTests.Shop shop) : IClassFixtu
         (await (await staff.PostAsync("/staff", null)).Content.ReadFromJsonAsync<string>()).ShouldBe("sam");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_subject_of_a_token_keeps_its_tenant(bool isDefaultScheme)
+    {
+        using var folder = new TemporaryFolder();
+        await using var issuer = await TokenIssuer.StartAsync();
+        var builder = TestHost.CreateWebBuilder(folder.Path, ("Gateway:JwtAuthority", issuer.Url), ("Gateway:JwtAudience", "agents"));
+        if (isDefaultScheme) builder.Services.AddAuthentication("Bearer");
+        await using var app = builder.AddAgentNet().Build();
+        app.MapForPeople("/chat").MapPost("", () => $"{Tenant.Current.Name} {CurrentPerson.Id}");
+        await app.StartAsync();
+        using var http = new HttpClient { BaseAddress = new Uri(app.Urls.First()) };
+
+        (await SendAsync(http, ("Authorization", $"Bearer {issuer.Issue("""{"sub":"42","tenant":"acme"}""")}"))).ShouldBe($"acme {issuer.Url}|42");
+        (await SendAsync(http, ("Authorization", $"Bearer {issuer.Issue("""{"sub":"42","aud":"other"}""")}"))).ShouldBe("401 sign-in-required");
+    }
+
     private static async Task<string> SendAsync(HttpClient http, params (string Name, string Value)[] headers)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/chat");
@@ -146,7 +165,8 @@ public sealed class PeopleRoutesTests(PeopleRoutesTests.Shop shop) : IClassFixtu
             });
             app.MapForPeople("/staff").RequireAuthorization(policy => policy.RequireRole("staff")).MapPost("", () => CurrentPerson.Id);
             app.MapGet("/login", (HttpRequest request) => Results.SignIn(new ClaimsPrincipal(new ClaimsIdentity(
-                request.Query.Select(claim => new Claim(claim.Key == "id" ? ClaimTypes.NameIdentifier : claim.Key, $"{claim.Value}")), "Cookies", "name", "role"))));
+                request.Query.Select(claim => new Claim(claim.Key == "id" ? ClaimTypes.NameIdentifier : claim.Key, $"{claim.Value}")),
+                "Cookies", "name", "role"))));
             return app;
         }
     }

@@ -20,7 +20,7 @@ public sealed partial class PersonCrossingTests(DeskNode node) : IClassFixture<D
         var tasks = (await node.GetAsync("admin", "/v1/tasks?person=alice"))["tasks"]!.AsArray().Select(task => $"{task!["id"]}").ToList();
         var conversation = $"{(await node.GetAsync("admin", "/v1/conversations"))[0]!["id"]}";
         var routes = node.Services.GetServices<EndpointDataSource>().SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()
-            .SelectMany(endpoint => endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Select(method => (method, endpoint.RoutePattern.RawText!)) ?? [])
+            .SelectMany(one => one.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? [], (one, method) => (method, one.RoutePattern.RawText!))
             .Where(route => route.Item2 != "/v1/events").ToList();
         (tasks.Count, routes.Count > 100).ShouldBe((5, true));
 

@@ -86,7 +86,10 @@ public sealed class PersonDoorTests(DeskNode node) : IClassFixture<DeskNode>
         await using var app = await GatewayNode.StartAsync(
             folder.Path,
             net => net.AddAgent<Desk>().AddAgent<TestAgent>(),
-            ("Gateway:JwtAuthority", issuer.Url), ("Gateway:JwtAudience", "agents"), ("Gateway:JwtPeople:0", "desk"), ("Gateway:RequestsPerSecondOfPerson", "5"));
+            ("Gateway:JwtAuthority", issuer.Url),
+            ("Gateway:JwtAudience", "agents"),
+            ("Gateway:JwtPeople:0", "desk"),
+            ("Gateway:RequestsPerSecondOfPerson", "5"));
         var (url, ada) = (app.Urls.First(), issuer.Issue("""{"sub":"42","name":"Ada","roles":["user"]}"""));
 
         var task = (await DeskNode.SendAsync(url, ada, "POST", "/v1/tasks?wait=60s", new { capability = "help", input = "hi" })).Body;
@@ -101,6 +104,22 @@ public sealed class PersonDoorTests(DeskNode node) : IClassFixture<DeskNode>
             () => Task.WhenAll(Enumerable.Range(0, 20).Select(_ => DeskNode.SendAsync(url, ada, "GET", "/v1/inbox"))),
             answers => answers.Any(answer => answer.Status == 429));
         (await DeskNode.SendAsync(url, issuer.Issue("""{"sub":"43","name":"Ada"}"""), "GET", "/v1/tasks")).ShouldBe((200, """{"tasks":[]}"""));
+    }
+
+    [Fact]
+    public async Task A_worker_gets_the_person_and_passes_it_on_with_the_labels()
+    {
+        await DeskNode.SendAsync(node.Url, "admin", "GET", "/v1/work?capability=pack");
+        await node.PostAsync("backend", "/v1/tasks", new { capability = "pack", person = "will", labels = new { order = "7" } });
+
+        var task = await node.GetAsync("admin", "/v1/work?capability=pack&wait=60s");
+        var operations = $"/v1/work/{task["token"]}/operations";
+        $"{task["person"]}".ShouldBe("will");
+        $"{(await node.PostAsync("admin", operations, new { call = new { capability = "help", person = "bob" } }))["code"]}".ShouldBe("invalid-request");
+        await node.PostAsync("admin", operations, new { call = new { capability = "help", input = "hi" }, wait = true });
+
+        var subTask = (await node.GetAsync("admin", $"/v1/tasks?parent={task["taskId"]}"))["tasks"]![0]!;
+        $"{subTask["person"]} {subTask["labels"]!["order"]}".ShouldBe("will 7");
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal sealed class Clerk(TaskClient tasks)
     {
         "call" => await context.CallAsync<string>("who", "called", new TaskCallOptions { Labels = new Dictionary<string, string> { ["team"] = "blue" } }),
         "talk" => await context.CallAsync<string>("who", "called", new TaskCallOptions { Agent = "clerk@notes" }),
-        "submit" => await tasks.CallAsync<string>("who", "submitted"),
+        "submit" => await tasks.CallAsync<string>("who", "sent"),
         "staff" => $"{await context.AskPersonAsync(Addressee.Role("staff"), "Refund?", "yes", "no")}",
         "person" => $"{await context.ApproveAsync(Addressee.Person, "Sure?")}",
         "operator" => $"{await context.ApproveAsync("More budget?")}",

@@ -35,7 +35,8 @@ public sealed class ForgetPersonTests : IAsyncLifetime
         {
             await Tasks.RunAsync(Request("serve", "talk", "a", "clerk@t1"));
             await Tasks.SubmitAsync(Request("serve", "staff", "asks"));
-            await Tasks.SubmitAsync(new TaskRequest(Request("who", "late words", "sleeps")) { StartAt = DateTimeOffset.UtcNow.AddDays(9).ToUnixTimeMilliseconds() });
+            var later = DateTimeOffset.UtcNow.AddDays(9).ToUnixTimeMilliseconds();
+            await Tasks.SubmitAsync(new TaskRequest(Request("who", "late words", "sleeps")) { StartAt = later });
         }
 
         await Wait.UntilAsync(() => _network.Get<InboxClient>().GetAsync(), found => found.Count == 1);

@@ -32,7 +32,7 @@ public sealed class PersonTests : IAsyncLifetime
         using (CurrentPerson.Use("alice"))
         {
             (await RunAsync(labelled)).ShouldBe("alice called 0 team=blue,order=7");
-            (await RunAsync(Request("serve", "submit"))).ShouldBe("alice submitted 0");
+            (await RunAsync(Request("serve", "submit"))).ShouldBe("alice sent 0");
             var workflow = WorkflowFile.Parse("name: w\nstages:\n  - id: s\n    capability: who\n    input: staged", "w").ToTask("w", []);
             workflow.Labels.Add("order=8");
             await Tasks.RunAsync(workflow);
@@ -91,8 +91,9 @@ public sealed class PersonTests : IAsyncLifetime
                 (await CodeOfAsync(() => Tasks.GetAsync(task.Id))).ShouldBe("unknown-task");
                 (await CodeOfAsync(() => Tasks.WaitAsync(task.Id))).ShouldBe("unknown-task");
                 (await CodeOfAsync(() => _network.Get<InboxClient>().AnswerAsync(task.Id, "yes"))).ShouldBe("unknown-task");
-                (await CodeOfAsync(() => Tasks.SubmitAsync(new TaskRequest(Request("who", "x")) { Dependencies = { task.Id } }))).ShouldBe("dependency-unknown");
-                (await CodeOfAsync(() => Tasks.SubmitAsync(Request("who", new Dictionary<string, string> { ["$from"] = task.Id })))).ShouldBe("dependency-unknown");
+                var (after, from) = (new TaskRequest(Request("who", "x")) { Dependencies = { task.Id } }, Request("who", ResultOf(task.Id)));
+                (await CodeOfAsync(() => Tasks.SubmitAsync(after))).ShouldBe("dependency-unknown");
+                (await CodeOfAsync(() => Tasks.SubmitAsync(from))).ShouldBe("dependency-unknown");
                 (await Tasks.CancelAsync(new CancelTasks { TaskId = task.Id })).ShouldBe(0);
                 if (task.BatchId != "") (await Tasks.CancelAsync(new CancelTasks { BatchId = task.BatchId })).ShouldBe(0);
                 (await Tasks.CountAsync(new FindTasks { BelowIds = { task.Id } })).ShouldBe(0);
@@ -112,10 +113,10 @@ public sealed class PersonTests : IAsyncLifetime
         await RunAsync(Request("who", "of nobody", "a"));
         using (CurrentPerson.Use("alice"))
         {
-            await Tasks.SubmitAsync([Request("who", "own", "a"), Request("who", new Dictionary<string, string> { ["$from"] = "a" }, "b")]);
+            await Tasks.SubmitAsync([Request("who", "own", "a"), Request("who", ResultOf("a"), "b")]);
             (await Tasks.ReadAsync<string>((await Tasks.WaitAsync("b")).Result)).ShouldBe("alice alice own 0 0");
             (await RunAsync(new TaskRequest(Request("serve", "a")) { Dependencies = { "a" } })).ShouldBe("alice own 0");
-            (await Tasks.RunAsync(Request("serve", new Dictionary<string, string> { ["$from"] = "a" }, "failed"))).State.ShouldBe(TaskState.Failed);
+            (await Tasks.RunAsync(Request("serve", ResultOf("a"), "failed"))).State.ShouldBe(TaskState.Failed);
         }
 
         var failed = (await Tasks.FindAsync(new FindTasks { States = { TaskState.Failed }, Limit = 1 }))[0];
@@ -207,6 +208,8 @@ public sealed class PersonTests : IAsyncLifetime
         using (Tenant.Use("shop")) CurrentPerson.Id.ShouldBe("alice");
         CurrentPerson.Id.ShouldBeNull();
     }
+
+    private static Dictionary<string, string> ResultOf(string id) => new() { ["$from"] = id };
 
     private static string Id(TaskInfo task) => task.Request.Id;
 
