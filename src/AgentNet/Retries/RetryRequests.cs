@@ -68,6 +68,6 @@ internal static class RetryRequests
                 place![ResultOf.Member] = TenantId.Remove(tenant, retryId) + reference.Path;
         request.Input = Payload.FromObject(input);
 
-        bool IsFailed(string namedId) => TenantId.Add(Tenant.Current.Name, request.FindStoredId(namedId)) == Tenant.Current.Enter(failedId);
+        bool IsFailed(string namedId) => TenantId.Add(TenantId.TenantOf(failedId), request.FindStoredId(namedId)) == failedId;
     }
 }
