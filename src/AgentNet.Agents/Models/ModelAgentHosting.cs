@@ -46,6 +46,9 @@ public static class ModelAgentHosting
         return Add(net, name, create, options);
     }
 
+    /// <summary>Adds each model of the configuration section "Models" as a keyed <see cref="IChatClient"/>, and "default" also without a key.</summary>
+    public static AgentNetBuilder AddConfiguredModels(this AgentNetBuilder net) => net.AddModels();
+
     /// <summary>Adds the agents of the configuration section "Agents". Each has instructions, a model and tools.</summary>
     public static AgentNetBuilder AddConfiguredAgents(this AgentNetBuilder net)
     {

@@ -45,6 +45,19 @@ public sealed class ModelHostingTests
         services.GetRequiredKeyedService<IChatClient>("default").ShouldBeSameAs(services.GetRequiredService<IChatClient>());
     }
 
+    [Fact]
+    public void Configured_models_are_services_without_any_configured_agent()
+    {
+        var collection = new ServiceCollection();
+        var configuration = new ConfigurationBuilder().AddCommandLine([$"Models:default:{Azure}", "Models:default:Name=large"]).Build();
+
+        new AgentNetBuilder(collection, configuration, new AgentCatalog()).AddConfiguredModels();
+
+        using var services = collection.BuildServiceProvider();
+        services.GetRequiredService<IChatClient>().GetService<ModelOptions>()!.Name.ShouldBe("large");
+        services.GetRequiredKeyedService<IChatClient>("default").ShouldBeSameAs(services.GetRequiredService<IChatClient>());
+    }
+
     private ServiceProvider Build(IServiceCollection services, params string[] settings)
     {
         var configuration = new ConfigurationBuilder().AddCommandLine([.. settings.Select(setting => $"Models:default:{setting}")]).Build();
