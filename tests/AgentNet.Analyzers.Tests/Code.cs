@@ -94,6 +94,7 @@ internal static partial class Code
         }
         """;
 
-    [GeneratedRegex(@"^(System\.|netstandard|AgentNet(\.Rules|\.Agents|\.Gateway)?\.dll|Akka|Google\.Protobuf|Microsoft\.(AspNetCore|Extensions|Agents))")]
+    [GeneratedRegex(
+        @"^(System\.|netstandard|AgentNet(\.(Rules|Agents|Gateway|Entity\w+))?\.dll|Akka|Google\.Protobuf|Microsoft\.(AspNetCore|Extensions|Agents|Entity))")]
     private static partial Regex Library();
 }

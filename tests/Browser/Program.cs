@@ -1,31 +1,45 @@
 using System.CommandLine;
 using BrowserTests;
+using BrowserTests.SupportDesk;
 
 var pictures = new Option<string?>("--pictures") { Description = "Also writes a picture of each page into this folder, light and dark.", HelpName = "FOLDER" };
 var chromium = new Option<string>("--chromium") { Description = "The browser.", DefaultValueFactory = _ => "/usr/bin/chromium" };
 var names = new Option<string[]>("--story") { Description = "Runs these only.", AllowMultipleArgumentsPerToken = true };
-var command = new RootCommand("Uses the dashboard as people do, in a browser, while nodes die.") { pictures, chromium, names };
+var command = new RootCommand("Uses the dashboard and the sample SupportDesk as people do, in a browser, while nodes die.") { pictures, chromium, names };
 command.SetAction(async (options, _) =>
 {
-    await using var network = await Network.StartAsync();
     await using var visitor = await Visitor.OpenAsync(options.GetValue(chromium)!);
-    var stories = new Stories(network, visitor).All(options.GetValue(pictures)).Where(story => options.GetValue(names) is not { Length: > 0 } some || some.Contains(story.Name)).ToList();
+    var chosen = options.GetValue(names) ?? [];
+    var desk = new DeskStories(visitor, options.GetValue(pictures)).All;
+    var passed = 0;
     var failed = 0;
-    foreach (var (name, story) in stories)
+    if (chosen is [] || chosen.Except(desk.Select(story => story.Name)).Any())
     {
-        try
-        {
-            await story();
-            Console.WriteLine($"ok      {name}");
-        }
-        catch (Exception error)
-        {
-            failed++;
-            Console.WriteLine($"FAILED  {name}: {error.Message}\n        See {await visitor.TakePictureAsync(Path.Combine(Path.GetTempPath(), $"{name.Replace(' ', '-')}.png"))}");
-        }
+        await using var network = await Network.StartAsync();
+        await RunAsync(new Stories(network, visitor).All(options.GetValue(pictures)));
     }
 
-    Console.WriteLine($"{stories.Count - failed} passed, {failed} failed");
+    await RunAsync(desk);
+    Console.WriteLine($"{passed} passed, {failed} failed");
     return failed == 0 ? 0 : 1;
+
+    async Task RunAsync(List<(string Name, Func<Task> Story)> stories)
+    {
+        foreach (var (name, story) in stories.Where(story => chosen is [] || chosen.Contains(story.Name)))
+        {
+            try
+            {
+                await story();
+                passed++;
+                Console.WriteLine($"ok      {name}");
+            }
+            catch (Exception error)
+            {
+                failed++;
+                var picture = await visitor.TakePictureAsync(Path.Combine(Path.GetTempPath(), $"{name.Replace(' ', '-')}.png"));
+                Console.WriteLine($"FAILED  {name}: {error.Message}\n        See {picture}");
+            }
+        }
+    }
 });
 return await command.Parse(args).InvokeAsync();

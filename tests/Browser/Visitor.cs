@@ -23,10 +23,16 @@ internal sealed class Visitor : IAsyncDisposable
         return visitor;
     }
 
-    /// <summary>Opens a new window without cookies.</summary>
+    /// <summary>Replaces all windows by a new one.</summary>
     public async Task StartAnewAsync(bool isDark = false)
     {
-        if (Page is not null) await Page.Context.CloseAsync();
+        foreach (var context in _browser.Contexts.ToList()) await context.CloseAsync();
+        Page = await OpenWindowAsync(isDark);
+    }
+
+    /// <summary>Opens another window without cookies.</summary>
+    public async Task<IPage> OpenWindowAsync(bool isDark = false)
+    {
         var context = await _browser.NewContextAsync(new()
         {
             ColorScheme = isDark ? ColorScheme.Dark : ColorScheme.Light,
@@ -34,7 +40,7 @@ internal sealed class Visitor : IAsyncDisposable
             TimezoneId = "UTC",
         });
         context.SetDefaultTimeout(Patience);
-        Page = await context.NewPageAsync();
+        return await context.NewPageAsync();
     }
 
     public Task GoToAsync(Uri address) => Page.GotoAsync(address.ToString());

@@ -114,7 +114,7 @@ internal sealed class ModelServer : IAsyncDisposable
         await http.Response.WriteAsync("data: [DONE]\n\n");
     }
 
-    private static async Task SendAsync(HttpContext http, JsonObject delta, string? finishReason = null)
+    public static async Task SendAsync(HttpContext http, JsonObject delta, string? finishReason = null)
     {
         var chunk = new { id = "answer", @object = "chat.completion.chunk", created = 1, model = "small", choices = new[] { new { index = 0, delta, finish_reason = finishReason } } };
         if (!http.Response.HasStarted) http.Response.ContentType = "text/event-stream";

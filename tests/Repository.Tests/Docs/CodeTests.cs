@@ -45,7 +45,9 @@ public sealed class CodeTests
             var program = isMethod ? $"class Reporter {{ {code} }}"
                 : code.Contains("CreateBuilder") ? code
                 : !code.Contains("builder.") && code.IndexOf("app.", StringComparison.Ordinal) is >= 0 and var at ? code.Insert(at, "WebApplication app = null!; ")
-                : code.Replace("builder.", "var builder = WebApplication.CreateBuilder(); IChatClient model = null!, chatClient = null!; builder.");
+                : code.IndexOf("builder.", StringComparison.Ordinal) is >= 0 and var first
+                    ? code.Insert(first, "var builder = WebApplication.CreateBuilder(); IChatClient model = null!, chatClient = null!; ")
+                : code;
             var compilation = CSharpCompilation.Create(
                 "page", [CSharpSyntaxTree.ParseText(Usings), CSharpSyntaxTree.ParseText(program)], References,
                 new CSharpCompilationOptions(isMethod ? OutputKind.DynamicallyLinkedLibrary : OutputKind.ConsoleApplication));
