@@ -109,8 +109,9 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
 
         // The first answer after the refund never ends, and the second has other words.
         var writer = new TaskCompletionSource<string>();
+        var mayFinish = new TaskCompletionSource();
         var refund = ModelServer.Call("refund", new { orderId = 1, reason = "Cracked." }, "One moment.");
-        model.Answer(refund, WriteHalfAsync, ModelServer.Say("It is ", "refunded."));
+        model.Answer(refund, WriteHalfAsync, WriteAgainAsync);
         await ada.SendAsync("The shade is cracked.", photo);
         await sam.ReloadUntilAsync("Refund order 1, Desk lamp?");
         await sam.ClickAsync("Approve");
@@ -125,11 +126,10 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         await ada.SeeAsync(Half);
         nodes.Kill(doomed);
 
-        // The transcript would hide a fault of the stream, so the page gets none until it has shown the whole answer.
-        await ada.Page.RouteAsync("**/exchanges/*", route => route.AbortAsync());
-        await ada.SeeAsync("It is refunded.");
+        // The transcript would hide a fault of the stream, so the page is checked before the answer ends.
+        await ada.SeeAsync("It is");
         await ada.SeeNoneOfAsync(Half);
-        await ada.Page.UnrouteAllAsync();
+        mayFinish.SetResult();
         await ada.SeeAnswerAsync("One moment.\n\nIt is refunded.");
         await ada.ReloadUntilAsync("Refunded.");
         await ada.SeeAnswerAsync("One moment.\n\nIt is refunded.");
@@ -157,6 +157,13 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
             writer.SetResult(http.Request.Headers.Authorization.ToString()["Bearer ".Length..]);
             await ModelServer.SendAsync(http, new() { ["content"] = Half });
             await ModelServer.Hang(http);
+        }
+
+        async Task WriteAgainAsync(HttpContext http)
+        {
+            await ModelServer.SendAsync(http, new() { ["content"] = "It is" });
+            await mayFinish.Task.WaitAsync(http.RequestAborted);
+            await ModelServer.Say(" refunded.")(http);
         }
     }
 
