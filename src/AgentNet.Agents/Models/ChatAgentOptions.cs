@@ -12,7 +12,7 @@ public class ChatAgentOptions
     /// <summary>What happens when a message arrives while the agent still answers an earlier one: queue, replace or steer.</summary>
     public NewMessageBehavior OnNewMessage { get; set; }
 
-    /// <summary>The media types that its model can read, such as "image/*". The default is PNG, JPEG, GIF, WebP, PDF and text; "none" refuses all files.</summary>
+    /// <summary>The media types that its model can read, such as "image/*", or "none". The default is PNG, JPEG, GIF, WebP, PDF and text.</summary>
     public string[]? FileTypes { get; set; }
 
     /// <summary>The maximum size of each file in a message, in bytes.</summary>

@@ -22,7 +22,8 @@ internal sealed class ModelRuns(string name, ExchangeClient exchanges, TaskClien
 
         // ChatClientAgentRunOptions is in a package that this library does not need otherwise.
         var options = (run.GetType().GetProperty("ChatOptions")?.GetValue(run) as ChatOptions)?.Clone();
-        if (options is { Tools.Count: > 0 } or { RawRepresentationFactory: not null } || run.GetType().GetProperty("ChatClientFactory")?.GetValue(run) is not null)
+        var hasFactory = run.GetType().GetProperty("ChatClientFactory")?.GetValue(run) is not null;
+        if (hasFactory || options is { Tools.Count: > 0 } or { RawRepresentationFactory: not null })
             logger.LogWarning("The tools and factories in the options of a run cannot reach {Agent}. Give them to that agent where it is added.", name);
         if (!CanSend(capability))
         {

@@ -37,8 +37,10 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, InboxClient inb
                 if (isOwn && happened.Ended is not null) break;
 
                 List<ExchangeUpdate> updates = [];
-                if (isOwn && happened.Part is not null && newest?.IsNewerThan(happened.Token) != true) updates = await ReadPartAsync(happened, cancellationToken);
-                else if (MayChangePause(happened)) updates = await LookForPauseAsync(cancellationToken);
+                if (isOwn && happened.Part is not null && newest?.IsNewerThan(happened.Token) != true)
+                    updates = await ReadPartAsync(happened, cancellationToken);
+                else if (MayChangePause(happened))
+                    updates = await LookForPauseAsync(cancellationToken);
                 foreach (var update in updates) yield return update;
             }
 

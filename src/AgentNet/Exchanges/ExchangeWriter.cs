@@ -26,7 +26,8 @@ internal sealed class ExchangeWriter : IAsyncDisposable
     private long _sentAt;
     private Task? _delayedSend;
 
-    private ExchangeWriter(ExchangeServices exchanges, TaskInfo task, ChatInput input, List<TranscriptEntry> entries, Action<Payload>? publish, CancellationToken stop)
+    private ExchangeWriter(
+        ExchangeServices exchanges, TaskInfo task, ChatInput input, List<TranscriptEntry> entries, Action<Payload>? publish, CancellationToken stop)
     {
         Services = exchanges;
         Info = task;
@@ -59,7 +60,8 @@ internal sealed class ExchangeWriter : IAsyncDisposable
     /// <summary>What the conversation remembers of the transcript with this turn, see <see cref="UnfinishedExchanges"/>.</summary>
     public (long Last, IReadOnlyList<long> Open)? Positions { get; set; }
 
-    public static Task<ExchangeWriter> OpenAsync(ExchangeServices exchanges, string taskId, ChatInput input, Action<Payload>? publish, CancellationToken stop) =>
+    public static Task<ExchangeWriter> OpenAsync(
+        ExchangeServices exchanges, string taskId, ChatInput input, Action<Payload>? publish, CancellationToken stop) =>
         Retry.WhileUnavailableAsync(
             async () =>
             {

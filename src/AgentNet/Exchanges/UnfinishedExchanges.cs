@@ -33,7 +33,8 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             if (task is { EndedAt: 0 })
             {
                 open.Add(entries.Key);
-                if (hasAnswer) found.Paused.AddRange(Close(entries, "This call still waits, and continues by itself. Do not repeat it.", "[This request is still open.]"));
+                if (hasAnswer)
+                    found.Paused.AddRange(Close(entries, "This call still waits, and continues by itself. Do not repeat it.", "[This request is still open.]"));
             }
             else if (hasAnswer || task?.State == TaskState.Cancelled)
             {

@@ -36,7 +36,8 @@ internal sealed class HistoryExporter(TaskClient tasks, HistoryStore histories, 
             if ((small ?? await payloads.FindAsync(id, name, cancellationToken)) is { } content) values[name] = JsonElement.Parse(content);
 
         var input = await tasks.Inputs.ReadAsync(task.Request, cancellationToken);
-        if (ChatInput.Is(task.Request.Input)) input = ChatInput.Read(input).ToInput(await tasks.FindInputSchemaAsync(task.Request.Capability, cancellationToken));
+        if (ChatInput.Is(task.Request.Input))
+            input = ChatInput.Read(input).ToInput(await tasks.FindInputSchemaAsync(task.Request.Capability, cancellationToken));
 
         var file = new HistoryFile(
             HistoryFile.NewestFormat,

@@ -287,7 +287,7 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
         foreach (var turn in _recentTurns.After(after)) follower.Tell(turn);
     }
 
-    /// <summary>Stores the tasks that have ended: at once if they are many or signals need them, and otherwise together with those of the next moment.</summary>
+    /// <summary>Stores the tasks that have ended: at once if they are many or signals need them, and otherwise with those of the next moment.</summary>
     private void StoreSoon()
     {
         if (Loop.Unstored.IsEmpty || Timers.IsTimerActive(StoreAgain)) return;
