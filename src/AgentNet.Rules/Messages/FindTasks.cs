@@ -33,6 +33,6 @@ public sealed partial class FindTasks
             && (SubmittedBefore == 0 || task.SubmittedAt < SubmittedBefore)
             && (Person == "" || Person == request.Person)
             && !(WithoutHidden && request.IsHiddenFromPerson)
-            && (Labels.Count == 0 || Labels.All(task.Labels.Contains));
+            && Labels.All(request.Labels.Contains);
     }
 }

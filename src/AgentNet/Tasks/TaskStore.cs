@@ -268,7 +268,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         Agent = ToColumn(task.Attempts.Count > 0 ? task.Attempts[^1].AgentId : task.Request.Agent),
         BatchId = ToColumn(task.Request.BatchId),
         ParentId = task.Request.ParentId,
-        Labels = task.Labels.Count == 0 ? "" : ToColumn($"\n{string.Join('\n', task.Labels)}\n"),
+        Labels = task.Request.Labels.Count == 0 ? "" : ToColumn($"\n{string.Join('\n', task.Request.Labels)}\n"),
         SubmittedAt = task.SubmittedAt,
         EndedAt = task.EndedAt,
         Info = task.ToByteArray(),

@@ -11,6 +11,7 @@ namespace AgentNet.Gateway.Tests.Tasks;
 public sealed class StepTests(StepTests.Node node) : IClassFixture<StepTests.Node>
 {
     [Fact]
+    [NotUnder(Profile.Tenant, "The clients of this test have tenants of their own.")]
     public async Task Only_operators_who_may_see_the_task_read_its_steps_and_the_audit_log_records_that()
     {
         await RunAsync("acme", "order");

@@ -41,7 +41,7 @@ public sealed class PersonTests : IAsyncLifetime
             stage.Request.Labels.ShouldBe(["stage=s"], "Released versions repeat this request, and must find the same one.");
         }
 
-        (await Tasks.CountAsync(new FindTasks { Person = "alice", Labels = { "order=7" } })).ShouldBe(2);
+        (await Tasks.CountAsync(new FindTasks { Person = "alice", Labels = { "order=7" } })).ShouldBe(1);
         (await RunAsync(Request("who", "nobody"))).ShouldBe(" nobody 0");
     }
 
