@@ -41,8 +41,8 @@ public sealed partial class TaskStore
     /// <inheritdoc cref="DeleteExpiredAsync(TimeSpan, DateTimeOffset, TimeSpan)"/>
     internal async Task DeleteExpiredAsync(TimeSpan retention, DateTimeOffset now, TimeSpan interval, FindInUse findInUse)
     {
-        var last = await database.GetExpiryTimeAsync() ?? DateTimeOffset.FromUnixTimeMilliseconds(await database.ReadAsync(db =>
-            db.GetTable<TaskRow>().Where(row => row.WakeAt == 0).OrderByDescending(row => row.Number).Select(row => row.EndedAt).FirstOrDefaultAsync()));
+        // Earlier versions begin in 1970 if no task has ended before their first cleanup.
+        var last = await database.GetExpiryTimeAsync() is { Year: >= 2000 } stored ? stored : await FindLastEndAsync() ?? now;
         var latest = last + (FastestExpiry * interval);
         var time = now < latest ? now : latest;
         await database.WriteAsync([ExpiryTime.Save(time)]);
@@ -81,6 +81,13 @@ public sealed partial class TaskStore
 
         Task<List<ExpiredRow>> FindExpiredAsync(long after) => ReadExpiredAsync(time, expired => expired
             .Where(row => row.Number > after && (row.EndedAt >= checkedBefore || row.Number > recheckAfter)).OrderBy(row => row.Number).Take(DeletedAtOnce));
+    }
+
+    private async Task<DateTimeOffset?> FindLastEndAsync()
+    {
+        var endedAt = await database.ReadAsync(db =>
+            db.GetTable<TaskRow>().Where(row => row.WakeAt == 0).OrderByDescending(row => row.Number).Select(row => row.EndedAt).FirstOrDefaultAsync());
+        return endedAt == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(endedAt);
     }
 
     // No store has this turn, so every parent without a row counts as open.

@@ -77,6 +77,18 @@ public sealed class TaskStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Tasks_expire_although_none_had_ended_at_the_first_cleanup()
+    {
+        var (now, minute, day) = (DateTimeOffset.Parse("2026-01-01"), TimeSpan.FromMinutes(1), TimeSpan.FromDays(1));
+        await _store.DeleteExpiredAsync(retention: day, now, minute);
+        await _store.SaveAsync([Ended("old", 1, now - (2 * day)), Ended("new", 2, now)], afterTurn: 0, turn: 1);
+
+        await _store.DeleteExpiredAsync(retention: day, now + minute, minute);
+
+        (await _store.FindAsync(new FindTasks { Limit = 10 })).ShouldHaveSingleItem().Request.Id.ShouldBe("new");
+    }
+
+    [Fact]
     public async Task A_clock_that_is_a_month_ahead_does_not_delete_the_history()
     {
         var (now, minute, day) = (DateTimeOffset.Parse("2026-01-01"), TimeSpan.FromMinutes(1), TimeSpan.FromDays(1));
