@@ -22,7 +22,8 @@ internal sealed class HistoryExporter(TaskClient tasks, HistoryStore histories, 
                 "invalid-request", $"Task '{taskId}' has no history that a test could replay. Export a sleeping task of an agent in .NET, not a workflow.");
         }
 
-        var row = new HistoryRow { Entries = { stored.Entries.Where(entry => entry is { Request: null, RequestFailed: null }).Select(entry => entry.Clone()) } };
+        var replayed = stored.Entries.Where(entry => entry is { Request: null, RequestFailed: null });
+        var row = new HistoryRow { Entries = { replayed.Select(entry => entry.Clone()) } };
         foreach (var end in row.Entries.Select(entry => entry.Ended).Where(end => end is { Result.IsEmpty: true, Failure: null, TaskId: not "" }))
         {
             // The history only refers to large results, and to answers of conversations.

@@ -8,7 +8,8 @@ namespace AgentNet.Steps;
 
 /// <summary>Reads the content of the steps of one task.</summary>
 internal sealed class StepReader(
-    TaskInfo task, StoredHistory history, PromptReader prompts, TaskClient tasks, PayloadStore payloads, Func<string, bool> mayUse, CancellationToken cancellationToken)
+    TaskInfo task, StoredHistory history, PromptReader prompts, TaskClient tasks, PayloadStore payloads,
+    Func<string, bool> mayUse, CancellationToken cancellationToken)
 {
     /// <summary>The result of a function that has thrown an exception. Earlier releases have stored nothing else about it.</summary>
     public const string FunctionFailed = "Error: the function failed.";
