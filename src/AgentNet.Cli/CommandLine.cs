@@ -110,6 +110,7 @@ internal static class CommandLine
             CertificatesCommand.Create(),
             ClientsCommand.Create(),
             DoctorCommand.Create(),
+            CostsCommand.Create(),
             AuditCommand.Create(),
             BackupCommand.Create(),
             RestoreCommand.Create(),

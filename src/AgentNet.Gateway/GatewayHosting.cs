@@ -6,6 +6,7 @@ using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Catalog;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Gateway.Connections;
+using AgentNet.Gateway.Costs;
 using AgentNet.Gateway.Diagnosis;
 using AgentNet.Gateway.Documentation;
 using AgentNet.Gateway.Events;
@@ -140,6 +141,7 @@ public static class GatewayHosting
         api.MapActors();
         api.MapDiagnosis();
         api.MapAudit();
+        api.MapCosts();
         api.MapLoad();
         api.MapEvents();
         api.MapMessages();

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Audit;
 using AgentNet.Conversations;
+using AgentNet.Costs;
 using AgentNet.Diagnosis;
 using AgentNet.Exchanges;
 using AgentNet.Groups;
@@ -9,6 +10,7 @@ using AgentNet.HostedWorkers;
 using AgentNet.Joining;
 using AgentNet.Messages;
 using AgentNet.Messaging;
+using AgentNet.Metering;
 using AgentNet.Node;
 using AgentNet.People;
 using AgentNet.Registry;
@@ -64,6 +66,7 @@ public static class AgentNetHosting
             .AddSharedState()
             .AddRegistry()
             .AddResources()
+            .AddCosts()
             .AddTasks()
             .AddSearch()
             .AddPeople()
@@ -74,6 +77,7 @@ public static class AgentNetHosting
             .AddGroups()
             .AddHistory()
             .AddSteps()
+            .AddMetering(builder.Configuration)
             .AddRunning()
             .AddConversations()
             .AddAgents()

@@ -33,6 +33,7 @@ internal sealed class Network : IAsyncDisposable
         ("schedule", "payment/17"),
         ("messages", "Decides on refunds"),
         ("state", "shop.open"),
+        ("costs", "Costs"),
         ("audit", "tasks.end"),
         ("no-such-page", "There is no such page"),
     ];

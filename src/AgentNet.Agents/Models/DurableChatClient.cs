@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using AgentNet.Messages;
+using AgentNet.Metering;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Steps;
 using Microsoft.Extensions.AI;
@@ -15,8 +16,6 @@ namespace AgentNet.ReadyAgents.Models;
 /// </summary>
 internal sealed class DurableChatClient : DelegatingChatClient
 {
-    // Prices are for a million tokens.
-    private const double PricedTokens = 1e6;
     private const int MaxCalls = 1000;
 
     // An answer is cut off here when it exceeds its limit by this factor. Its length is only estimated, at four characters a token. Servers
@@ -33,20 +32,18 @@ internal sealed class DurableChatClient : DelegatingChatClient
     private readonly ContextFit _fit;
     private readonly ModelFiles _files;
     private readonly ConversationView _view;
-    private readonly ModelOptions _model;
-    private readonly string _modelName;
+    private readonly ModelPrices _prices;
     private int _calls;
     private bool _hasSpoken;
 
-    private DurableChatClient(IChatClient model, TaskContext context, ContextFit fit, ModelFiles files, ConversationView view, ILogger logger)
+    private DurableChatClient(IChatClient model, TaskContext context, ContextFit fit, ModelFiles files, ConversationView view, ModelPrices prices, ILogger logger)
         : base(model)
     {
         (_context, _fit, _logger) = (context, fit, logger);
         (_files, _view) = (files, view);
         _functions = new FunctionRunner(context, logger);
         _prompts = model.GetRequiredService<PromptRecorder>();
-        _model = this.GetService<ModelOptions>() ?? new ModelOptions();
-        _modelName = this.GetService<ChatClientMetadata>()?.DefaultModelId ?? "a language model";
+        _prices = prices;
     }
 
     /// <param name="model">The agent's own client. It gets only declarations of functions, so it cannot call them itself.</param>
@@ -57,7 +54,7 @@ internal sealed class DurableChatClient : DelegatingChatClient
         if (model.GetService<FunctionInvokingChatClient>() is { } own) own.TerminateOnUnknownCalls = true;
 
         var recorder = new PromptRecorder(AnswerReader.Over(model), context, files, services.GetRequiredService<PromptStore>());
-        var client = new DurableChatClient(recorder, context, fit, files, view, loggers.CreateLogger<DurableChatClient>());
+        var client = new DurableChatClient(recorder, context, fit, files, view, services.GetRequiredService<ModelPrices>(), loggers.CreateLogger<DurableChatClient>());
         var caller = new FunctionInvokingChatClient(client, loggers, services)
         {
             FunctionInvoker = client._functions.InvokeAsync, MaximumIterationsPerRequest = MaxCalls,
@@ -101,38 +98,37 @@ internal sealed class DurableChatClient : DelegatingChatClient
         }
 
         var question = await _fit.FitAsync(await _files.LoadAsync(conversation), options);
-        var step = new TaskStep { Name = name, What = _modelName, StartedAt = Now(), Usage = CostOf(HistoryFit.EstimateTokens(question), 0) };
-        _prompts.Begin(step, options);
-        var wanted = options?.MaxOutputTokens ?? 0;
-        var reserved = await _context.Budget.ReserveAsync(new TaskStep(step) { Usage = new Usage(step.Usage) { OutputTokens = wanted } }, _model.OutputPrice / PricedTokens);
+        await using var meter = new ModelMeter(_context, _prices, InnerClient, this.GetService<MeteredChatClient>()?.Entry, question, options, name);
+        _prompts.Begin(meter.Step, options);
+        var reserved = await meter.ReserveAsync(options?.MaxOutputTokens, longest: 0, cancellationToken);
         if (reserved is { OutputTokens: 0 })
         {
             var reason = $"the budget of {reserved.Budget.Describe()} is used up";
-            if (!_hasSpoken) throw new PermanentTaskException("budget-exceeded", $"There is no answer yet, and {reason}. Give the task a larger budget.");
+            if (!_hasSpoken) throw new PermanentTaskException(Problem.BudgetExceeded, $"There is no answer yet, and {reason}. Give the task a larger budget.");
             yield return Note(new ChatResponseUpdate(ChatRole.Assistant, $"[Stopped here: {reason}.]") { FinishReason = ChatFinishReason.Stop });
             yield break;
         }
 
         int? limit = reserved?.OutputTokens is { } granted and < int.MaxValue ? (int)granted : null;
-        var (updates, written) = (new List<ChatResponseUpdate>(), 0.0);
+        var updates = new List<ChatResponseUpdate>();
         bool hasNext;
         var sending = SendAsync(conversation, question, options, limit, reserved?.NearlyUsed == true, cancellationToken);
         await using (var answer = sending.GetAsyncEnumerator(cancellationToken))
         {
-            hasNext = await MoveNextAsync(answer, cancellationToken);
+            hasNext = await MoveNextAsync(meter, answer, cancellationToken);
             _fit.Accept();
-            while (hasNext && !(written > limit * Tolerance))
+            for (var written = 0.0; hasNext && !(written > limit * Tolerance);)
             {
                 await _files.StoreAsync(answer.Current.Contents);
                 updates.Add(Note(answer.Current));
                 yield return answer.Current;
-                written += LengthOf(answer.Current) / 4.0;
-                hasNext = await MoveNextAsync(answer, cancellationToken);
+                written = meter.WrittenTokens;
+                hasNext = await MoveNextAsync(meter, answer, cancellationToken);
             }
         }
 
         var response = updates.ToChatResponse();
-        if (hasNext || (response.FinishReason == ChatFinishReason.Length && limit is not null && limit != wanted))
+        if (hasNext || (response.FinishReason == ChatFinishReason.Length && limit is not null && limit != options?.MaxOutputTokens))
         {
             updates.Add(Note(new ChatResponseUpdate(ChatRole.Assistant, "\n\n[Cut short: the budget allows no longer answer.]")));
             yield return updates[^1];
@@ -141,11 +137,7 @@ internal sealed class DurableChatClient : DelegatingChatClient
         }
 
         // The usage is recorded before the answer is checked and stored, since an answer that is rejected or lost costs the same.
-        step.EndedAt = Now();
-        step.Usage = CostOf(
-            response.Usage?.InputTokenCount is > 0 and var input ? input : step.Usage.InputTokens,
-            response.Usage?.OutputTokenCount is > 0 and var output ? output : (long)written);
-        await _context.Budget.RecordAsync(step);
+        await meter.DisposeAsync();
 
         // These providers always say why an answer ends.
         var endsWithReason = this.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
@@ -153,16 +145,6 @@ internal sealed class DurableChatClient : DelegatingChatClient
         _functions.NoteUnknown(_calls, response, options);
         await _context.Steps.SaveAsync(name, JsonSerializer.SerializeToElement(response, AIJsonUtilities.DefaultOptions));
     }
-
-    private long Now() => _context.Clock.GetUtcNow().ToUnixTimeMilliseconds();
-
-    private static int LengthOf(ChatResponseUpdate update) => update.Contents.Sum(content => content switch
-    {
-        TextContent text => text.Text.Length,
-        TextReasoningContent thinking => thinking.Text.Length,
-        FunctionCallContent call => JsonSerializer.Serialize(call.Arguments, AIJsonUtilities.DefaultOptions).Length,
-        _ => 0,
-    });
 
     private static ChatOptions? Prepare(ChatOptions? options, int? limit, bool isNearlyUsed)
     {
@@ -233,11 +215,11 @@ internal sealed class DurableChatClient : DelegatingChatClient
         };
     }
 
-    private async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<ChatResponseUpdate> answer, CancellationToken cancellationToken)
+    private async ValueTask<bool> MoveNextAsync(ModelMeter meter, IAsyncEnumerator<ChatResponseUpdate> answer, CancellationToken cancellationToken)
     {
         try
         {
-            return await answer.MoveNextAsync();
+            return await meter.MoveNextAsync(answer);
         }
         catch (Exception error) when (error is not PermanentTaskException && !cancellationToken.IsCancellationRequested)
         {
@@ -246,13 +228,6 @@ internal sealed class DurableChatClient : DelegatingChatClient
             throw ModelFailure.Of(error);
         }
     }
-
-    private Usage CostOf(long inputTokens, long outputTokens) => new()
-    {
-        InputTokens = inputTokens,
-        OutputTokens = outputTokens,
-        Cost = (inputTokens * _model.InputPrice + outputTokens * _model.OutputPrice) / PricedTokens,
-    };
 
     private ChatResponseUpdate Note(ChatResponseUpdate update)
     {

@@ -1,5 +1,4 @@
-using System.Text;
-using System.Text.Json;
+using AgentNet.Metering;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 
@@ -10,21 +9,18 @@ internal static class HistoryFit
 {
     private const string LeftOut = "[Left out: the conversation has grown too long.]";
 
-    private const int TokensPerMessage = 10;
-    private const int BytesPerPicture = 4000;
-
     // More is left out than necessary, so that the next turns fit too, and servers can reuse their caches for the unchanged beginning.
     private const double FillAfterwards = 0.75;
 
     /// <summary>Estimates four bytes a token. The model's thinking counts only beside a call, where servers read it again.</summary>
-    public static long EstimateTokens(IEnumerable<ChatMessage> messages) => messages.Sum(EstimateTokens);
+    public static long EstimateTokens(IEnumerable<ChatMessage> messages) => TokenEstimate.Of(messages);
 
     /// <summary>Leaves out whole turns, the oldest first, and then the oldest results of functions. Changes no message itself.</summary>
     /// <param name="tokens">The size to aim for. The result is larger if instructions and the newest turn are.</param>
     public static List<ChatMessage> Shorten(IReadOnlyList<ChatMessage> messages, long tokens)
     {
         var kept = messages.ToList();
-        var size = EstimateTokens(kept);
+        var size = TokenEstimate.Of(kept);
         if (size <= tokens) return kept;
 
         var target = (long)(tokens * FillAfterwards);
@@ -37,16 +33,16 @@ internal static class HistoryFit
                 continue;
             }
 
-            size -= EstimateTokens(kept[index]);
+            size -= TokenEstimate.Of(kept[index]);
             kept.RemoveAt(index);
             newest--;
         }
 
         // Thinking stays with its call, unless it leaves too little room for the results.
-        if (size > tokens && kept.Sum(ThinkingBytesOf) / 4 > tokens / 2)
+        if (size > tokens && kept.Sum(TokenEstimate.ThinkingBytesOf) / 4 > tokens / 2)
         {
             kept = [.. kept.Select(Attachments.Remove)];
-            size = EstimateTokens(kept);
+            size = TokenEstimate.Of(kept);
         }
 
         // The last message stays: it has the results that the model has just asked for.
@@ -54,27 +50,14 @@ internal static class HistoryFit
         {
             if (kept[index].Role != ChatRole.Tool) continue;
 
-            size -= EstimateTokens(kept[index]);
+            size -= TokenEstimate.Of(kept[index]);
             kept[index] = WithResults(kept[index], _ => LeftOut);
-            size += EstimateTokens(kept[index]);
+            size += TokenEstimate.Of(kept[index]);
         }
 
-        if (size > tokens && kept[^1].Role == ChatRole.Tool) kept[^1] = CutResults(kept[^1], tokens - (size - EstimateTokens(kept[^1])));
+        if (size > tokens && kept[^1].Role == ChatRole.Tool) kept[^1] = CutResults(kept[^1], tokens - (size - TokenEstimate.Of(kept[^1])));
         return kept;
     }
-
-    private static long EstimateTokens(ChatMessage message) => TokensPerMessage + message.Contents.Sum(content => content switch
-    {
-        TextContent text => Encoding.UTF8.GetByteCount(text.Text),
-        TextReasoningContent => 0,
-        FunctionResultContent result => Encoding.UTF8.GetByteCount($"{result.Result}"),
-        DataContent or UriContent or HostedFileContent => BytesPerPicture,
-        _ => JsonSerializer.SerializeToUtf8Bytes(content, AIJsonUtilities.DefaultOptions).Length,
-    }) / 4 + ThinkingBytesOf(message) / 4;
-
-    private static int ThinkingBytesOf(ChatMessage message) => message.Contents.Any(content => content is FunctionCallContent)
-        ? message.Contents.OfType<TextReasoningContent>().Sum(thinking => Encoding.UTF8.GetByteCount(thinking.Text))
-        : 0;
 
     private static ChatMessage CutResults(ChatMessage message, long tokens)
     {

@@ -51,6 +51,11 @@ internal sealed class LanguageModel(IChatClient client, ModelOptions options)
 
             return response.Text.Trim() is { Length: > 0 } answer ? new(answer, "") : new(null, "its answer was empty");
         }
+        catch (Exception limited) when (limited is PermanentTaskException or TaskPostponedException)
+        {
+            // The budget of the task or a cap does not allow the request.
+            return new(null, limited.Message.TrimEnd('.')) { Failure = limited };
+        }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
             // Each client throws its own types of exceptions.

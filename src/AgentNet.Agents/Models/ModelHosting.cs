@@ -1,5 +1,6 @@
 using System.ClientModel;
 using System.ClientModel.Primitives;
+using AgentNet.Metering;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Telemetry;
 using Microsoft.Extensions.AI;
@@ -30,6 +31,9 @@ internal static class ModelHosting
             net.Services.TryAddKeyedSingleton(ModelOptions.Default, (services, _) => services.GetRequiredService<IChatClient>());
         foreach (var (name, options) in models.Where(model => net.FindModel(model.Key) is null))
         {
+            // Such an entry only gives prices to a client that is not among the services.
+            if (options.Endpoint is null && ModelPrices.Read(net.Configuration.GetSection($"{ModelOptions.Section}:{name}")) is { IsSet: true, Name: not "" }) continue;
+
             if (options.TokenScope == "") net.Services.AddKeyedSingleton(name, CreateClient(name, options, network));
             else net.AddModelWithTokens(name, options, network);
         }
@@ -100,22 +104,9 @@ internal static class ModelHosting
         });
     }
 
-    /// <summary>Returns a registration that wraps the program's own client, so that prices, context size and effort apply to it.</summary>
-    private static ServiceDescriptor Configure(ServiceDescriptor own, ModelOptions options)
-    {
-        return new ServiceDescriptor(typeof(IChatClient), own.ServiceKey, (services, _) => Wrap(services), own.Lifetime);
-
-        IChatClient Wrap(IServiceProvider services)
-        {
-            var instance = own.IsKeyedService ? own.KeyedImplementationInstance : own.ImplementationInstance;
-            var client = (IChatClient)(instance
-                ?? (own.IsKeyedService ? own.KeyedImplementationFactory?.Invoke(services, own.ServiceKey) : own.ImplementationFactory?.Invoke(services))
-                ?? ActivatorUtilities.CreateInstance(services, (own.IsKeyedService ? own.KeyedImplementationType : own.ImplementationType)!));
-            return client.GetService<ModelOptions>() is null
-                ? new ConfiguredModel(client, options, new ContextWindow(options), ownsClient: instance is null)
-                : client;
-        }
-    }
+    /// <summary>Returns a registration that wraps the program's own client, so that context size and effort apply to it.</summary>
+    private static ServiceDescriptor Configure(ServiceDescriptor own, ModelOptions options) => MeteringHosting.Wrap(own, (client, _, ownsClient) =>
+        client.GetService<ModelOptions>() is null ? new ConfiguredModel(client, options, new ContextWindow(options), ownsClient) : client);
 
     /// <summary>
     /// Repeats a request only if the server has answered, since a busy server says when to retry. If there is no answer, each repetition

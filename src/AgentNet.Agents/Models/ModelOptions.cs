@@ -66,6 +66,12 @@ public sealed class ModelOptions
     /// <summary>The price of a million output tokens.</summary>
     public double OutputPrice { get; set; }
 
+    /// <summary>The price of a million input tokens that the provider reads from its cache. The default is <see cref="InputPrice"/>.</summary>
+    public double? CachedInputPrice { get; set; }
+
+    /// <summary>The price of a million output tokens in which the model thinks. The default is <see cref="OutputPrice"/>.</summary>
+    public double? ReasoningPrice { get; set; }
+
     /// <summary>
     /// What happens to a summary when the model fails: "fall-back" takes sentences of the text instead and says so, "fail" fails the task,
     /// which is retried if that may help.

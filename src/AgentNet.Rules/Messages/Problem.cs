@@ -16,6 +16,12 @@ public sealed partial class Problem
     /// <summary>The code of a task that sleeps until its program is updated or an operator lets it go on.</summary>
     internal const string Held = "held";
 
+    /// <summary>The code of a task that has used up its budget.</summary>
+    internal const string BudgetExceeded = "budget-exceeded";
+
+    /// <summary>The code for a limit in money on a model without prices.</summary>
+    internal const string PriceMissing = "price-missing";
+
     /// <summary>The code for an exception from the agent's own code.</summary>
     internal const string AgentError = "agent-error";
 

@@ -12,6 +12,8 @@ public sealed partial class Usage
     {
         InputTokens = (used?.InputTokens ?? 0) + (more?.InputTokens ?? 0) - (less?.InputTokens ?? 0),
         OutputTokens = (used?.OutputTokens ?? 0) + (more?.OutputTokens ?? 0) - (less?.OutputTokens ?? 0),
+        CachedTokens = (used?.CachedTokens ?? 0) + (more?.CachedTokens ?? 0) - (less?.CachedTokens ?? 0),
+        ReasoningTokens = (used?.ReasoningTokens ?? 0) + (more?.ReasoningTokens ?? 0) - (less?.ReasoningTokens ?? 0),
         Cost = Math.Round((used?.Cost ?? 0) + (more?.Cost ?? 0) - (less?.Cost ?? 0), Decimals),
     };
 }

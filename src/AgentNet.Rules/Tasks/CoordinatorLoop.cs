@@ -31,6 +31,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     {
         tasks.Restore(snapshot);
         foreach (var ended in snapshot.UnstoredTasks) unstored.Add(ended.Turn, [ended.Task]);
+        foreach (var change in CostChanges.Parser.ParseFrom(snapshot.UnstoredCosts).Changes) UnstoredCosts.Add(change);
     }
 
     /// <summary>Repeats a turn of the journal. Returns the ids of tasks of which the journal has lost earlier events.</summary>
@@ -39,6 +40,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         var unknown = turn.Events.Where(happened => !tasks.Replay(happened)).Select(happened => happened.TaskId).Distinct().ToList();
         unstored.Add(turn.Sequence, tasks.TakeSlept());
         unstored.Add(turn.Sequence, tasks.TakeEnded());
+        UnstoredCosts.EndTurn(turn.Sequence);
         _eventsSinceSnapshot += turn.Events.Count;
         return unknown;
     }
@@ -55,6 +57,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     {
         tasks.NoticePause();
         if (command is SubmitMany many) ReceiveAll(many.Submissions, answer);
+        else if (command is ForgetCosts forget) Forget(forget, answer);
         else if (tasks.SleeperCount > 0 && NeedsSleepers(command)) DecideLater(command, answer);
         else if (Decide(command) is { } reply) AfterWrite(() => answer(reply));
     }
@@ -89,6 +92,8 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         var (turns, ended) = (ToTurns(decisions), tasks.TakeEnded());
         unstored.Add(LastTurn, tasks.TakeSlept());
         unstored.Add(LastTurn, ended);
+        UnstoredCosts.EndTurn(LastTurn);
+        snapshot?.UnstoredCosts = new CostChanges { Changes = { UnstoredCosts.All } }.ToByteString();
         return new JournalWrite(turns, ended, answers, snapshot);
     }
 

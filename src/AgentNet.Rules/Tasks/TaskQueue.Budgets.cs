@@ -1,5 +1,6 @@
-using Google.Protobuf;
+using AgentNet.Costs;
 using AgentNet.Messages;
+using Google.Protobuf;
 
 namespace AgentNet.Tasks;
 
@@ -12,10 +13,14 @@ public sealed partial class TaskQueue
     // The minimum number of tokens for a useful answer.
     private const int ShortestAnswer = 50;
 
+    private const int StepsToRemember = 100;
+
+    internal CostLedger Costs { get; } = new();
+
     /// <summary>Reserves usage before it happens, so that a task and all its sub-tasks stay within the budget. The answer may allow less than requested.</summary>
     public IMessage Reserve(ReserveBudget request)
     {
-        if (Find(request.Attempt) is not { } task)
+        if ((Find(request.Attempt) ?? FindContinued(request.Attempt)) is not { } task)
             return new Problem("attempt-outdated", "A newer attempt has replaced this one, and its result will count.");
 
         var step = new TaskStep(request.Step) { Token = request.Attempt.Token };
@@ -24,17 +29,21 @@ public sealed partial class TaskQueue
         var isLimited = !request.AnyLength || task.Budgeted.Any(limited => limited.Budget!.Tokens > 0 || (limited.Budget.Cost > 0 && request.OutputPrice > 0));
 
         // The request is a repetition, because its answer was lost.
-        if (task.Info.Steps.FirstOrDefault(known => known.Name == step.Name && known.Token.Equals(step.Token)) is { } reserved)
+        if ((FindStep(task, step) ?? Costs.FindReservation(task.Id, step)) is { } reserved)
             return new BudgetReserved { OutputTokens = isLimited ? reserved.Usage.OutputTokens : int.MaxValue };
 
-        if (request.AnyLength && isLimited) usage.OutputTokens = int.MaxValue;
+        var shortest = request.AnyLength ? ShortestAnswer : Math.Min(ShortestAnswer, usualLength);
+        if (request.AnyLength && isLimited) usage.OutputTokens = request.Longest > 0 ? request.Longest : int.MaxValue;
         foreach (var limited in task.Budgeted)
         {
             var (budget, used) = (limited.Budget!.Times(1 + limited.Info.BudgetExtensions), limited.Info.Usage ?? new Usage());
+            if (budget.Cost > 0 && step.IsUnpriced) return RefuseUnpriced("The task has a budget in money", step.What);
+
             var time = Now - limited.Info.SubmittedAt - limited.Info.WaitedForPersonUntil(Now);
             if (budget.Tokens > 0) Limit(budget.Tokens - used.Tokens - usage.InputTokens);
             if (budget.Cost > 0 && request.OutputPrice > 0) Limit((long)((budget.Cost - used.Cost - usage.Cost) / request.OutputPrice));
-            if (usage.OutputTokens < ShortestAnswer || (budget.Time > 0 && time >= budget.Time))
+            var isTooExpensive = budget.Cost > 0 && usage.Cost > 0 && used.Cost + usage.Cost > budget.Cost;
+            if ((isLimited && usage.OutputTokens < shortest) || isTooExpensive || (budget.Time > 0 && time >= budget.Time))
                 return new BudgetReserved { TaskId = limited.Id, Budget = budget, Extensions = limited.Info.BudgetExtensions };
 
             nearlyUsed |= IsNearly(used.Tokens + usage.Tokens, budget.Tokens)
@@ -43,7 +52,7 @@ public sealed partial class TaskQueue
         }
 
         usage.Cost += usage.OutputTokens * request.OutputPrice;
-        DecideStep(task, step);
+        DecideStep(task.Id, step);
         return new BudgetReserved { OutputTokens = isLimited ? usage.OutputTokens : int.MaxValue, NearlyUsed = nearlyUsed };
 
         // An answer of any length gets half of the rest, so that sub-tasks that run at the same time get something too.
@@ -52,11 +61,14 @@ public sealed partial class TaskQueue
         static bool IsNearly(double used, double limit) => limit > 0 && used >= limit * NearlyUsed;
     }
 
-    /// <summary>Records what a step has used, even if the attempt has been replaced.</summary>
+    /// <summary>Records what a step has used, even if the attempt has been replaced. A step with a reservation also counts after the end of its task.</summary>
     public StepRecorded Record(RecordStep record)
     {
-        var step = new TaskStep(record.Step) { Token = record.Attempt.Token };
-        if (_open.TryGetValue(record.Attempt.TaskId, out var task) && !task.Info.Steps.Contains(step)) DecideStep(task, step);
+        var (id, step) = (record.Attempt.TaskId, new TaskStep(record.Step) { Token = record.Attempt.Token });
+        var task = _open.GetValueOrDefault(id);
+        var isNew = Costs.FindReservation(id, step) is not null ? task is not null || step.Usage is not null
+            : task is not null && (record.IsReserved ? FindStep(task, step) is { EndedAt: 0 } : !task.Info.Steps.Contains(step));
+        if (isNew) DecideStep(id, step);
         return new StepRecorded();
     }
 
@@ -88,5 +100,33 @@ public sealed partial class TaskQueue
             : new Problem(Problem.TooDeep, $"The task would be a sub-task at depth {options.MaxDepth + 1}, and the limit is {options.MaxDepth}. Agents probably pass the same work to each other: see `agentnet task {parent.Id}`. If the depth is intended, raise AgentNet:Tasks:MaxDepth.");
     }
 
-    private void DecideStep(OpenTask task, TaskStep step) => Decide(task.Id, step.Token, new TaskEvent { Step = step });
+    private static Problem RefuseUnpriced(string limit, string model) => new(
+        Problem.PriceMissing,
+        $"{limit}, and there are no prices for {model}. Set Models:NAME:InputPrice and Models:NAME:OutputPrice, to 0 if the model is free. "
+        + "For a client that is not among the program's services, also set Models:NAME:Name to the id of its model.");
+
+    private static TaskStep? FindStep(OpenTask task, TaskStep step) => task.Info.Steps.FirstOrDefault(known => known.Name == step.Name && known.Token.Equals(step.Token));
+
+    /// <summary>Finds the task of an older attempt that may go on: nothing limits it, or its node has got the task again and continues the work.</summary>
+    private OpenTask? FindContinued(AttemptId older) => _open.TryGetValue(older.TaskId, out var task)
+        && (!task.HasBudget || (task.Attempt is { } current && task.Info.Attempts.Any(known => known.Token.Equals(older.Token) && known.Node == current.Node)))
+            ? task
+            : null;
+
+    private void DecideStep(string taskId, TaskStep step) => Decide(taskId, step.Token, new TaskEvent { Step = step });
+
+    /// <summary>Replaces the reservation of a step by its real usage.</summary>
+    private void ApplyStep(TaskEvent happened)
+    {
+        var (step, task) = (happened.Step, _open.GetValueOrDefault(happened.TaskId));
+        var replaced = task is null ? null : FindStep(task, step) ?? Costs.FindReservation(task.Id, step);
+        if (step.Usage is not null || replaced?.Usage is not null) Costs.Apply(happened, task?.Info, replaced);
+        if (task is null) return;
+
+        var steps = task.Info.Steps;
+        if (replaced is not null) steps.Remove(replaced);
+        if (steps.Count == StepsToRemember) steps.RemoveAt(0);
+        steps.Add(step);
+        foreach (var user in task.Ancestors.Prepend(task)) user.Info.Usage = Usage.Sum(user.Info.Usage, step.Usage, replaced?.Usage);
+    }
 }

@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
+using Google.Protobuf;
 
 namespace AgentNet.Tasks;
 
@@ -8,7 +9,6 @@ public sealed partial class TaskQueue
 {
     private const int EndedTasksToRemember = 50_000;
     private const int AttemptsToRemember = 20;
-    private const int StepsToRemember = 100;
     private const int DefaultPriority = 5;
 
     /// <summary>Applies an event from the journal. Returns false if the journal has lost an earlier event that this one needs.</summary>
@@ -24,6 +24,7 @@ public sealed partial class TaskQueue
             TaskEvent.KindOneofCase.Woken => task is null ? happened.Woken.Task is not null : task.IsAsleep && happened.Woken.Task is null,
             TaskEvent.KindOneofCase.Started or TaskEvent.KindOneofCase.Part or TaskEvent.KindOneofCase.AttemptEnded =>
                 task?.Attempt is { } attempt && attempt.Token.Equals(happened.Token),
+            TaskEvent.KindOneofCase.Step => task is not null || happened.Step.Usage is not null,
             _ => task is not null,
         };
         if (fits) Apply(happened);
@@ -38,6 +39,7 @@ public sealed partial class TaskQueue
         else if (happened.Submitted is { } request) ApplySubmitted(request, happened.At);
         else if (happened.LateResult is not null) KeepLateResult(happened);
         else if (happened.Woken is { } woken) ApplyWoken(happened.TaskId, woken, happened.At);
+        else if (happened.Step is not null) ApplyStep(happened);
         else ApplyToTask(happened, _open[happened.TaskId]);
     }
 
@@ -50,12 +52,14 @@ public sealed partial class TaskQueue
         StoredSleepers = { _limits.StoredSleepers },
         Totals = _statistics.Totals.Clone(),
         LastEventAt = _lastEventAt,
+        Reservations = Costs.ToSnapshot().ToByteString(),
     };
 
     public void Restore(CoordinatorSnapshot snapshot)
     {
         (_epoch, _lastNumber, _lastEventAt) = (snapshot.Epoch, snapshot.LastNumber, snapshot.LastEventAt);
         _statistics.Totals = snapshot.Totals.Clone();
+        Costs.Restore(Reservations.Parser.ParseFrom(snapshot.Reservations));
         foreach (var info in snapshot.OpenTasks) Open(new OpenTask(info));
         foreach (var ended in snapshot.EndedTasks) RememberEnded(ended);
         foreach (var (tenant, count) in snapshot.StoredSleepers) _limits.CountStoredSleepers(tenant, count);
@@ -144,7 +148,6 @@ public sealed partial class TaskQueue
         else if (happened.Started is { } started) Begin(task, started, happened.At);
         else if (happened.Progressed is { } progress) info.Progress = progress;
         else if (happened.Part is not null) task.Attempt!.Parts = happened.PartNumber + 1;
-        else if (happened.Step is { } step) KeepStep(task, step);
         else if (happened.HasPriorityChanged) ChangePriority(task, happened.PriorityChanged);
         else if (happened.HasBudgetExtended) info.BudgetExtensions = happened.BudgetExtended;
         else if (happened.AttemptEnded is { } ended) ApplyAttemptEnded(task, ended, happened.At);
@@ -221,17 +224,6 @@ public sealed partial class TaskQueue
         RememberEnded(EndedTask.Of(info));
     }
 
-    /// <summary>Replaces the reservation of a step by its real usage.</summary>
-    private static void KeepStep(OpenTask task, TaskStep step)
-    {
-        var steps = task.Info.Steps;
-        var reserved = steps.FirstOrDefault(known => known.Name == step.Name && known.Token.Equals(step.Token));
-        if (reserved is not null) steps.Remove(reserved);
-        if (steps.Count == StepsToRemember) steps.RemoveAt(0);
-        steps.Add(step);
-        foreach (var user in task.Ancestors.Prepend(task)) user.Info.Usage = Usage.Sum(user.Info.Usage, step.Usage, reserved?.Usage);
-    }
-
     private void OpenAttempt(OpenTask task, Attempt attempt, long now)
     {
         task.Attempt = attempt;
@@ -266,6 +258,7 @@ public sealed partial class TaskQueue
         (attempt.Node, attempt.StartedAt, attempt.EndedAt, attempt.Outcome, attempt.Problem) = (node, startedAt, now, outcome, problem);
         task.Attempt = null;
         _running.Remove(task);
+        Costs.Abandon(task.Id, now);
     }
 
     private void TakePlace(OpenTask task)

@@ -153,6 +153,16 @@ internal sealed partial class TestNode(IServiceProvider services, TestClock cloc
 
     private void UseStore()
     {
+        if (_loop.BeginStoringCosts() is { } changes)
+        {
+            var costsTurn = _loop.UnstoredCosts.StoredTurn;
+            RunJob(async () =>
+            {
+                var stored = await Store.Costs.SaveAsync(changes, costsTurn);
+                Change(() => _loop.FinishStoringCosts(stored));
+            });
+        }
+
         if (_loop.BeginLooking() is { } query)
         {
             RunJob(async () =>

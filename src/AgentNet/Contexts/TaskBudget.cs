@@ -1,19 +1,39 @@
 using AgentNet.History;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Tasks;
 
 namespace AgentNet;
 
-/// <summary>The budget that a task shares with its sub-tasks. Agents of Microsoft Agent Framework apply it automatically.</summary>
-public sealed class TaskBudget
+/// <summary>
+/// The budget that a task shares with its sub-tasks. Agents of Microsoft Agent Framework, and each IChatClient of the program's services, apply it
+/// automatically.
+/// </summary>
+public sealed partial class TaskBudget
 {
-    private const int UsualAnswer = 4096;
+    internal const int UsualAnswer = 4096;
+
+    // How long the usage of a cancelled task is still sent, for example while the coordinator moves.
+    private static readonly TimeSpan ReportTime = TimeSpan.FromMinutes(1);
 
     private readonly RunAttempt _run;
     private readonly TaskClient _tasks;
     private readonly TaskContext _context;
+    private readonly Lock _lock = new();
+    private readonly HashSet<string> _reservedByAgent = [];
+    private readonly List<(long Input, long Output)> _counted = [];
+    private int _requests;
 
     internal TaskBudget(RunAttempt run, TaskClient tasks, TaskContext context) => (_run, _tasks, _context) = (run, tasks, context);
+
+    /// <summary>Whether the agent's own code has reserved a step, and so counts its requests itself.</summary>
+    internal bool IsReservedByAgent
+    {
+        get
+        {
+            lock (_lock) return _reservedByAgent.Count > 0;
+        }
+    }
 
     /// <summary>Reserves the most that a step can use. When the budget is used up, asks a person for more, if the task wants that.</summary>
     /// <param name="step">The next step. If its usage has no output tokens, the answer may be as long as the budget allows.</param>
@@ -21,27 +41,90 @@ public sealed class TaskBudget
     /// <returns>The maximum number of tokens in the answer: 0 when the step must not start, int.MaxValue for any number. Null when the task has no budget.</returns>
     public async Task<BudgetReserved?> ReserveAsync(TaskStep step, double outputPrice = 0)
     {
-        if (!_run.HasBudget) return null;
+        var reserved = _run.HasBudget ? await ReserveAsync(new ReserveBudget { Step = step, OutputPrice = outputPrice }, _context.CancellationToken) : null;
+        lock (_lock)
+        {
+            if (reserved is not { OutputTokens: 0 }) _reservedByAgent.Add(step.Name);
+        }
 
-        var hasAnyLength = step.Usage.OutputTokens == 0;
-        if (hasAnyLength) step = new TaskStep(step) { Usage = new Usage(step.Usage) { OutputTokens = UsualAnswer } };
+        return reserved;
+    }
+
+    /// <summary>Records what a step has done and used, for the timeline of the task and for its costs.</summary>
+    public Task RecordAsync(TaskStep step)
+    {
+        lock (_lock)
+        {
+            // The agent may report a request that its client has reported already.
+            if (!_reservedByAgent.Remove(step.Name) && step.Usage is { } usage && _counted.Remove((usage.InputTokens, usage.OutputTokens)))
+                step = new TaskStep(step) { Usage = null };
+        }
+
+        if (step.Usage is not null)
+            step = new TaskStep(step) { Version = _context.Version, EndedAt = step.EndedAt > 0 ? step.EndedAt : _context.Clock.GetUtcNow().ToUnixTimeMilliseconds() };
+        return _tasks.RecordAsync(_run.Attempt, step, _context.CancellationToken);
+    }
+
+    /// <summary>Returns a name for a request to a model that is not a step of its own.</summary>
+    internal string NameRequest() => $"request {Interlocked.Increment(ref _requests)}";
+
+    /// <summary>Announces a request to a model, also without a budget, so that it is known if this node dies. Null if the coordinator cannot take it.</summary>
+    internal async Task<BudgetReserved?> ReserveAsync(ReserveBudget request, CancellationToken cancellationToken)
+    {
+        if (!_run.HasBudget && !_tasks.CountsCosts) return null;
+
+        request.Attempt = _run.Attempt;
+        request.AnyLength = request.Step.Usage.OutputTokens == 0;
+        request.Step = new TaskStep(request.Step) { Version = _context.Version };
+        if (request.AnyLength && _run.HasBudget) request.Step.Usage.OutputTokens = UsualAnswer;
         while (true)
         {
-            var request = new ReserveBudget { Attempt = _run.Attempt, Step = step, OutputPrice = outputPrice, AnyLength = hasAnyLength };
-            var answer = await AskAsync<BudgetReserved>(request);
+            var answer = await AskAsync<BudgetReserved>(request, cancellationToken);
             if (answer.OutputTokens > 0 || !answer.Budget.AsksPerson) return answer;
 
-            // A replay finds the step that follows, and does not get here.
             var question = $"Task {answer.TaskId} has used up its budget of {answer.Budget.Describe()}. May it go on, and use as much again as it had at first?";
-            if (!await TaskHistory.OutsideOfOrderAsync(() => _context.ApproveAsync(question))) return answer;
+            if (!await ApproveAsync(question)) return answer;
 
-            await AskAsync<BudgetExtended>(new ExtendBudget { TaskId = answer.TaskId, Extensions = answer.Extensions + 1 });
+            await AskAsync<BudgetExtended>(new ExtendBudget { TaskId = answer.TaskId, Extensions = answer.Extensions + 1 }, cancellationToken);
         }
     }
 
-    /// <summary>Records what a step has done and used, for the timeline of the task.</summary>
-    public Task RecordAsync(TaskStep step) => _tasks.RecordAsync(_run.Attempt, step, _context.CancellationToken);
+    /// <summary>Reports a request to a model. If the attempt is cancelled, this returns at once, and the report is still sent.</summary>
+    internal async Task ReportAsync(TaskStep step, bool isReserved)
+    {
+        lock (_lock) _counted.Add((step.Usage.InputTokens, step.Usage.OutputTokens));
+        step.Version = _context.Version;
+        var sending = SendAsync(new RecordStep { Attempt = _run.Attempt, Step = step, IsReserved = isReserved });
+        await sending.WaitAsync(_context.CancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
 
-    private Task<T> AskAsync<T>(IMessage command) =>
-        Retry.WhileUnavailableAsync(() => _tasks.AskAsync<T>(command, _context.CancellationToken), _context.CancellationToken);
+    private async Task SendAsync(RecordStep record)
+    {
+        using var limit = new CancellationTokenSource();
+        await using var cancelled = _context.CancellationToken.Register(() => limit.CancelAfter(ReportTime));
+        await AskAsync<StepRecorded>(record, limit.Token);
+    }
+
+    private async Task<bool> ApproveAsync(string question)
+    {
+        // A replay finds the step that follows, and does not get here.
+        if (_context.TaskHistory is not null) return await TaskHistory.OutsideOfOrderAsync(() => _context.ApproveAsync(question));
+
+        // A method that does not take the context has no history.
+        var request = new TaskRequest
+        {
+            Id = TaskIds.OfCall(_context.TaskId, TaskIds.Hash(System.Text.Encoding.UTF8.GetBytes(question)), 1),
+            Capability = Question.Capability,
+            Input = Payload.FromObject(new Question(question, [Question.Yes, Question.No])),
+            ParentId = _context.TaskId,
+            Person = _run.Task.Person,
+        };
+        var ended = await Retry.WhileUnavailableAsync(() => _tasks.RunAsync(request, _context.CancellationToken), _context.CancellationToken);
+        return await IsYesAsync(ended.Result);
+    }
+
+    private async Task<bool> IsYesAsync(Payload? answer) => answer is not null && (await _context.ReadAsync<Answer>(answer))?.Text == Question.Yes;
+
+    private Task<T> AskAsync<T>(IMessage command, CancellationToken cancellationToken) =>
+        Retry.WhileUnavailableAsync(() => _tasks.AskAsync<T>(command, cancellationToken), cancellationToken);
 }

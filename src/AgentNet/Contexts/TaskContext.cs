@@ -74,7 +74,7 @@ public sealed partial class TaskContext : AgentContext
     public TaskSteps Steps => field ??= new TaskSteps(TaskId, _payloads, CancellationToken) { History = TaskHistory };
 
     /// <summary>The budget of the task, for agents that call language models directly.</summary>
-    public TaskBudget Budget => field ??= new TaskBudget(_run, _tasks, this);
+    public TaskBudget Budget => field ?? Interlocked.CompareExchange(ref field, new TaskBudget(_run, _tasks, this), null) ?? field;
 
     internal TaskRequest Request => _run.Task;
 
@@ -85,6 +85,12 @@ public sealed partial class TaskContext : AgentContext
     internal ExchangeWriter? Exchange { get; set; }
 
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>The name and version of this program, by which costs are summed.</summary>
+    internal string Version { get; init; } = "";
+
+    /// <summary>Whether the method of the task has returned.</summary>
+    internal bool HasEnded { get; set; }
 
     /// <summary>The method that does the task.</summary>
     internal CapabilityMethod Method { get; init; } = null!;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using AgentNet.Agents;
 using AgentNet.Conversations;
+using AgentNet.Costs;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -261,7 +262,8 @@ public sealed partial class ConversationStore(Database database)
         {
             var snapshot = CoordinatorSnapshot.Parser.ParseFrom(content);
             var tasks = snapshot.OpenTasks.Concat(snapshot.UnstoredTasks.Select(unstored => unstored.Task)).Where(task => taskIds.Contains(task.Request.Id)).ToList();
-            if (tasks.Count == 0 && !snapshot.RecentTurns.Any(turn => turn.Mentions(taskIds))) return null;
+            var hasCosts = SnapshotCosts.Erase(snapshot, taskIds);
+            if (tasks.Count == 0 && !hasCosts && !snapshot.RecentTurns.Any(turn => turn.Mentions(taskIds))) return null;
 
             var turns = snapshot.RecentTurns.Select(turn => turn.Without(taskIds)).ToList();
             snapshot.RecentTurns.Clear();

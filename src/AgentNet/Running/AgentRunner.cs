@@ -40,6 +40,7 @@ public sealed class AgentRunner(
     private static readonly Func<ILogger, string, string, IDisposable?> BeginScope = LoggerMessage.DefineScope<string, string>("{TaskId} {AgentId}");
 
     private readonly PayloadStore _payloads = payloads.Patient;
+    private readonly string _version = $"{options.Service} {options.Version}";
 
     public AgentRunner(
         AgentCatalog catalog, AgentRegions regions, TaskClient tasks, MessageClient messages, SharedState state, SignalClient signals, PayloadStore payloads,
@@ -135,7 +136,7 @@ public sealed class AgentRunner(
             part => attempts.Tell(new Attempts.PartMade(run.Attempt.TaskId, part)));
         var context = new TaskContext(run, history, reports, tasks, _payloads, memory, messages, state, audit, cancellationToken)
         {
-            Signals = signals, TaskHistory = taskHistory!, Method = capability, Clock = clock,
+            Signals = signals, TaskHistory = taskHistory!, Method = capability, Clock = clock, Version = _version,
         };
         TaskContext.Current = context;
         if (history.LastOrDefault()?.Session is { } session) context.Session = JsonElement.Parse((await _payloads.ReadAsync(session, cancellationToken)).Span);
@@ -147,7 +148,16 @@ public sealed class AgentRunner(
         await using var exchange = context.Exchange = await OpenExchangeAsync(context, sent, input, reports);
         if (taskHistory is { MayHaveRunBefore: true } && capability.FindInputProblem(input) is { } problem) await taskHistory.HoldIfBegunAsync(problem);
 
-        var output = await (taskHistory?.RunMethodAsync(RunMethodAsync) ?? RunMethodAsync());
+        byte[] output;
+        try
+        {
+            output = await (taskHistory?.RunMethodAsync(RunMethodAsync) ?? RunMethodAsync());
+        }
+        finally
+        {
+            context.HasEnded = true;
+        }
+
         if (exchange is not null) await exchange.FinishAsync(output);
 
         // The method of an agent with a model returns a text, which is the JSON that the caller has asked for.

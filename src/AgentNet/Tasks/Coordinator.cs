@@ -16,7 +16,7 @@ namespace AgentNet.Tasks;
 /// and sends the messages that follow from them.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Coordinator : ReceivePersistentActor, IWithTimers
+public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
 {
     private const string StoreLater = "store later";
     private const string StoreAgain = "store again";
@@ -123,6 +123,7 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
             Loop.Receive(command, answer => client.Tell(answer));
             Write();
         });
+        ReceiveCosts();
         Command<StoreEndedTasks>(_ => StoreEnded());
         Command<EndedTasksStored>(stored =>
         {
@@ -197,7 +198,8 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
             return;
         }
 
-        var lastKnownTurn = Math.Max(_lastSnapshot, Loop.Unstored.StoredTurn);
+        Loop.StartCosts(_store.Costs.GetStoredTurn());
+        var lastKnownTurn = Math.Max(_lastSnapshot, Math.Max(Loop.Unstored.StoredTurn, Loop.UnstoredCosts.StoredTurn));
         if (lastKnownTurn > LastSequenceNr)
         {
             SkipLostTurns(lastKnownTurn);
@@ -243,6 +245,7 @@ public sealed class Coordinator : ReceivePersistentActor, IWithTimers
     {
         if (Loop.BeginLooking() is { } query) Look(query);
         StoreSoon();
+        StoreCostsSoon();
         if (Loop.IsWriting) return;
         var next = Loop.NextWrite();
         _attempts.SendAll();

@@ -14,6 +14,8 @@ using AgentNet;
     "Submit that one first, or both in one batch.")]
 [assembly: ErrorCode("budget-exceeded", 422, "The task has used up its budget, or has too many levels of sub-tasks",
     "Give it a larger budget, or let it ask a person for more.")]
+[assembly: ErrorCode("price-missing", 422, "A budget or cap is in money, and the model has no prices",
+    "Set Models:NAME:InputPrice and Models:NAME:OutputPrice, to 0 if the model is free. Or limit tokens instead.")]
 [assembly: ErrorCode("too-deep", 422, "The task has too many levels of sub-tasks",
     "Most likely agents hand the same work to each other: change their instructions or tools. If the depth is intended, raise AgentNet:Tasks:MaxDepth.")]
 [assembly: ErrorCode("dependency-cycle", 422, "Tasks wait for each other, or a task has returned to a network that it came from",

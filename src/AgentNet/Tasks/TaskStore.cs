@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Linq.Expressions;
 using AgentNet.Agents;
 using AgentNet.Audit;
+using AgentNet.Costs;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -31,6 +32,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         : this(database, logger: null)
     {
     }
+
+    internal CostStore Costs { get; } = new(database);
 
     /// <summary>Returns the last turn of the coordinator whose ended and sleeping tasks are stored.</summary>
     public long GetStoredTurn() => long.Parse(database.Read(db => db.FindSetting(StoredTurn)) ?? "0");

@@ -79,7 +79,18 @@ internal sealed class AnswerRepair
 
         // Gemini includes the tokens of the model's thinking only in the total.
         var total = Math.Max(NumberOf(usage["total_tokens"]) ?? 0, input + output);
-        return new JsonObject { ["prompt_tokens"] = input, ["completion_tokens"] = total - input, ["total_tokens"] = total };
+        var reasoning = NumberOf((usage["completion_tokens_details"] as JsonObject)?["reasoning_tokens"]) ?? total - input - output;
+
+        // DeepSeek has its own name for cached tokens.
+        var cached = NumberOf((usage["prompt_tokens_details"] as JsonObject)?["cached_tokens"]) ?? NumberOf(usage["prompt_cache_hit_tokens"]) ?? 0;
+        return new JsonObject
+        {
+            ["prompt_tokens"] = input,
+            ["completion_tokens"] = total - input,
+            ["total_tokens"] = total,
+            ["prompt_tokens_details"] = new JsonObject { ["cached_tokens"] = cached },
+            ["completion_tokens_details"] = new JsonObject { ["reasoning_tokens"] = reasoning },
+        };
     }
 
     private JsonObject ReadMessage(JsonObject answer)

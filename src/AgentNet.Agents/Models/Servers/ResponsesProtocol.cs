@@ -62,8 +62,13 @@ internal sealed class ResponsesProtocol(OpenAIClient server, string model)
                     var isFiltered = result.IncompleteStatusDetails?.Reason == ResponseIncompleteStatusReason.ContentFilter;
                     update.FinishReason = isFiltered ? ChatFinishReason.ContentFilter : ChatFinishReason.Length;
                     if (result.Usage is { } used)
-                        update.Contents.Add(new UsageContent(
-                            new UsageDetails { InputTokenCount = used.InputTokenCount, OutputTokenCount = used.OutputTokenCount }));
+                        update.Contents.Add(new UsageContent(new UsageDetails
+                        {
+                            InputTokenCount = used.InputTokenCount,
+                            OutputTokenCount = used.OutputTokenCount,
+                            CachedInputTokenCount = used.InputTokenDetails?.CachedTokenCount,
+                            ReasoningTokenCount = used.OutputTokenDetails?.ReasoningTokenCount,
+                        }));
                     break;
                 case StreamingResponseFailedUpdate failed:
                     ThrowIfFailed(failed.Response);

@@ -101,6 +101,17 @@ public sealed class OddAnswerTests
 
         // Only the total includes the tokens of the model's thinking.
         (usage.InputTokenCount, usage.OutputTokenCount).ShouldBe((900, 100));
+        usage.ReasoningTokenCount.ShouldBe(80);
+    }
+
+    [Theory]
+    [InlineData("\"prompt_tokens_details\":{\"cached_tokens\":800}")]
+    [InlineData("\"prompt_tokens_details\":null,\"prompt_cache_hit_tokens\":800")]
+    public async Task Cached_tokens_are_read(string details)
+    {
+        var part = Part("""{"content":"."}""", more: $"\"usage\":{{\"prompt_tokens\":900,\"completion_tokens\":1,{details}}}");
+
+        (await AskAsync(FakeServer.Streaming(part, Done))).Usage!.CachedInputTokenCount.ShouldBe(800);
     }
 
     [Fact]

@@ -1,0 +1,6 @@
+namespace AgentNet.Costs;
+
+internal static class CostHosting
+{
+    public static IServiceCollection AddCosts(this IServiceCollection services) => services.AddSingleton<CostStore>().AddLeaderJob<ForgottenCostCleaner>();
+}

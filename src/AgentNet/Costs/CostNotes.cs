@@ -1,0 +1,32 @@
+using System.Globalization;
+
+namespace AgentNet.Costs;
+
+/// <summary>The words of a report, for the command and the dashboard.</summary>
+internal static class CostNotes
+{
+    public static string FormatCost(double cost) => cost.ToString(cost is 0 or >= 100 ? "N2" : cost >= 0.0001 ? "N4" : "N6", CultureInfo.InvariantCulture);
+
+    public static string NameOf(CostRow row) => row.Name == "" ? "(none)" : row.Name;
+
+    /// <summary>Says what the total lacks, and what the rest is.</summary>
+    public static IEnumerable<string> Of(CostReport report)
+    {
+        var total = report.Total;
+        if (total.UnconfirmedRequests > 0)
+        {
+            yield return $"Not in the total: {Requests(total.UnconfirmedRequests)} whose node died before it reported the usage. "
+                + $"Reserved for them: {Number(total.UnconfirmedTokens)} tokens and a cost of {FormatCost(total.UnconfirmedCost)}.";
+        }
+
+        if (total.UnpricedRequests > 0)
+            yield return $"The cost lacks {Requests(total.UnpricedRequests)} to models without prices. Set Models:NAME:InputPrice and Models:NAME:OutputPrice.";
+        if (total.EstimatedRequests > 0) yield return $"The tokens of {Requests(total.EstimatedRequests)} are estimated, since the model did not report them.";
+        if (report.Rest is not null && !report.HasMore)
+            yield return report.By == CostQuery.ByLabel ? "The rest are tasks without this label, and those of forgotten people." : "The rest are forgotten people.";
+    }
+
+    private static string Number(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
+
+    private static string Requests(long count) => count == 1 ? "1 request" : $"{Number(count)} requests";
+}

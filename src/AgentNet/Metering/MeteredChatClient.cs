@@ -1,0 +1,98 @@
+using System.Runtime.CompilerServices;
+using AgentNet.Messages;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Metering;
+
+/// <summary>Counts the requests that tasks send through a client of the program's services, and keeps them within their budgets.</summary>
+/// <param name="entry">The entry of the settings under which the client is registered.</param>
+/// <param name="ownsClient">Whether the client is disposed with this one.</param>
+internal sealed class MeteredChatClient(IChatClient client, ModelPrices prices, ModelPrice? entry, bool ownsClient) : DelegatingChatClient(client)
+{
+    // Most models accept this limit for an answer, and Azure counts a limit against the tokens of a minute.
+    private const int LongestAnswer = 16_000;
+
+    public ModelPrice? Entry => entry;
+
+    // Code that a task has started may outlive it.
+    private static TaskContext? CountedTask => TaskContext.Current is { HasEnded: false, Budget.IsReservedByAgent: false } context ? context : null;
+
+    public override async Task<ChatResponse> GetResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        if (CountedTask is not { } context) return await base.GetResponseAsync(messages, options, cancellationToken);
+
+        var sent = messages as IReadOnlyList<ChatMessage> ?? [.. messages];
+        await using var meter = new ModelMeter(context, prices, InnerClient, entry, sent, options);
+        var limited = await ReserveAsync(meter, options, cancellationToken);
+        try
+        {
+            return await meter.WatchAsync(() => base.GetResponseAsync(sent, limited, cancellationToken));
+        }
+        catch (Exception error) when (Shorten(limited, options, error) is { } shorter)
+        {
+            return await meter.WatchAsync(() => base.GetResponseAsync(sent, shorter, cancellationToken));
+        }
+    }
+
+    public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => CountedTask is { } context
+        ? StreamAsync(context, messages as IReadOnlyList<ChatMessage> ?? [.. messages], options, cancellationToken)
+        : base.GetStreamingResponseAsync(messages, options, cancellationToken);
+
+    protected override void Dispose(bool disposing) => base.Dispose(disposing && ownsClient);
+
+    /// <summary>Returns the options with the limit that the budget allows.</summary>
+    private static async Task<ChatOptions?> ReserveAsync(ModelMeter meter, ChatOptions? options, CancellationToken cancellationToken)
+    {
+        var reserved = await meter.ReserveAsync(options?.MaxOutputTokens, LongestAnswer, cancellationToken);
+        if (reserved is { OutputTokens: 0 })
+            throw new PermanentTaskException(Problem.BudgetExceeded, $"The budget of {reserved.Budget.Describe()} is used up. Give the task a larger budget.");
+
+        return reserved?.OutputTokens is < int.MaxValue and { } limit && limit != options?.MaxOutputTokens ? WithLimit(options, (int)limit) : options;
+    }
+
+    /// <summary>Returns a lower limit if the server may have refused the one that was added here, since its model cannot write so much.</summary>
+    private static ChatOptions? Shorten(ChatOptions? limited, ChatOptions? options, Exception error) =>
+        options?.MaxOutputTokens is null && limited?.MaxOutputTokens > TaskBudget.UsualAnswer && error.Message.Contains("tokens", StringComparison.OrdinalIgnoreCase)
+            ? WithLimit(options, TaskBudget.UsualAnswer)
+            : null;
+
+    private static ChatOptions WithLimit(ChatOptions? options, int limit)
+    {
+        var limited = options?.Clone() ?? new ChatOptions();
+        limited.MaxOutputTokens = limit;
+        return limited;
+    }
+
+    private async IAsyncEnumerable<ChatResponseUpdate> StreamAsync(
+        TaskContext context, IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using var meter = new ModelMeter(context, prices, InnerClient, entry, messages, options);
+        var limited = await ReserveAsync(meter, options, cancellationToken);
+        var answer = Send(limited);
+        try
+        {
+            bool hasNext;
+            try
+            {
+                hasNext = await meter.MoveNextAsync(answer);
+            }
+            catch (Exception error) when (Shorten(limited, options, error) is { } shorter)
+            {
+                await answer.DisposeAsync();
+                answer = Send(shorter);
+                hasNext = await meter.MoveNextAsync(answer);
+            }
+
+            for (; hasNext; hasNext = await meter.MoveNextAsync(answer)) yield return answer.Current;
+        }
+        finally
+        {
+            await answer.DisposeAsync();
+        }
+
+        IAsyncEnumerator<ChatResponseUpdate> Send(ChatOptions? sent) =>
+            InnerClient.GetStreamingResponseAsync(messages, sent, cancellationToken).GetAsyncEnumerator(cancellationToken);
+    }
+}

@@ -1,0 +1,211 @@
+using AgentNet.Messages;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Metering;
+
+/// <summary>
+/// Counts one request to a model: reserves it, watches the answer, and reports the usage, also if the request fails or is stopped. Clients can wrap
+/// each other, so a meter inside another one hands its usage to that one.
+/// </summary>
+internal sealed class ModelMeter : IAsyncDisposable
+{
+    private const string UnknownModel = "a language model";
+
+    private static readonly AsyncLocal<ModelMeter?> Current = new();
+
+    private readonly TaskContext _context;
+    private readonly ModelPrices _prices;
+    private readonly ModelMeter? _outer;
+    private readonly ModelPrice _price;
+    private readonly TaskStep _step;
+    private readonly long _inputTokens;
+    private readonly bool _repeatsTotals;
+    private readonly bool _wrapsMeter;
+    private readonly List<TaskStep> _inner = [];
+    private UsageDetails? _earlier;
+    private UsageDetails? _reported;
+    private string? _answeredBy;
+    private long _written;
+    private bool _isOpen;
+    private bool _isReserved;
+    private bool _hasAnswer;
+    private bool _wasRefused;
+
+    /// <param name="name">The name of the step, or null to number it.</param>
+    /// <param name="entry">The entry of the settings under which the client is registered.</param>
+    public ModelMeter(
+        TaskContext context, ModelPrices prices, IChatClient client, ModelPrice? entry, IEnumerable<ChatMessage> messages, ChatOptions? options, string? name = null)
+    {
+        _context = context;
+        _prices = prices;
+        _outer = Current.Value is { _isOpen: true } outer && outer._context == context ? outer : null;
+        _inputTokens = TokenEstimate.Of(messages) + TokenEstimate.Of(options);
+        _wrapsMeter = client.GetService<MeteredChatClient>() is not null;
+
+        var metadata = client.GetService<ChatClientMetadata>();
+        _repeatsTotals = metadata?.ProviderName == "openai";
+        var usual = entry is { Name.Length: > 0 } ? entry.Name : metadata?.DefaultModelId;
+        var isOther = options?.ModelId is { } wanted && usual is not null && wanted != usual && wanted != metadata?.DefaultModelId;
+        var model = options?.ModelId ?? metadata?.DefaultModelId ?? usual;
+        _price = (isOther || entry is not { IsSet: true } ? prices.FindByModel(model, entry) : entry) ?? ModelPrice.None;
+        _step = new TaskStep { Name = name ?? "", What = model ?? "", IsUnpriced = !_price.IsSet };
+    }
+
+    /// <summary>The step of the request, without its usage.</summary>
+    public TaskStep Step => _step;
+
+    /// <summary>The estimated tokens of the answer so far.</summary>
+    public double WrittenTokens => _written / (double)TokenEstimate.BytesPerToken;
+
+    /// <summary>Reserves the request. It must not be sent if the answer has no output tokens. Null if nothing limits it.</summary>
+    /// <param name="wanted">The limit that the caller has set for the answer.</param>
+    /// <param name="longest">The most that an answer without such a limit needs; 0 for any length.</param>
+    public async Task<BudgetReserved?> ReserveAsync(int? wanted, int longest, CancellationToken cancellationToken)
+    {
+        _step.StartedAt = Now();
+        var reserved = _outer is null ? await ReserveAtCoordinatorAsync(wanted ?? 0, longest, cancellationToken) : null;
+        _isReserved = reserved is not null;
+        _isOpen = reserved is not { OutputTokens: 0 };
+        return reserved;
+    }
+
+    public async Task<ChatResponse> WatchAsync(Func<Task<ChatResponse>> request)
+    {
+        Current.Value = this;
+        try
+        {
+            var response = await request();
+            foreach (var message in response.Messages) _written += TokenEstimate.LengthOf(message.Contents);
+            (_hasAnswer, _answeredBy, _reported) = (true, response.ModelId, response.Usage);
+            return response;
+        }
+        catch (Exception error)
+        {
+            NoteFailure(error);
+            throw;
+        }
+    }
+
+    /// <summary>Reads the next part of an answer.</summary>
+    public async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<ChatResponseUpdate> answer)
+    {
+        Current.Value = this;
+        try
+        {
+            if (!await answer.MoveNextAsync()) return false;
+        }
+        catch (Exception error)
+        {
+            NoteFailure(error);
+            throw;
+        }
+
+        Note(answer.Current);
+        return true;
+    }
+
+    /// <summary>Reports the usage, unless that is done.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (!_isOpen) return;
+
+        _isOpen = false;
+        var step = Finish();
+        if (_outer is { _isOpen: true })
+        {
+            lock (_outer._inner) _outer._inner.Add(step);
+            return;
+        }
+
+        if (step.Name == "") step.Name = _context.Budget.NameRequest();
+        if (step.What == "") step.What = UnknownModel;
+        await _context.Budget.ReportAsync(step, _isReserved);
+    }
+
+    private static UsageDetails? Sum(UsageDetails? one, UsageDetails? other)
+    {
+        if (one is null || other is null) return one ?? other;
+
+        var sum = new UsageDetails();
+        sum.Add(one);
+        sum.Add(other);
+        return sum;
+    }
+
+    private static bool IsInterruption(Exception? error) =>
+        error is not null && (error is OperationCanceledException or TimeoutException || IsInterruption(error.InnerException));
+
+    private async Task<BudgetReserved?> ReserveAtCoordinatorAsync(int wanted, int longest, CancellationToken cancellationToken)
+    {
+        if (_step.Name == "") _step.Name = _context.Budget.NameRequest();
+        var step = new TaskStep(_step) { Usage = new Usage(_price.UsageOf(_inputTokens, 0)) { OutputTokens = wanted } };
+        if (step.What == "") step.What = UnknownModel;
+        try
+        {
+            return await _context.Budget.ReserveAsync(new ReserveBudget { Step = step, OutputPrice = _price.OfOutputToken, Longest = longest }, cancellationToken);
+        }
+        catch (AgentNetException refused) when (refused.Code == Problem.PriceMissing)
+        {
+            throw new PermanentTaskException(refused.Code, refused.Message);
+        }
+    }
+
+    private void Note(ChatResponseUpdate update)
+    {
+        (_hasAnswer, _wasRefused) = (true, false);
+        _answeredBy = update.ModelId ?? _answeredBy;
+        _written += TokenEstimate.LengthOf(update.Contents);
+        foreach (var content in update.Contents)
+        {
+            // OpenAI's client repeats the total so far. A client that runs functions itself begins a new request after their results.
+            if (content is UsageContent usage) _reported = _repeatsTotals ? usage.Details : Sum(_reported, usage.Details);
+            else if (content is FunctionResultContent) (_earlier, _reported) = (Sum(_earlier, _reported), null);
+        }
+    }
+
+    // A request that was refused costs nothing. One that was interrupted may have been read.
+    private void NoteFailure(Exception error) => _wasRefused = !_hasAnswer && !IsInterruption(error);
+
+    private TaskStep Finish()
+    {
+        var reported = Sum(_earlier, _reported);
+        var (input, output) = (reported?.InputTokenCount ?? 0, reported?.OutputTokenCount ?? 0);
+        var answered = _prices.FindByModel(_answeredBy, _price) is { } known && known != _price && !IsAlias() ? known : null;
+        var price = answered ?? _price;
+        var step = new TaskStep(_step) { EndedAt = Now(), IsUnpriced = !price.IsSet && !_wasRefused, IsEstimated = !_wasRefused && (input <= 0 || output <= 0) };
+        step.What = answered?.Name ?? (step.What == "" ? _answeredBy ?? "" : step.What);
+        step.Usage = _wasRefused ? new Usage() : price.UsageOf(
+            input > 0 ? input : _inputTokens,
+            output > 0 ? output : (long)WrittenTokens,
+            Math.Max(0, reported?.CachedInputTokenCount ?? 0),
+            Math.Max(0, reported?.ReasoningTokenCount ?? 0));
+        lock (_inner) return AddInner(step, isReported: input > 0);
+
+        // The model that was asked has answered, and another entry happens to name it too.
+        bool IsAlias() => _price is { IsSet: true, Name: "" } && _step.What != "" && _prices.FindByModel(_step.What, null) == _prices.FindByModel(_answeredBy, null);
+    }
+
+    /// <summary>Adds the requests of inner clients. If this client has only passed their answer on, they count instead of it.</summary>
+    private TaskStep AddInner(TaskStep own, bool isReported)
+    {
+        var inner = _inner.FindAll(step => step.Usage.Tokens > 0);
+        if (inner.Count == 0) return own;
+
+        var sum = inner.Aggregate(new Usage(), (total, step) => Usage.Sum(total, step.Usage, null)!);
+        var passed = inner.FindLast(step => step.Usage.Tokens == own.Usage.Tokens) ?? (_wrapsMeter || !isReported || sum.Tokens == own.Usage.Tokens ? inner[^1] : null);
+
+        // The inner client may have no entry of its own.
+        if (inner is [{ IsUnpriced: true }] && passed is not null && !own.IsUnpriced) return own;
+
+        var parts = passed is null ? [own, .. inner] : inner;
+        return new TaskStep(own)
+        {
+            What = passed is { What.Length: > 0 } ? passed.What : own.What,
+            Usage = passed is null ? Usage.Sum(sum, own.Usage, null) : sum,
+            IsEstimated = parts.Exists(step => step.IsEstimated),
+            IsUnpriced = parts.Exists(step => step.IsUnpriced),
+        };
+    }
+
+    private long Now() => _context.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+}

@@ -1,0 +1,43 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace AgentNet.Metering;
+
+/// <summary>The prices in the section "Models". They also apply in programs without the package that reads the rest of that section.</summary>
+internal sealed partial class ModelPrices(IConfiguration configuration)
+{
+    public const string Section = "Models";
+    public const string Default = "default";
+
+    private readonly List<ModelPrice> _all = [.. configuration.GetSection(Section).GetChildren().Select(Read)];
+
+    /// <summary>Returns the entry for the key of a registration.</summary>
+    public ModelPrice? FindByKey(object? key) => _all.Find(price => price.Key.Equals((key ?? Default) as string, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Returns the entry with prices for the id of a model. "gpt-4o" also stands for "gpt-4o-2024-08-06", but not for "gpt-4o-mini".</summary>
+    /// <param name="preferred">The entry of the client, since two entries may name the same model.</param>
+    public ModelPrice? FindByModel(string? id, ModelPrice? preferred)
+    {
+        if (string.IsNullOrEmpty(id)) return null;
+
+        return Find(id) ?? Find(Snapshot().Replace(id, ""));
+
+        ModelPrice? Find(string name) =>
+            _all.Prepend(preferred).FirstOrDefault(price => price is { IsSet: true } && price.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+    }
+
+    public static ModelPrice Read(IConfigurationSection entry)
+    {
+        var (input, output) = (ReadPrice("InputPrice"), ReadPrice("OutputPrice"));
+        var (cached, reasoning) = (ReadPrice("CachedInputPrice") ?? input, ReadPrice("ReasoningPrice") ?? output);
+        return new ModelPrice(entry.Key, entry["Name"] ?? "", (input ?? output) is not null, input ?? 0, cached ?? 0, output ?? 0, reasoning ?? 0);
+
+        double? ReadPrice(string name) => entry[name] is not { Length: > 0 } text ? null
+            : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var price) && double.IsFinite(price) && price >= 0 ? price
+            : throw new AgentNetException(
+                "invalid-setting", $"'{entry.Path}:{name}' cannot be '{text}'. Write the price of a million tokens as a number without a currency, such as 2.5.");
+    }
+
+    [GeneratedRegex(@"([-@](\d{4}-\d\d-\d\d|\d{8}|\d{3,4})|:latest)$")]
+    private static partial Regex Snapshot();
+}

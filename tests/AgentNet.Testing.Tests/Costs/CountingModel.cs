@@ -1,0 +1,40 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Testing.Tests.Costs;
+
+/// <summary>A model that uses 1,000 tokens of input and 100 of output. It refuses "refuse", and breaks off its answer to "break".</summary>
+internal sealed class CountingModel(string id = "large") : IChatClient
+{
+    public List<int?> Limits { get; } = [];
+
+    public UsageDetails Usage { get; init; } = new() { InputTokenCount = 1000, OutputTokenCount = 100 };
+
+    /// <summary>The model that really answers, as with a client that fails over.</summary>
+    public string? AnswersAs { get; init; }
+
+    public int LongestAnswer { get; init; } = int.MaxValue;
+
+    public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
+        GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
+
+    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        lock (Limits) Limits.Add(options?.MaxOutputTokens);
+        await Task.Yield();
+        var asked = messages.Last().Text;
+        if (asked == "refuse" || options?.MaxOutputTokens > LongestAnswer) throw new HttpRequestException("max_tokens is too large.");
+
+        yield return new ChatResponseUpdate(ChatRole.Assistant, new string('a', 40)) { ModelId = AnswersAs ?? id };
+        if (asked == "break") throw new IOException("The connection broke.");
+
+        yield return new ChatResponseUpdate(ChatRole.Assistant, [new UsageContent(Usage)]);
+    }
+
+    public object? GetService(Type serviceType, object? serviceKey = null) => serviceType == typeof(ChatClientMetadata) ? new ChatClientMetadata("test", null, id) : null;
+
+    public void Dispose()
+    {
+    }
+}
