@@ -36,7 +36,8 @@ internal sealed class DurableChatClient : DelegatingChatClient
     private int _calls;
     private bool _hasSpoken;
 
-    private DurableChatClient(IChatClient model, TaskContext context, ContextFit fit, ModelFiles files, ConversationView view, ModelPrices prices, ILogger logger)
+    private DurableChatClient(
+        IChatClient model, TaskContext context, ContextFit fit, ModelFiles files, ConversationView view, ModelPrices prices, ILogger logger)
         : base(model)
     {
         (_context, _fit, _logger) = (context, fit, logger);
@@ -54,7 +55,8 @@ internal sealed class DurableChatClient : DelegatingChatClient
         if (model.GetService<FunctionInvokingChatClient>() is { } own) own.TerminateOnUnknownCalls = true;
 
         var recorder = new PromptRecorder(AnswerReader.Over(model), context, files, services.GetRequiredService<PromptStore>());
-        var client = new DurableChatClient(recorder, context, fit, files, view, services.GetRequiredService<ModelPrices>(), loggers.CreateLogger<DurableChatClient>());
+        var prices = services.GetRequiredService<ModelPrices>();
+        var client = new DurableChatClient(recorder, context, fit, files, view, prices, loggers.CreateLogger<DurableChatClient>());
         var caller = new FunctionInvokingChatClient(client, loggers, services)
         {
             FunctionInvoker = client._functions.InvokeAsync, MaximumIterationsPerRequest = MaxCalls,

@@ -32,7 +32,8 @@ internal static class ModelHosting
         foreach (var (name, options) in models.Where(model => net.FindModel(model.Key) is null))
         {
             // Such an entry only gives prices to a client that is not among the services.
-            if (options.Endpoint is null && ModelPrices.Read(net.Configuration.GetSection($"{ModelOptions.Section}:{name}")) is { IsSet: true, Name: not "" }) continue;
+            var price = ModelPrices.Read(net.Configuration.GetSection($"{ModelOptions.Section}:{name}"));
+            if (options.Endpoint is null && price is { IsSet: true, Name: not "" }) continue;
 
             if (options.TokenScope == "") net.Services.AddKeyedSingleton(name, CreateClient(name, options, network));
             else net.AddModelWithTokens(name, options, network);

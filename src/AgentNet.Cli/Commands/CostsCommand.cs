@@ -14,7 +14,10 @@ internal static class CostsCommand
         by.AcceptOnlyFromAmong([.. CostQuery.Dimensions]);
         var label = new Option<string?>("--label") { HelpName = "NAME", Description = "Sums by the values of this label, such as team" };
         var tenant = new Option<string?>("--tenant") { HelpName = "NAME", Description = "Only the costs of this tenant" };
-        var since = new Option<string?>("--since") { HelpName = "DAYS", Description = "The last days with today, such as 7d, or the first day in UTC, such as 2026-12-01. The default is 30d" };
+        var since = new Option<string?>("--since")
+        {
+            HelpName = "DAYS", Description = "The last days with today, such as 7d, or the first day in UTC, such as 2026-12-01. The default is 30d",
+        };
         var until = new Option<string?>("--until") { HelpName = "DAY", Description = "The last day, such as 2026-12-31. The default is today" };
         var limit = new Option<int?>("--limit")
         {
@@ -60,7 +63,8 @@ internal static class CostsCommand
         rows.Add(new CostRow("total", null, report.Total));
         Column[] columns =
         [
-            report.By.ToUpperInvariant(), "TENANT", "REQUESTS", "INPUT", Column.Optional("CACHED"), "OUTPUT", Column.Optional("REASONING"), "COST", "UNCONFIRMED",
+            report.By.ToUpperInvariant(), "TENANT", "REQUESTS", "INPUT", Column.Optional("CACHED"), "OUTPUT", Column.Optional("REASONING"),
+            "COST", "UNCONFIRMED",
         ];
         var cells = rows.ConvertAll(ToRow);
         var shown = Enumerable.Range(0, columns.Length).Where(index => cells.Exists(row => !string.IsNullOrEmpty(row[index]))).ToList();
@@ -76,7 +80,7 @@ internal static class CostsCommand
         [
             CostNotes.NameOf(row), row.Tenant, $"{sums.Requests:N0}", $"{sums.InputTokens:N0}", sums.CachedTokens == 0 ? "" : $"{sums.CachedTokens:N0}",
             $"{sums.OutputTokens:N0}", sums.ReasoningTokens == 0 ? "" : $"{sums.ReasoningTokens:N0}",
-            sums.Requests > 0 && sums.UnpricedRequests == sums.Requests ? "no price" : CostNotes.FormatCost(sums.Cost),
+            CostNotes.CostOf(sums),
             sums.UnconfirmedRequests == 0 ? "" : CostNotes.FormatCost(sums.UnconfirmedCost),
         ];
     }

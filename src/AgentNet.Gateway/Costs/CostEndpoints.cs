@@ -31,12 +31,14 @@ internal static class CostEndpoints
         if (format is not ("" or "json" or "csv")) throw Query.Invalid($"format is '{format}'. Use json or csv.");
 
         var today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
-        var last = query.Text("until") == "" ? today : ReadDate(query.Text("until")) ?? throw Query.Invalid($"until is '{query.Text("until")}'. Use a day such as 2026-12-31.");
+        var until = query.Text("until");
+        var last = until == "" ? today : ReadDate(until) ?? throw Query.Invalid($"until is '{until}'. Use a day such as 2026-12-31.");
         var first = ReadFirstDay(query.Text("since"), today, last);
         if (first > last) throw Query.Invalid($"The first day, {first:O}, is after the last one, {last:O}. Change since or until.");
 
         var limit = (int)query.Number("limit", format == "csv" ? CostQuery.MaxLimit : CostQuery.UsualLimit, min: 1, max: CostQuery.MaxLimit);
-        var report = await costs.ReadAsync(new CostQuery(by, first, last) { Tenant = TenantOf(http, query), Label = label, Limit = limit }, http.RequestAborted);
+        var wanted = new CostQuery(by, first, last) { Tenant = TenantOf(http, query), Label = label, Limit = limit };
+        var report = await costs.ReadAsync(wanted, http.RequestAborted);
         return format == "csv" ? Results.Text(CostCsv.Write(report), "text/csv; charset=utf-8") : GatewayJson.Answer(report);
     }
 
@@ -44,7 +46,8 @@ internal static class CostEndpoints
     {
         if (since == "") return DaysUntil(last, CostQuery.UsualDays);
         if (since.EndsWith('d') && int.TryParse(since[..^1], out var days) && days > 0) return DaysUntil(today, days);
-        return ReadDate(since) ?? throw Query.Invalid($"since is '{since}'. Costs are kept by days in UTC. Use 1d for today, 30d, or a day such as 2026-12-01.");
+        return ReadDate(since)
+            ?? throw Query.Invalid($"since is '{since}'. Costs are kept by days in UTC. Use 1d for today, 30d, or a day such as 2026-12-01.");
 
         static DateOnly DaysUntil(DateOnly end, int count) => DateOnly.FromDayNumber(Math.Max(0, end.DayNumber - count + 1));
     }

@@ -59,7 +59,10 @@ internal sealed class CostLedger
 
     public Reservations ToSnapshot() => new()
     {
-        Uses = { _reservations.Values.OrderBy(use => use.AbandonedAt).ThenBy(use => use.Step.Token.Number).ThenBy(use => use.Step.Name, StringComparer.Ordinal) },
+        Uses =
+        {
+            _reservations.Values.OrderBy(use => use.AbandonedAt).ThenBy(use => use.Step.Token.Number).ThenBy(use => use.Step.Name, StringComparer.Ordinal),
+        },
     };
 
     public void Restore(Reservations snapshot)

@@ -23,8 +23,9 @@ internal sealed class UnstoredCosts
         for (var index = _changes.Count - 1; index >= 0 && _changes[index].Turn == 0; index--) _changes[index].Turn = turn;
     }
 
-    /// <summary>Returns copies of all changes that are in the journal. They are never split, since a write of several turns has only the number of its last.</summary>
-    public List<CostChange> Next(long writtenTurn) => [.. _changes.TakeWhile(change => change.Turn > 0 && change.Turn <= writtenTurn).Select(change => change.Clone())];
+    /// <summary>Returns copies of all changes in the journal. They are never split: a write of several turns has only the number of its last.</summary>
+    public List<CostChange> Next(long writtenTurn) =>
+        [.. _changes.TakeWhile(change => change.Turn > 0 && change.Turn <= writtenTurn).Select(change => change.Clone())];
 
     public void ForgetUntil(long turn)
     {

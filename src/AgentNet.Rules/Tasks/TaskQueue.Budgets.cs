@@ -105,7 +105,8 @@ public sealed partial class TaskQueue
         $"{limit}, and there are no prices for {model}. Set Models:NAME:InputPrice and Models:NAME:OutputPrice, to 0 if the model is free. "
         + "For a client that is not among the program's services, also set Models:NAME:Name to the id of its model.");
 
-    private static TaskStep? FindStep(OpenTask task, TaskStep step) => task.Info.Steps.FirstOrDefault(known => known.Name == step.Name && known.Token.Equals(step.Token));
+    private static TaskStep? FindStep(OpenTask task, TaskStep step) =>
+        task.Info.Steps.FirstOrDefault(known => known.Name == step.Name && known.Token.Equals(step.Token));
 
     /// <summary>Finds the task of an older attempt that may go on: nothing limits it, or its node has got the task again and continues the work.</summary>
     private OpenTask? FindContinued(AttemptId older) => _open.TryGetValue(older.TaskId, out var task)

@@ -60,8 +60,8 @@ public sealed partial class TaskBudget
                 step = new TaskStep(step) { Usage = null };
         }
 
-        if (step.Usage is not null)
-            step = new TaskStep(step) { Version = _context.Version, EndedAt = step.EndedAt > 0 ? step.EndedAt : _context.Clock.GetUtcNow().ToUnixTimeMilliseconds() };
+        var endedAt = step.EndedAt > 0 ? step.EndedAt : _context.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        if (step.Usage is not null) step = new TaskStep(step) { Version = _context.Version, EndedAt = endedAt };
         return _tasks.RecordAsync(_run.Attempt, step, _context.CancellationToken);
     }
 
@@ -95,7 +95,8 @@ public sealed partial class TaskBudget
         lock (_lock) _counted.Add((step.Usage.InputTokens, step.Usage.OutputTokens));
         step.Version = _context.Version;
         var sending = SendAsync(new RecordStep { Attempt = _run.Attempt, Step = step, IsReserved = isReserved });
-        await sending.WaitAsync(_context.CancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await sending.WaitAsync(_context.CancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
     private async Task SendAsync(RecordStep record)

@@ -7,6 +7,8 @@ internal static class CostNotes
 {
     public static string FormatCost(double cost) => cost.ToString(cost is 0 or >= 100 ? "N2" : cost >= 0.0001 ? "N4" : "N6", CultureInfo.InvariantCulture);
 
+    public static string CostOf(CostSums sums) => sums.Requests > 0 && sums.UnpricedRequests == sums.Requests ? "no price" : FormatCost(sums.Cost);
+
     public static string NameOf(CostRow row) => row.Name == "" ? "(none)" : row.Name;
 
     /// <summary>Says what the total lacks, and what the rest is.</summary>
@@ -22,8 +24,10 @@ internal static class CostNotes
         if (total.UnpricedRequests > 0)
             yield return $"The cost lacks {Requests(total.UnpricedRequests)} to models without prices. Set Models:NAME:InputPrice and Models:NAME:OutputPrice.";
         if (total.EstimatedRequests > 0) yield return $"The tokens of {Requests(total.EstimatedRequests)} are estimated, since the model did not report them.";
-        if (report.Rest is not null && !report.HasMore)
-            yield return report.By == CostQuery.ByLabel ? "The rest are tasks without this label, and those of forgotten people." : "The rest are forgotten people.";
+        if (report.Rest is null || report.HasMore) yield break;
+
+        if (report.By == CostQuery.ByLabel) yield return "The rest are tasks without this label, and those of forgotten people.";
+        else yield return "The rest are forgotten people.";
     }
 
     private static string Number(long count) => count.ToString("N0", CultureInfo.InvariantCulture);

@@ -53,7 +53,7 @@ internal sealed partial class CostStore
         CostRow ReadRow(DbDataReader row) => new(row.GetString(0), tenant == "" && row.GetString(1) is { Length: > 0 } own ? own : null, CostSums.Read(row, 2));
     }
 
-    /// <summary>Returns the first day of the whole weeks in a period, and the day after them. The present week is whole, since its other days are empty.</summary>
+    /// <summary>Returns the first day of the whole weeks in a period, and the day after them. This week is whole: its other days are empty.</summary>
     private (int Begin, int End) FindWholeWeeks(int first, int last)
     {
         var reachesToday = last >= CostUnits.DayOf(database.Clock.GetUtcNow().ToUnixTimeMilliseconds());

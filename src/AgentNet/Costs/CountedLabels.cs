@@ -1,6 +1,8 @@
 namespace AgentNet.Costs;
 
-/// <summary>The labels that have sums of their own, for one tenant on one day. Without a limit, a label such as the id of an order would need a row for each task.</summary>
+/// <summary>
+/// The labels that have sums of their own, for one tenant on one day. Without a limit, a label such as the id of an order would need a row for each task.
+/// </summary>
 internal sealed class CountedLabels
 {
     public const int MaxNames = 20;

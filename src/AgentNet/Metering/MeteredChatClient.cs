@@ -54,7 +54,8 @@ internal sealed class MeteredChatClient(IChatClient client, ModelPrices prices, 
 
     /// <summary>Returns a lower limit if the server may have refused the one that was added here, since its model cannot write so much.</summary>
     private static ChatOptions? Shorten(ChatOptions? limited, ChatOptions? options, Exception error) =>
-        options?.MaxOutputTokens is null && limited?.MaxOutputTokens > TaskBudget.UsualAnswer && error.Message.Contains("tokens", StringComparison.OrdinalIgnoreCase)
+        options?.MaxOutputTokens is null && limited?.MaxOutputTokens > TaskBudget.UsualAnswer
+        && error.Message.Contains("tokens", StringComparison.OrdinalIgnoreCase)
             ? WithLimit(options, TaskBudget.UsualAnswer)
             : null;
 

@@ -24,7 +24,8 @@ internal static class MeteringHosting
             if (services.All(service => service.ServiceType != typeof(IChatClient) || wrapped.Contains(service))) return;
 
             provider.GetRequiredService<ILogger<MeteredChatClient>>().LogWarning(
-                "An IChatClient was added after AddAgentNet. If a class agent calls it, costs, budgets and caps miss those requests. Add it before AddAgentNet.");
+                "An IChatClient was added after AddAgentNet. If a class agent calls it, costs, budgets and caps miss those requests. "
+                + "Add it before AddAgentNet.");
         });
     }
 

@@ -34,7 +34,8 @@ internal sealed class ModelMeter : IAsyncDisposable
     /// <param name="name">The name of the step, or null to number it.</param>
     /// <param name="entry">The entry of the settings under which the client is registered.</param>
     public ModelMeter(
-        TaskContext context, ModelPrices prices, IChatClient client, ModelPrice? entry, IEnumerable<ChatMessage> messages, ChatOptions? options, string? name = null)
+        TaskContext context, ModelPrices prices, IChatClient client, ModelPrice? entry, IEnumerable<ChatMessage> messages, ChatOptions? options,
+        string? name = null)
     {
         _context = context;
         _prices = prices;
@@ -142,7 +143,8 @@ internal sealed class ModelMeter : IAsyncDisposable
         if (step.What == "") step.What = UnknownModel;
         try
         {
-            return await _context.Budget.ReserveAsync(new ReserveBudget { Step = step, OutputPrice = _price.OfOutputToken, Longest = longest }, cancellationToken);
+            var request = new ReserveBudget { Step = step, OutputPrice = _price.OfOutputToken, Longest = longest };
+            return await _context.Budget.ReserveAsync(request, cancellationToken);
         }
         catch (AgentNetException refused) when (refused.Code == Problem.PriceMissing)
         {
@@ -172,7 +174,8 @@ internal sealed class ModelMeter : IAsyncDisposable
         var (input, output) = (reported?.InputTokenCount ?? 0, reported?.OutputTokenCount ?? 0);
         var answered = _prices.FindByModel(_answeredBy, _price) is { } known && known != _price && !IsAlias() ? known : null;
         var price = answered ?? _price;
-        var step = new TaskStep(_step) { EndedAt = Now(), IsUnpriced = !price.IsSet && !_wasRefused, IsEstimated = !_wasRefused && (input <= 0 || output <= 0) };
+        var isEstimated = !_wasRefused && (input <= 0 || output <= 0);
+        var step = new TaskStep(_step) { EndedAt = Now(), IsUnpriced = !price.IsSet && !_wasRefused, IsEstimated = isEstimated };
         step.What = answered?.Name ?? (step.What == "" ? _answeredBy ?? "" : step.What);
         step.Usage = _wasRefused ? new Usage() : price.UsageOf(
             input > 0 ? input : _inputTokens,
@@ -182,7 +185,8 @@ internal sealed class ModelMeter : IAsyncDisposable
         lock (_inner) return AddInner(step, isReported: input > 0);
 
         // The model that was asked has answered, and another entry happens to name it too.
-        bool IsAlias() => _price is { IsSet: true, Name: "" } && _step.What != "" && _prices.FindByModel(_step.What, null) == _prices.FindByModel(_answeredBy, null);
+        bool IsAlias() =>
+            _price is { IsSet: true, Name: "" } && _step.What != "" && _prices.FindByModel(_step.What, null) == _prices.FindByModel(_answeredBy, null);
     }
 
     /// <summary>Adds the requests of inner clients. If this client has only passed their answer on, they count instead of it.</summary>
@@ -192,7 +196,8 @@ internal sealed class ModelMeter : IAsyncDisposable
         if (inner.Count == 0) return own;
 
         var sum = inner.Aggregate(new Usage(), (total, step) => Usage.Sum(total, step.Usage, null)!);
-        var passed = inner.FindLast(step => step.Usage.Tokens == own.Usage.Tokens) ?? (_wrapsMeter || !isReported || sum.Tokens == own.Usage.Tokens ? inner[^1] : null);
+        var passed = inner.FindLast(step => step.Usage.Tokens == own.Usage.Tokens)
+            ?? (_wrapsMeter || !isReported || sum.Tokens == own.Usage.Tokens ? inner[^1] : null);
 
         // The inner client may have no entry of its own.
         if (inner is [{ IsUnpriced: true }] && passed is not null && !own.IsUnpriced) return own;

@@ -35,7 +35,8 @@ internal sealed partial class ModelPrices(IConfiguration configuration)
         double? ReadPrice(string name) => entry[name] is not { Length: > 0 } text ? null
             : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var price) && double.IsFinite(price) && price >= 0 ? price
             : throw new AgentNetException(
-                "invalid-setting", $"'{entry.Path}:{name}' cannot be '{text}'. Write the price of a million tokens as a number without a currency, such as 2.5.");
+                "invalid-setting",
+                $"'{entry.Path}:{name}' cannot be '{text}'. Write the price of a million tokens as a number without a currency, such as 2.5.");
     }
 
     [GeneratedRegex(@"([-@](\d{4}-\d\d-\d\d|\d{8}|\d{3,4})|:latest)$")]

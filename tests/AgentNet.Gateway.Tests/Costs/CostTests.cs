@@ -22,11 +22,14 @@ public sealed class CostTests
 
         await Wait.UntilAsync(() => ReadAsync("admin", "by=person"), rows => rows == "ada 2, bob 2, total 4");
         (await ReadAsync("shop", "by=person&since=1d")).ShouldBe("ada 2, total 2");
-        (await DeskNode.SendAsync(url, "admin", "GET", "/v1/costs?by=tenant&tenant=acme&format=csv")).Body.ShouldEndWith("\r\n\"acme\",1,10,0,0,0,2,0,0,0,0,0\r\n");
+        (await DeskNode.SendAsync(url, "admin", "GET", "/v1/costs?by=tenant&tenant=acme&format=csv")).Body
+            .ShouldEndWith("\r\n\"acme\",1,10,0,0,0,2,0,0,0,0,0\r\n");
 
-        var token = JsonNode.Parse((await DeskNode.SendAsync(url, "backend", "POST", "/v1/people/tokens", new { person = "bob", agent = "desk" })).Body)!["token"];
+        var issued = await DeskNode.SendAsync(url, "backend", "POST", "/v1/people/tokens", new { person = "bob", agent = "desk" });
+        var token = JsonNode.Parse(issued.Body)!["token"];
         (await DeskNode.SendAsync(url, $"{token}", "GET", "/v1/costs")).Status.ShouldBe(403);
-        foreach (var wrong in (string[])["tenant=other", "by=colour", "since=2h", "since=2027-01-02&until=2027-01-01", "label=a%3Db", "by=model&label=a", "format=xls"])
+        string[] mistakes = ["tenant=other", "by=colour", "since=2h", "since=2027-01-02&until=2027-01-01", "label=a%3Db", "by=model&label=a", "format=xls"];
+        foreach (var wrong in mistakes)
             (await DeskNode.SendAsync(url, "shop", "GET", $"/v1/costs?{wrong}")).Body.ShouldContain("invalid-query");
 
         await node.Services.GetRequiredService<ConversationClient>().ForgetPersonAsync("bob");
@@ -35,7 +38,8 @@ public sealed class CostTests
         async Task<string> ReadAsync(string key, string query)
         {
             var report = JsonNode.Parse((await DeskNode.SendAsync(url, key, "GET", $"/v1/costs?{query}")).Body)!;
-            return string.Join(", ", report["rows"]!.AsArray().Select(row => $"{row!["name"]} {row["sums"]!["cost"]}").Append($"total {report["total"]!["cost"]}"));
+            var rows = report["rows"]!.AsArray().Select(row => $"{row!["name"]} {row["sums"]!["cost"]}");
+            return string.Join(", ", rows.Append($"total {report["total"]!["cost"]}"));
         }
     }
 

@@ -9,7 +9,8 @@ namespace AgentNet.Rules.Tests.Costs;
 /// <summary>A coordinator with a journal and a store of costs, which can be replaced by its successor.</summary>
 internal sealed class CoordinatorRig
 {
-    private readonly KnownAgents _agents = new(new RegisteredAgent { Id = "chat-1", Name = "chat", Node = "node-a", Capabilities = { "chat" }, MaxConcurrency = 1000 });
+    private readonly KnownAgents _agents =
+        new(new RegisteredAgent { Id = "chat-1", Name = "chat", Node = "node-a", Capabilities = { "chat" }, MaxConcurrency = 1000 });
     private readonly List<byte[]> _journal = [];
     private readonly int _eventsPerSnapshot;
     private (byte[] Content, int Turn)? _snapshot;

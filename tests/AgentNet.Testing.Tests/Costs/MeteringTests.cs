@@ -30,7 +30,10 @@ public sealed class MeteringTests
     [Fact]
     public async Task Cached_and_reasoning_tokens_have_their_own_prices()
     {
-        var model = new CountingModel { Usage = new() { InputTokenCount = 1000, CachedInputTokenCount = 800, OutputTokenCount = 100, ReasoningTokenCount = 60 } };
+        var model = new CountingModel
+        {
+            Usage = new() { InputTokenCount = 1000, CachedInputTokenCount = 800, OutputTokenCount = 100, ReasoningTokenCount = 60 },
+        };
         await using var network = await StartAsync(model, [.. Prices, "Models:default:CachedInputPrice=0.5", "Models:default:ReasoningPrice=20"]);
 
         await network.RunAsync("faq", "Hello");

@@ -50,7 +50,8 @@ public sealed class CostStoreTests : IDisposable
     [Fact]
     public async Task A_forgotten_person_leaves_the_totals_and_neither_id_nor_labels()
     {
-        await _costs.SaveAsync([Use("acme~a", "ada", 1, "team=health", "team=shop"), Use("acme~b", "bob", 2, "team=shop"), Use("other~c", "ada", 4)], afterTurn: 0);
+        await _costs.SaveAsync(
+            [Use("acme~a", "ada", 1, "team=health", "team=shop"), Use("acme~b", "bob", 2, "team=shop"), Use("other~c", "ada", 4)], afterTurn: 0);
 
         await _costs.ForgetAsync("acme", "ada", CancellationToken.None);
 
