@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Gateway.Tests.Costs;
 
-[NotUnder(Profile.SecondTenant, "The operator reads the costs of all tenants.")]
+[NotUnder(Profile.Tenant, "Its clients have their own tenants.")]
 public sealed class CostTests
 {
     [Fact]
