@@ -16,6 +16,7 @@ using AgentNet.Gateway.Mcp;
 using AgentNet.Gateway.Messaging;
 using AgentNet.Gateway.People;
 using AgentNet.Gateway.Schedules;
+using AgentNet.Gateway.Scores;
 using AgentNet.Gateway.Signals;
 using AgentNet.Gateway.State;
 using AgentNet.Gateway.Tasks;
@@ -129,6 +130,7 @@ public static class GatewayHosting
         api.MapTasks();
         api.MapRetries();
         api.MapSteps();
+        api.MapScores();
         api.MapBatches();
         api.MapWorkflows();
         api.MapAgents();

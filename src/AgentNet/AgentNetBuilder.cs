@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Balancing;
+using AgentNet.Scores;
 
 namespace AgentNet;
 
@@ -38,6 +39,15 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
     public AgentNetBuilder AddUnavailable(string capability, string needs)
     {
         catalog.Unavailable[capability] = needs;
+        return this;
+    }
+
+    /// <summary>Adds a score for the answers of a capability. The function gets the question and the answer, and returns a value from 0 to 1.</summary>
+    public AgentNetBuilder AddScore(string capability, string name, Func<string, string, double> score)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(capability);
+        ArgumentNullException.ThrowIfNull(score);
+        services.AddSingleton(Scorer.OfCode(capability, TaskScore.CheckName(name), score));
         return this;
     }
 

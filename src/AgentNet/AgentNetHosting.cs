@@ -18,6 +18,7 @@ using AgentNet.Resources;
 using AgentNet.Retries;
 using AgentNet.Running;
 using AgentNet.Schedules;
+using AgentNet.Scores;
 using AgentNet.Sealing;
 using AgentNet.Search;
 using AgentNet.Security;
@@ -77,6 +78,7 @@ public static class AgentNetHosting
             .AddGroups()
             .AddHistory()
             .AddSteps()
+            .AddScores()
             .AddMetering(builder.Configuration)
             .AddRunning()
             .AddConversations()

@@ -34,6 +34,7 @@ public static class ChatHosting
         var group = app.MapForPeople(prefix).AuditOnlyRefusals();
         var routes = new ChatRoutes(group, agent, options);
         routes.MapThreads();
+        routes.MapVotes();
         routes.MapAgUi();
         routes.MapAiSdk();
         routes.MapOpenAI();

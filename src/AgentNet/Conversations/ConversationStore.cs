@@ -201,6 +201,7 @@ public sealed partial class ConversationStore(Database database)
                     $"DELETE FROM payload_owners WHERE owner IN ({some})",
                     $"DELETE FROM payloads WHERE owner IN ({some})",
                     $"DELETE FROM task_needs WHERE owner IN ({some})",
+                    $"DELETE FROM scores WHERE task_id IN ({some})",
                     $"DELETE FROM tasks WHERE id IN ({some})",
                 ],
                 cancellationToken);

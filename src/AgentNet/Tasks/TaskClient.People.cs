@@ -14,7 +14,7 @@ public sealed partial class TaskClient
     private const int MaxIdLengthOfPerson = 170;
 
     /// <summary>Returns the stored id of a task. For a person, that of any task that they do not see becomes one that does not exist.</summary>
-    private async ValueTask<string> ResolveAsync(string taskId, CancellationToken cancellationToken) =>
+    internal async ValueTask<string> ResolveAsync(string taskId, CancellationToken cancellationToken) =>
         Tenant.Current.IsRestricted && taskId != "" ? (await ResolveAllAsync([taskId], cancellationToken))[0] : Tenant.Current.Enter(taskId);
 
     private async Task<List<string>> ResolveAllAsync(IReadOnlyCollection<string> taskIds, CancellationToken cancellationToken)

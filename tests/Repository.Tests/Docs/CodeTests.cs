@@ -18,6 +18,7 @@ public sealed class CodeTests
     [Theory]
     [InlineData("README.md")]
     [InlineData("docs/README.zh-CN.md")]
+    [InlineData("docs/replay.md")]
     [InlineData("docs/retrying.md")]
     [InlineData("docs/durable-code.md")]
     [InlineData("docs/messages.md")]

@@ -1,0 +1,9 @@
+namespace AgentNet.Scores;
+
+internal static class ScoreHosting
+{
+    public static IServiceCollection AddScores(this IServiceCollection services) => services
+        .AddSingleton<ScoreStore>()
+        .AddSingleton(provider => new ScoreClient(provider))
+        .AddLeaderJob<ScoreCleaner>();
+}

@@ -1,0 +1,57 @@
+using AgentNet.Messages;
+using AgentNet.Storage;
+using LinqToDB.Mapping;
+
+namespace AgentNet.Scores;
+
+/// <summary>Keeps one score for each task and name. Its rows have no content, and name no person.</summary>
+internal sealed class ScoreStore(Database database)
+{
+    private const double Million = 1_000_000;
+
+    /// <summary>Adds a score, or replaces the one with the same name.</summary>
+    /// <param name="taskId">The stored id of the task, with its tenant.</param>
+    public Task SaveAsync(string taskId, TaskInfo task, TaskScore score, CancellationToken cancellationToken)
+    {
+        var version = task.Attempts.LastOrDefault()?.Version ?? "";
+        Statement save = $"""
+            INSERT INTO scores(task_id, name, source, value, capability, version, ended_at)
+            VALUES ({taskId}, {score.Name}, {(long)score.Source}, {(long)Math.Round(score.Value * Million)}, {task.Request.Capability}, {version}, {task.EndedAt})
+            ON CONFLICT (task_id, name) DO UPDATE SET
+                source = excluded.source, value = excluded.value, capability = excluded.capability, version = excluded.version, ended_at = excluded.ended_at
+            """;
+        return database.WriteAsync([save], cancellationToken);
+    }
+
+    public Task DeleteAsync(string taskId, string name, CancellationToken cancellationToken) =>
+        database.WriteAsync([$"DELETE FROM scores WHERE task_id = {taskId} AND name = {name}"], cancellationToken);
+
+    public Task DeleteAsync(DateTimeOffset endedBefore, CancellationToken cancellationToken) =>
+        database.WriteAsync([$"DELETE FROM scores WHERE ended_at < {endedBefore.ToUnixTimeMilliseconds()}"], cancellationToken);
+
+    /// <param name="endedAt">Tells the task from an expired one with the same id, whose scores may not be deleted yet.</param>
+    public async Task<List<TaskScore>> FindAsync(string taskId, long endedAt, CancellationToken cancellationToken)
+    {
+        var rows = await database.ReadAsync(db => db.ReadListAsync<Row>(
+            $"SELECT name, source, value FROM scores WHERE task_id = {taskId} AND ended_at = {endedAt}", cancellationToken));
+        return [.. rows.OrderBy(row => row.Name, StringComparer.Ordinal).Select(row => new TaskScore(row.Name, row.Value / Million, (ScoreSource)row.Source))];
+    }
+
+    /// <summary>Sums the scores of the tasks of all tenants that have ended since a time.</summary>
+    public Task<List<ScoreSums>> SumAsync(DateTimeOffset since, CancellationToken cancellationToken) => database.ReadAsync(db => Task.Run(
+        () => db.ReadList(
+            row => new ScoreSums(
+                row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt64(3), row.GetDouble(4) / Million, row.GetDouble(5) / Million / Million),
+            $"""
+            SELECT capability, version, name, COUNT(*), SUM(CAST(value AS DOUBLE PRECISION)), SUM(CAST(value AS DOUBLE PRECISION) * value)
+            FROM scores WHERE ended_at >= {since.ToUnixTimeMilliseconds()} GROUP BY capability, version, name ORDER BY 1, 2, 3
+            """),
+        cancellationToken));
+
+    private sealed class Row
+    {
+        [Column("name")] public string Name { get; init; } = "";
+        [Column("source")] public long Source { get; init; }
+        [Column("value")] public long Value { get; init; }
+    }
+}
