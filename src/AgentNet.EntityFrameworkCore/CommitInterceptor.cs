@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace AgentNet.EntityFrameworkCore;
 
@@ -12,6 +13,10 @@ internal sealed class CommitInterceptor(Action wake) : SaveChangesInterceptor, I
     private static readonly ConditionalWeakTable<DbContext, StrongBox<int>> Leases = [];
 
     public static void Watch(DbContext db) => Leases.GetOrCreateValue(db).Value = db.ContextId.Lease;
+
+    /// <summary>Whether a relay of this process serves the context.</summary>
+    public static bool IsIn(DbContext db) =>
+        db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors?.OfType<CommitInterceptor>().Any() == true;
 
     public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {

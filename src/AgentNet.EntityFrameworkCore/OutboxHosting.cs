@@ -1,5 +1,4 @@
 using AgentNet.EntityFrameworkCore;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace AgentNet;
 
@@ -24,7 +23,6 @@ public static class OutboxHosting
         var options = new OutboxOptions();
         configure?.Invoke(options);
         options.Check();
-        net.Services.TryAddSingleton<OutboxWriter>();
         net.Services
             .AddSingleton(services => ActivatorUtilities.CreateInstance<OutboxRelay<TContext>>(services, options))
             .AddHostedService(services => services.GetRequiredService<OutboxRelay<TContext>>())

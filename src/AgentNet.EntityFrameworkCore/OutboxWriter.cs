@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using AgentNet.Agents;
 using AgentNet.Messages;
@@ -20,16 +21,31 @@ internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, Age
     private static readonly OutboxWriter WithoutNode =
         new(TimeProvider.System, new AgentCatalog(), new AgentNetOptions(), new PayloadSeal(new AgentNetOptions()));
 
+    // A node without a relay has not registered anything, but must check and seal its entries too.
+    private static readonly ConditionalWeakTable<AgentCatalog, OutboxWriter> OfNodes = [];
+
     private static long _lastPosition;
 
     private readonly ConcurrentDictionary<string, PayloadSchema> _schemas = [];
+    private readonly ConcurrentDictionary<Type, bool> _checkedContexts = [];
     private readonly SealKey? _firstKey = options.Seal.ReadKeys().FirstOrDefault();
 
     /// <summary>Returns the writer of the context's program. A program without a node can write entries too.</summary>
     public static OutboxWriter Of(DbContext db)
     {
         RequireTable(db);
-        return db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider?.GetService<OutboxWriter>() ?? WithoutNode;
+        var services = db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+        if (services?.GetService<AgentCatalog>() is not { } node) return WithoutNode;
+
+        var writer = OfNodes.GetValue(node, _ => ActivatorUtilities.CreateInstance<OutboxWriter>(services));
+        if (writer._checkedContexts.TryAdd(db.GetType(), true) && !CommitInterceptor.IsIn(db))
+        {
+            services.GetRequiredService<ILogger<OutboxWriter>>().LogWarning(
+                "This node does not send the outbox of {Context}. Unless another program does, its tasks never start: call AddOutbox<{Type}>() in AddAgentNet.",
+                db.GetType().Name, db.GetType().Name);
+        }
+
+        return writer;
     }
 
     public static void RequireTable(DbContext db)

@@ -24,6 +24,20 @@ public sealed class RefusalTests : Shop
         static string CodeOf(Action call) => Should.Throw<AgentNetException>(call).Code;
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task A_node_without_a_relay_warns_once_and_checks_its_entries(bool hasRelay, int warnings)
+    {
+        HasRelay = hasRelay;
+        var db = await StartAsync();
+
+        db.SubmitTask("ship", new Order(1));
+        Should.Throw<AgentNetException>(() => OpenContext().SubmitTask("ship", "not an order")).Code.ShouldBe("schema-violation");
+
+        Log.Count(line => line.StartsWith("Warning") && line.Contains("AddOutbox<ShopDb>()")).ShouldBe(warnings);
+    }
+
     [Fact]
     public async Task A_refused_entry_stays_with_its_error_and_blocks_no_other()
     {

@@ -15,6 +15,8 @@ public abstract class Shop : IDisposable, IAsyncLifetime
 
     protected IEnumerable<string> Log => _log;
 
+    protected bool HasRelay { get; set; } = true;
+
     protected TaskClient Tasks => Network.Services.GetRequiredService<TaskClient>();
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -39,7 +41,8 @@ public abstract class Shop : IDisposable, IAsyncLifetime
         Network = await TestNetwork.StartAsync(
             net =>
             {
-                net.AddAgent<Shipper>().AddOutbox<ShopDb>();
+                net.AddAgent<Shipper>();
+                if (HasRelay) net.AddOutbox<ShopDb>();
                 net.Services.AddLogging(logging => logging.AddProvider(new Logger(_log)));
                 (addContext ?? (services => services.AddDbContext<ShopDb>(Database.Use)))(net.Services);
             },
