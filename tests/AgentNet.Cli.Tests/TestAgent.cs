@@ -1,3 +1,5 @@
+using AgentNet.People;
+
 namespace AgentNet.Cli.Tests;
 
 /// <summary>The agent that the commands of these tests use.</summary>
@@ -11,7 +13,7 @@ internal sealed class TestAgent
     public static string Fail() => throw new PermanentTaskException("no-luck", "It never works.");
 
     [Capability("ask-boss")]
-    public static async Task<string> AskAsync(TaskContext context) => (await context.AskPersonAsync("Which colour?")).Text;
+    public static async Task<string> AskAsync(TaskContext context) => (await context.AskPersonAsync(Addressee.Role("boss"), "Which colour?")).Text;
 
     [Capability("wait")]
     public static async Task<string> WaitAsync(TaskContext context)

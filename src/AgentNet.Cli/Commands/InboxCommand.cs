@@ -27,7 +27,8 @@ internal static class InboxCommand
         if (context.Get(Id) is not { } id)
         {
             var models = open.Count == 0 ? [] : await Authorship.FindModelsAsync(context);
-            context.Print(open, () => context.PrintTable([Column.Optional("ASKED"), "AGENT", "ID", "ANSWERS", "QUESTION"], open.Select(question => ToRow(question, models))));
+            Column[] columns = [Column.Optional("ASKED"), "AGENT", "ID", Column.Optional("FOR"), "ANSWERS", "QUESTION"];
+            context.Print(open, () => context.PrintTable(columns, open.Select(question => ToRow(question, models))));
             return;
         }
 
@@ -47,5 +48,12 @@ internal static class InboxCommand
     }
 
     private static string?[] ToRow(OpenQuestion question, HashSet<string> models) =>
-        [Format.Time(question.AskedAt), question.AgentId is { } agent && models.Contains(AgentId.PoolOf(agent)) ? $"{agent} (a language model)" : question.AgentId, question.Id, question.Choices is null ? "any" : string.Join(", ", question.Choices), question.Text];
+    [
+        Format.Time(question.AskedAt),
+        question.AgentId is { } agent && models.Contains(AgentId.PoolOf(agent)) ? $"{agent} (a language model)" : question.AgentId,
+        question.Id,
+        question.Addressee == Addressee.Person ? $"person:{question.Person}" : question.Addressee?.ToString(),
+        question.Choices is null ? "any" : string.Join(", ", question.Choices),
+        question.Text,
+    ];
 }

@@ -7,7 +7,7 @@ public sealed class InboxCommandTests(TestNode node)
     public async Task Questions_of_agents_are_listed_and_answered()
     {
         await node.RunAsync("submit", "ask-boss", "--id", "painting");
-        (await node.RunUntilAsync("Which colour?", "inbox")).Output.ShouldMatch(@"tester-\d +painting\.\w+ +any +Which colour\?");
+        (await node.RunUntilAsync("Which colour?", "inbox")).Output.ShouldMatch(@"tester-\d +painting\.\w+ +role:boss +any +Which colour\?");
         (await node.RunAsync("task", "painting")).Output.ShouldContain("waits for an answer");
 
         (await node.RunAsync("inbox", "painting", "blue", "--as", "ada")).ShouldBe(new Outcome(0, "Answered.\n", ""));
