@@ -1,7 +1,7 @@
 namespace AgentNet;
 
 /// <summary>How an agent with a language model takes part in the network and in conversations.</summary>
-public class ChatAgentOptions
+public class AIAgentOptions
 {
     /// <summary>What the agent does. People and other agents read it when they look for one.</summary>
     public string Description { get; set; } = "";

@@ -6,7 +6,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>A function that asks a person for approval before each call.</summary>
-internal sealed class ApprovedFunction(ApprovalRequiredAIFunction function, TaskContext context) : AIFunction
+internal sealed class ApprovedFunction(AIFunction function, TaskContext context) : AIFunction
 {
     public override string Name => function.Name;
 
@@ -16,16 +16,22 @@ internal sealed class ApprovedFunction(ApprovalRequiredAIFunction function, Task
 
     protected override async ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)
     {
-        var call = $"{Name} {JsonSerializer.Serialize(new Dictionary<string, object?>(arguments), AgentJson.Options)}";
-        return await ApproveAsync(call) ? await function.InvokeAsync(arguments, cancellationToken) : "A person has refused this call.";
+        if (context.Exchange is not null) await context.Exchange.BeginApprovalAsync();
+        if (!await ApproveAsync(arguments)) return "A person has refused this call.";
+
+        if (context.Exchange is not null) await context.Exchange.EndApprovalAsync();
+        return await function.InvokeAsync(arguments, cancellationToken);
     }
 
-    private Task<bool> ApproveAsync(string call)
+    private Task<bool> ApproveAsync(AIFunctionArguments arguments)
     {
-        if (FunctionApproval.FindAddressee(function) is { } to) return context.ApproveAsync(to, $"{context.Capability} wants to call {call}. May it?");
+        // A call that waits keeps its question if an update rewords it.
+        if (function.GetService<FunctionApproval.Addressed>() is { } approval)
+            return context.ApproveAsync(approval.To, context.TaskHistory.GetValue("question", ApprovalQuestion.Write(approval.Question, function, arguments)));
 
         // Another agent of the pool may continue the task, and must find the same question.
         var agent = context.TaskHistory.GetValue("agent", Tenant.Current.LeaveAgent(context.AgentId));
+        var call = $"{Name} {JsonSerializer.Serialize(new Dictionary<string, object?>(arguments), AgentJson.Options)}";
         return context.ApproveAsync($"{agent} wants to call {call}. May it?");
     }
 }

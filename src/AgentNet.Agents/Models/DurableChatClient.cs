@@ -245,7 +245,8 @@ internal sealed class DurableChatClient : DelegatingChatClient
         var capability = tool.GetService<NetworkFunction>()?.Capability;
         var name = capability ?? tool.Name;
         return !(capability is null ? _context.MayUse(name) : _context.MayCall(capability)) ? new RefusedFunction(tool.Name, name, _context)
-            : tool.GetService<ApprovalRequiredAIFunction>() is { } function ? new ApprovedFunction(function, _context)
+            : tool.GetService<ApprovalRequiredAIFunction>() is { } approved ? new ApprovedFunction(ContextFunction.Bind(approved, _context), _context)
+            : tool is AIFunction function ? ContextFunction.Bind(function, _context)
             : tool;
     }
 }

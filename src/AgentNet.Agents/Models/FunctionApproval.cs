@@ -1,4 +1,5 @@
 using AgentNet.People;
+using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet;
@@ -10,16 +11,24 @@ public static class FunctionApproval
     /// Lets each call wait for the approval of the task's person, or of the staff with a role. A plain <see cref="ApprovalRequiredAIFunction"/> can only be
     /// approved by clients with keys.
     /// </summary>
-    public static AIFunction ApprovedBy(this AIFunction function, Addressee addressee)
+    /// <param name="question">A text with parameters in braces, such as "Refund order {order}?". The default names the function and its arguments.</param>
+    /// <exception cref="ArgumentException">The question names a parameter that the function does not have.</exception>
+    public static AIFunction ApprovedBy(this AIFunction function, Addressee addressee, string? question = null)
     {
         ArgumentNullException.ThrowIfNull(addressee);
-        return new ApprovalRequiredAIFunction(new Addressed(function, addressee));
+        if (question is not null) ArgumentException.ThrowIfNullOrWhiteSpace(question);
+
+        var parameters = ApprovalQuestion.ParametersOf(function).ToList();
+        if (question is not null && ApprovalQuestion.FindUnknown(question, parameters) is { } unknown)
+            throw new ArgumentException($"{function.Name} has no parameter '{unknown}'. It has: {string.Join(", ", parameters)}.", nameof(question));
+
+        return new ApprovalRequiredAIFunction(new Addressed(function, addressee, question));
     }
 
-    internal static Addressee? FindAddressee(AIFunction function) => function.GetService<Addressed>()?.To;
-
-    private sealed class Addressed(AIFunction function, Addressee to) : DelegatingAIFunction(function)
+    internal sealed class Addressed(AIFunction function, Addressee to, string? question) : DelegatingAIFunction(function)
     {
         public Addressee To => to;
+
+        public string? Question => question;
     }
 }

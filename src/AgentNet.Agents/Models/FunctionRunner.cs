@@ -76,10 +76,14 @@ internal sealed class FunctionRunner(TaskContext context, ILogger logger)
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
+            if (error is SubTaskException && context.Exchange is not null) await context.Exchange.HaltIfEndedAsync();
+
             logger.LogWarning(error, "The function {Function} failed. The failure is reported to the language model.", call.Function.Name);
             step.Failed = true;
             context.TaskHistory.ReportFailure(error);
-            result = StepReader.FunctionFailed;
+
+            // Only this exception has a text that is written for the caller.
+            result = error is PermanentTaskException ? $"{StepReader.FunctionFailed} {error.Message}" : StepReader.FunctionFailed;
         }
 
         if (result is DataContent file && context.Exchange is not null) result = await context.Exchange.StoreFileAsync(file);

@@ -13,7 +13,7 @@ namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>Lets an agent of Microsoft Agent Framework answer once, or take one turn in a conversation.</summary>
 internal sealed class ModelAgent(
-    AIAgent agent, ChatAgentOptions settings, AgentClient agents, TaskClient tasks, AgentNetOptions node, IServiceProvider services, ILoggerFactory loggers)
+    AIAgent agent, AIAgentOptions settings, AgentClient agents, TaskClient tasks, AgentNetOptions node, IServiceProvider services, ILoggerFactory loggers)
 {
     // Parts of an answer are sent no more often than this, since each is an event that is stored.
     private static readonly TimeSpan PartInterval = TimeSpan.FromMilliseconds(100);

@@ -25,10 +25,10 @@ public static class ModelAgentHosting
         net.AddAgent(agent, options => options.Tools = tools);
 
     /// <summary>Adds an agent with options, such as the files that it can read.</summary>
-    public static AgentNetBuilder AddAgent(this AgentNetBuilder net, AIAgent agent, Action<ChatAgentOptions> configure)
+    public static AgentNetBuilder AddAgent(this AgentNetBuilder net, AIAgent agent, Action<AIAgentOptions> configure)
     {
         var name = agent.Name ?? throw new ArgumentException("The agent has no name. Give it one: AsAIAgent(name: \"writer\", ...).");
-        var options = new ChatAgentOptions { Description = agent.Description ?? "" };
+        var options = new AIAgentOptions { Description = agent.Description ?? "" };
         configure(options);
         return Add(net, name, _ => agent, options);
     }
@@ -36,12 +36,12 @@ public static class ModelAgentHosting
     /// <summary>Adds an agent that is created for each task, with the services of that task.</summary>
     public static AgentNetBuilder AddAgent(
         this AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, string description = "", params string[] tools) =>
-        Add(net, name, create, new ChatAgentOptions { Description = description, Tools = tools });
+        Add(net, name, create, new AIAgentOptions { Description = description, Tools = tools });
 
     /// <summary>Adds an agent that is created for each task, with options such as the files that it can read.</summary>
-    public static AgentNetBuilder AddAgent(this AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, Action<ChatAgentOptions> configure)
+    public static AgentNetBuilder AddAgent(this AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, Action<AIAgentOptions> configure)
     {
-        var options = new ChatAgentOptions();
+        var options = new AIAgentOptions();
         configure(options);
         return Add(net, name, create, options);
     }
@@ -78,7 +78,7 @@ public static class ModelAgentHosting
         return net;
     }
 
-    private static AgentNetBuilder Add(AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, ChatAgentOptions options)
+    private static AgentNetBuilder Add(AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, AIAgentOptions options)
     {
         var types = options.FileTypes is ["none"] ? [] : options.FileTypes ?? UsualFileTypes;
         if (types.FirstOrDefault(type => type.Split('/') is not [{ Length: > 0 }, { Length: > 0 }]) is { } wrong)

@@ -2,7 +2,7 @@ namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>An agent that needs no code: an entry of the configuration section "Agents", whose key is the agent's name.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ModelAgentOptions : ChatAgentOptions
+public sealed class ModelAgentOptions : AIAgentOptions
 {
     public const string Section = "Agents";
 

@@ -29,6 +29,8 @@ internal sealed class NetworkFunction(Capability capability, TaskContext context
         }
         catch (Exception failed) when (failed is SubTaskException or AgentNetException)
         {
+            if (context.Exchange is not null) await context.Exchange.HaltIfEndedAsync();
+
             // The model may correct its input, or find another way. It may also repeat what it reads to a customer.
             return $"Error: {(context.Person is not null || context.Exchange?.PublishesParts == true ? Redact(failed) : failed.Message)}";
         }

@@ -99,13 +99,25 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         await SendDraftAsync();
     }
 
-    /// <summary>
-    /// Stores the call of a function that is about to run. An attempt learns only after a moment that it is cancelled, so this asks: then the next
-    /// exchange knows of every call that may have had an effect.
-    /// </summary>
+    /// <summary>Stores the call of a function that is about to run, so that the next exchange knows of every call that may have had an effect.</summary>
     public async Task BeginCallAsync()
     {
         await FinishMessageAsync();
+        await HaltIfEndedAsync();
+    }
+
+    /// <summary>Notes that the current call cannot have an effect yet. A replay finds the notes of the earlier attempt.</summary>
+    public Task BeginApprovalAsync() => _entries[^1].AwaitsApproval is null ? AppendAsync(new([]) { AwaitsApproval = true }, _stop) : Task.CompletedTask;
+
+    public async Task EndApprovalAsync()
+    {
+        if (_entries[^1].AwaitsApproval == true) await AppendAsync(new([]) { AwaitsApproval = false }, _stop);
+        await HaltIfEndedAsync();
+    }
+
+    /// <summary>Does not return if the task has ended. An attempt learns of that only after a moment, and later than of its sub-tasks.</summary>
+    public async Task HaltIfEndedAsync()
+    {
         var task = await Retry.WhileUnavailableAsync(() => Services.Tasks.GetAsync(Info.Request.Id, _stop), _stop);
         if (task.EndedAt > 0) await Task.Delay(Timeout.InfiniteTimeSpan, _stop);
     }
@@ -203,20 +215,17 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         if (message?.MessageId is { } id && _stored.Contains(id)) message = null;
         if (message is null && !isLast) return;
 
-        _entries.Add(await Retry.WhileUnavailableAsync(
-            async () =>
-            {
-                var entry = new TranscriptEntry(message is null ? [] : [await Services.Files.StoreAsync(Owner, message, stop)])
-                {
-                    AfterTurn = await Services.GetLastTurnAsync(stop),
-                    IsLast = isLast,
-                };
-                await Services.Store.AddAsync(Owner, Info.Number, _entries.Count, entry, stop);
-                return entry;
-            },
-            stop));
-        if (message?.MessageId is not null) _stored.Add(message.MessageId);
-        if (!isLast && !_stop.IsCancellationRequested) await PublishAsync(new AnswerPart(_entries.Count));
+        ChatMessage[] stored = message is null ? [] : [await Retry.WhileUnavailableAsync(() => Services.Files.StoreAsync(Owner, message, stop), stop)];
+        await AppendAsync(new TranscriptEntry(stored) { IsLast = isLast }, stop);
+    }
+
+    private async Task AppendAsync(TranscriptEntry entry, CancellationToken stop)
+    {
+        entry = entry with { AfterTurn = await Retry.WhileUnavailableAsync(() => Services.GetLastTurnAsync(stop), stop) };
+        await Retry.WhileUnavailableAsync(() => Services.Store.AddAsync(Owner, Info.Number, _entries.Count, entry, stop), stop);
+        _entries.Add(entry);
+        if (entry.Messages is [{ MessageId: { } id }]) _stored.Add(id);
+        if (!entry.IsLast && !_stop.IsCancellationRequested) await PublishAsync(new AnswerPart(_entries.Count));
     }
 
     private async Task StoreAfterStopAsync(ChatMessage message)

@@ -12,6 +12,10 @@ namespace AgentNet.Exchanges;
 /// <param name="Paused">Exchanges that wait. A model sees them, but they enter the session only when they end.</param>
 internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMessage> Paused)
 {
+    private const string Waits = "This call still waits, and continues by itself. Do not repeat it.";
+    private const string Uncertain = "The answer ended before this call had a result. It may or may not have taken effect.";
+    private const string NotRun = "The answer ended before this call began. It had no effect.";
+
     public static async Task<UnfinishedExchanges> ReadAsync(ExchangeWriter own, IReadOnlyList<ConversationTurn> history, CancellationToken stop)
     {
         var known = history.LastOrDefault(turn => turn.LastPosition > 0);
@@ -33,14 +37,14 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             if (task is { EndedAt: 0 })
             {
                 open.Add(entries.Key);
-                if (hasAnswer)
-                    found.Paused.AddRange(Close(entries, "This call still waits, and continues by itself. Do not repeat it.", "[This request is still open.]"));
+                if (hasAnswer) found.Paused.AddRange(Close([.. entries], Waits, Waits, "[This request is still open.]"));
             }
             else if (hasAnswer || task?.State == TaskState.Cancelled)
             {
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
                 var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
-                found.Ended.AddRange(Close(entries, "The answer ended before this call had a result. It may or may not have taken effect.", note));
+                var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
+                found.Ended.AddRange(Close(whole, whole[^1].AwaitsApproval == true ? NotRun : Uncertain, NotRun, note));
             }
         }
 
@@ -49,9 +53,10 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     }
 
     /// <summary>Returns an exchange in the form that models require: each call has a result, and the agent has the last word.</summary>
-    private static List<ChatMessage> Close(IEnumerable<TranscriptEntry> entries, string missingResult, string note)
+    /// <param name="current">The result for the first call that has none. Calls run one after the other, so the later ones have not begun.</param>
+    private static List<ChatMessage> Close(List<TranscriptEntry> entries, string current, string later, string note)
     {
-        List<ChatMessage> messages = [.. entries.First().Messages];
+        List<ChatMessage> messages = [.. entries[0].Messages];
         var open = new List<string>();
         foreach (var message in entries.Skip(1).SelectMany(entry => entry.Messages))
         {
@@ -61,7 +66,8 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             if (contents.Count > 0) messages.Add(new ChatMessage(message.Role, contents));
         }
 
-        if (open.Count > 0) messages.Add(new ChatMessage(ChatRole.Tool, [.. open.Select(id => new FunctionResultContent(id, missingResult))]));
+        List<AIContent> results = [.. open.Select((id, index) => new FunctionResultContent(id, index == 0 ? current : later))];
+        if (results.Count > 0) messages.Add(new ChatMessage(ChatRole.Tool, results));
         if (messages[^1].Role == ChatRole.Assistant) messages[^1] = new ChatMessage(ChatRole.Assistant, $"{messages[^1].Text}\n\n{note}");
         else messages.Add(new ChatMessage(ChatRole.Assistant, note));
         return messages;

@@ -77,7 +77,8 @@ internal sealed class StepReader(
         var call = (await FindValueAsync(history.NameOf(Slots.OfStep(answer))))?.ItemsOf("messages").SelectMany(message => message.ItemsOf("contents"))
             .Where(content => content.TextOf("$type") == "functionCall" && content.Find("informationalOnly")?.ValueKind != JsonValueKind.True)
             .ElementAtOrDefault(index);
-        var hasThrown = details.Result is { ValueKind: JsonValueKind.String } result && result.ValueEquals(FunctionFailed);
+        var hasThrown = details.Result is { ValueKind: JsonValueKind.String } result
+            && result.GetString()!.StartsWith(FunctionFailed, StringComparison.Ordinal);
         return details with { What = details.What ?? call?.TextOf("name"), Input = call?.Find("arguments"), State = hasThrown ? Failed : details.State };
     }
 

@@ -20,6 +20,12 @@ public sealed class ConversationNode : NodeFixture
     /// <summary>The function "wait" returns when this is completed.</summary>
     internal TaskCompletionSource Gate { get; set; } = new();
 
+    /// <summary>Completed when a function begins to wait for the gate.</summary>
+    internal TaskCompletionSource Called { get; set; } = new();
+
+    /// <summary>The first word of the question of the function "lend".</summary>
+    internal string Verb { get; set; } = "Borrow";
+
     internal TaskClient Tasks => Services.GetRequiredService<TaskClient>();
 
     internal InboxClient Inbox => Services.GetRequiredService<InboxClient>();
@@ -96,11 +102,23 @@ public sealed class ConversationNode : NodeFixture
         AIFunctionFactory.Create(Refund, "refund"),
         new ApprovalRequiredAIFunction(AIFunctionFactory.Create(Refund, "large-refund")),
         AIFunctionFactory.Create(Refund, "staff-refund").ApprovedBy(Addressee.Role("staff")),
-        AIFunctionFactory.Create((IServiceProvider own) => own.GetRequiredService<TaskContext>().Person, "own-address").ApprovedBy(Addressee.Person),
-        AIFunctionFactory.Create(() => Gate.Task.ContinueWith(_ => "waited", TaskScheduler.Default), "wait"),
+        AIFunctionFactory.Create((TaskContext context) => context.Person, "own-address").ApprovedBy(Addressee.Person),
+        AIFunctionFactory.Create((string input, TaskContext context) => $"{input} of {context.Person}", "order"),
+        AIFunctionFactory.Create((string input) => input, "quote").ApprovedBy(Addressee.Person),
+        AIFunctionFactory.Create((string input, int days = 3) => input, "lend").ApprovedBy(Addressee.Person, $"{Verb} the {{input}} for {{days}} days?"),
+        AIFunctionFactory.Create(string () => throw new PermanentTaskException("sold-out", "It is sold out."), "buy"),
+        AIFunctionFactory.Create(WaitAsync, "wait"),
+        AIFunctionFactory.Create(WaitAsync, "approved-wait").ApprovedBy(Addressee.Person),
         AIFunctionFactory.Create(() => new DataContent("%PDF"u8.ToArray(), "application/pdf") { Name = "label.pdf" }, "label"),
         AIFunctionFactory.Create(async (IServiceProvider own) => $"{(await own.GetRequiredService<TaskContext>().GetFilesAsync()).Single().Name} filed", "file"),
     ]);
+
+    private async Task<string> WaitAsync()
+    {
+        Called.TrySetResult();
+        await Gate.Task;
+        return "waited";
+    }
 
     private string Refund() => $"refund {Interlocked.Increment(ref Refunds)}";
 }

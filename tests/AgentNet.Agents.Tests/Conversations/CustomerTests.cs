@@ -61,6 +61,49 @@ public sealed class CustomerTests(ConversationNode node) : IClassFixture<Convers
     }
 
     [Fact]
+    public async Task A_model_neither_sees_nor_fills_in_the_context_of_a_function()
+    {
+        using var fay = CurrentPerson.Use("fay");
+        var call = _model.Call("order", "lamp");
+        call.Arguments!["context"] = new { person = "dave" };
+        _model.Answer(call).Answer("Done.");
+
+        (await node.ReadAsync(await node.SendAsync("support@context", "Order it."))).ShouldContain("result lamp of fay");
+
+        _model.Requests.Last().Options!.Tools!.OfType<AIFunctionDeclaration>().ShouldAllBe(tool => !tool.JsonSchema.GetRawText().Contains("context"));
+    }
+
+    [Theory]
+    [InlineData("own-address", "Approve own-address?")]
+    [InlineData("quote", "Approve quote (input: \"Bär {days}\")?")]
+    [InlineData("lend", "Borrow the Bär {days} for 3 days?")]
+    public async Task An_approval_asks_in_words(string function, string question)
+    {
+        using var gus = CurrentPerson.Use("gus");
+        _model.Answer(_model.Call(function, "Bär {days}"));
+        var task = await node.SendAsync($"support@{function}", "Please.");
+        await node.ReadAsync(task, until: "paused");
+
+        (await node.Inbox.GetAsync(task)).Single().Text.ShouldBe(question);
+        await node.Tasks.CancelAsync(new() { TaskId = task });
+    }
+
+    [Fact]
+    public void A_question_can_name_only_parameters() =>
+        Should.Throw<ArgumentException>(() => AIFunctionFactory.Create((int order) => order, "refund").ApprovedBy(Addressee.Person, "Refund {ordr}?"))
+            .Message.ShouldStartWith("refund has no parameter 'ordr'. It has: order.");
+
+    [Fact]
+    public async Task A_function_can_tell_the_model_why_it_has_failed()
+    {
+        _model.Answer(_model.Call("buy")).Answer("Sorry.");
+
+        await node.SayAsync("support@sold", "Buy it.");
+
+        _model.LastRequest.Last().ShouldBe("tool: Error: the function failed. It is sold out.");
+    }
+
+    [Fact]
     public async Task A_later_message_of_a_customer_steers_or_replaces()
     {
         using var erin = CurrentPerson.Use("erin");

@@ -71,6 +71,42 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
     }
 
     [Fact]
+    public async Task A_message_right_after_a_stop_sees_the_unfinished_text()
+    {
+        _model.Answer("Go to", StagedModel.Never).Answer("Berlin.");
+        var id = await _node.SendAsync("support@quick", "Where?");
+        await _node.ReadAsync(id, until: "Go to");
+
+        await _node.Tasks.CancelAsync(new CancelTasks { TaskId = id });
+        await _node.SayAsync("support@quick", "Go on.");
+
+        _model.LastRequest.ShouldBe(["user: Where?", "assistant: Go to\n\n[This answer was stopped.]", "user: Go on."]);
+        (await AnswersAsync("support@quick")).ShouldBe(["Stopped: assistant: Go to", "Completed: assistant: Berlin."]);
+    }
+
+    [Theory]
+    [InlineData(false, "It had no effect.")]
+    [InlineData(true, "It may or may not have taken effect.")]
+    public async Task A_stopped_call_is_uncertain_only_after_its_approval(bool isApproved, string result)
+    {
+        var (conversation, called) = ($"support@approved-{isApproved}", _node.Called = new TaskCompletionSource());
+        _model.Answer(_model.Call("approved-wait")).Answer("No.");
+        var id = await _node.SendAsync(conversation, "Go.");
+        await _node.ReadAsync(id, until: "paused");
+        if (isApproved)
+        {
+            await _node.Inbox.AnswerAsync((await _node.Inbox.GetAsync(id)).Single().Id, "yes");
+            await called.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        }
+
+        await _node.Tasks.CancelAsync(new CancelTasks { TaskId = id });
+        await _node.SayAsync(conversation, "Done?");
+        _node.Gate.SetResult();
+
+        _model.LastRequest.ElementAt(2).ShouldEndWith(result);
+    }
+
+    [Fact]
     public async Task A_call_that_is_running_at_the_stop_gets_a_result_in_any_case()
     {
         _model.Answer(_model.Call("wait"), _model.Call("refund")).Answer("Perhaps.");
@@ -81,7 +117,7 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
         await _node.SayAsync("support@running", "Done?");
         _node.Gate.SetResult();
 
-        _model.LastRequest.ElementAt(2).ShouldContain("may or may not have taken effect");
+        _model.LastRequest.ElementAt(2).ShouldMatch("may or may not have taken effect.*It had no effect");
         await Wait.UntilAsync(() => AnswersAsync("support@running"), all => all[0].EndsWith("tool: waited"));
         _node.Refunds.ShouldBe(0);
     }
@@ -162,6 +198,19 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
 
         (await _node.ReadAsync(first))[^1].ShouldBe("Stopped");
         _model.LastRequest.Where(message => message.StartsWith("user")).ShouldBe(["user: To Berlin.", "user: No, Paris."]);
+    }
+
+    [Fact]
+    public async Task A_call_that_waits_keeps_its_question_when_an_update_rewords_it()
+    {
+        _model.Answer(_model.Call("lend", "drill")).Answer("Enjoy.");
+        var id = await _node.SendAsync("support@reworded", "A drill, please.");
+        await Wait.UntilAsync(() => _node.Tasks.GetAsync(id), task => task.AsleepSince > 0);
+
+        _node.Verb = "Rent";
+        await _node.Inbox.AnswerAsync((await _node.Inbox.GetAsync(id)).Single().Id, "yes");
+
+        (await _node.ReadAsync(id))[^1].ShouldBe("Completed");
     }
 
     [Fact]

@@ -1,0 +1,38 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ReadyAgents.Models;
+
+/// <summary>Fills in the parameter of a function that takes the <see cref="TaskContext"/>, and hides that parameter from the model.</summary>
+internal sealed class ContextFunction : DelegatingAIFunction
+{
+    private readonly string _parameter;
+    private readonly TaskContext _context;
+
+    private ContextFunction(AIFunction function, string parameter, TaskContext context)
+        : base(function)
+    {
+        _parameter = parameter;
+        _context = context;
+        var schema = JsonSerializer.SerializeToNode(function.JsonSchema)!;
+        (schema["properties"] as JsonObject)?.Remove(parameter);
+        (schema["required"] as JsonArray)?.RemoveAll(name => (string?)name == parameter);
+        JsonSchema = JsonSerializer.SerializeToElement(schema);
+    }
+
+    public override JsonElement JsonSchema { get; }
+
+    /// <summary>Returns a function without such a parameter as it is.</summary>
+    public static AIFunction Bind(AIFunction function, TaskContext context) =>
+        function.UnderlyingMethod?.GetParameters().FirstOrDefault(parameter => parameter.ParameterType == typeof(TaskContext))?.Name is { } name
+            ? new ContextFunction(function, name, context)
+            : function;
+
+    protected override ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)
+    {
+        // The original arguments are a part of the conversation.
+        var values = new Dictionary<string, object?>(arguments) { [_parameter] = _context };
+        return base.InvokeCoreAsync(new AIFunctionArguments(values) { Services = arguments.Services, Context = arguments.Context }, cancellationToken);
+    }
+}
