@@ -101,6 +101,7 @@ internal static class CommandLine
             StatsCommand.Create(),
             NodeCommand.Create(),
             ClusterCommand.Create(),
+            VersionsCommand.Create(),
             MemberCommand.CreateDrain(),
             MemberCommand.CreateLeave(),
             MemberCommand.CreateDown(),

@@ -23,6 +23,7 @@ using AgentNet.Gateway.Tasks;
 using AgentNet.Gateway.Telemetry;
 using AgentNet.Gateway.Tenants;
 using AgentNet.Gateway.Uplink;
+using AgentNet.Gateway.Versions;
 using AgentNet.Gateway.Workers;
 using AgentNet.Gateway.Workflows;
 using Microsoft.AspNetCore.Mvc;
@@ -140,6 +141,7 @@ public static class GatewayHosting
         api.MapWorkers();
         api.MapHostedWorkers();
         api.MapCluster();
+        api.MapVersions();
         api.MapActors();
         api.MapDiagnosis();
         api.MapAudit();

@@ -28,6 +28,7 @@ using AgentNet.Steps;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Telemetry;
+using AgentNet.Versions;
 using AgentNet.Webhooks;
 using AgentNet.Workers;
 using AgentNet.Workflows;
@@ -87,6 +88,7 @@ public static class AgentNetHosting
             .AddSchedules()
             .AddWorkers()
             .AddHostedWorkers()
+            .AddVersions()
             .AddNode(builder.Configuration, net.AkkaConfigurations)
 
             // These start after the node, whose name may change when it joins a network.

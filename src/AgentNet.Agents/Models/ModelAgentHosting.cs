@@ -30,7 +30,7 @@ public static class ModelAgentHosting
         var name = agent.Name ?? throw new ArgumentException("The agent has no name. Give it one: AsAIAgent(name: \"writer\", ...).");
         var options = new AIAgentOptions { Description = agent.Description ?? "" };
         configure(options);
-        return Add(net, name, _ => agent, options);
+        return Add(net, name, _ => agent, options, agent.GetService<ChatClientAgent>()?.Instructions);
     }
 
     /// <summary>Adds an agent that is created for each task, with the services of that task.</summary>
@@ -67,7 +67,8 @@ public static class ModelAgentHosting
                     net,
                     section.Key,
                     services => services.GetRequiredKeyedService<IChatClient>(model).AsAIAgent(agent.Instructions, section.Key, agent.Description),
-                    agent);
+                    agent,
+                    agent.Instructions);
             }
             catch (ArgumentException wrong)
             {
@@ -78,7 +79,8 @@ public static class ModelAgentHosting
         return net;
     }
 
-    private static AgentNetBuilder Add(AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, AIAgentOptions options)
+    private static AgentNetBuilder Add(
+        AgentNetBuilder net, string name, Func<IServiceProvider, AIAgent> create, AIAgentOptions options, string? instructions = null)
     {
         var types = options.FileTypes is ["none"] ? [] : options.FileTypes ?? UsualFileTypes;
         if (types.FirstOrDefault(type => type.Split('/') is not [{ Length: > 0 }, { Length: > 0 }]) is { } wrong)
@@ -91,6 +93,7 @@ public static class ModelAgentHosting
             options.Description,
             typeof(ModelAgent).GetMethod(nameof(ModelAgent.AnswerAsync))!,
             services => ActivatorUtilities.CreateInstance<ModelAgent>(services, create(services), options),
-            new FileLimits(types, options.MaxFileSize)));
+            new FileLimits(types, options.MaxFileSize),
+            instructions));
     }
 }

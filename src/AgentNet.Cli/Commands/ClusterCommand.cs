@@ -18,6 +18,7 @@ internal static class ClusterCommand
             context.Print(cluster, () =>
             {
                 context.PrintTable(["NODE", "STATUS", "SERVICE", "VERSION", "AGENTS", .. hasResources ? ["RESOURCES"] : (Column[])[], Column.Optional("ADDRESS"), ""], cluster.Members.Select(member => ToRow(member, hasResources)));
+                VersionsCommand.PrintNotes(context, cluster.VersionNotes ?? []);
                 if (cluster.Store is { } store)
                 {
                     context.Out.WriteLine();

@@ -3,6 +3,7 @@ using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Tenants;
 using AgentNet.Storage.Replication;
 using AgentNet.Telemetry;
+using AgentNet.Versions;
 using Akka.Actor;
 using Akka.Cluster;
 
@@ -28,6 +29,7 @@ internal static class ClusterEndpoints
                 {
                     Members = [.. cluster.Members.Select(member => member.WithUse(statistics?.Resources ?? []) with { IsDrained = statistics?.DrainedNodes.Contains(member.Node) })],
                     EarliestRelease = await release,
+                    VersionNotes = VersionInfo.FindNotes(statistics),
                     Store = database.Replication is { } store ? new(store.Term, store.Leader, [.. store.Members.Select(ReplicaResource.From)]) : null,
                 };
             })
@@ -162,6 +164,9 @@ public sealed record ClusterResource(string Self, string? Leader, IReadOnlyList<
 
     /// <summary>The earliest release that can still read the store, or empty if none can. Unknown while the database does not answer.</summary>
     public string? EarliestRelease { get; init; }
+
+    /// <summary>Which versions of programs are still needed, have a share or are withdrawn, in words.</summary>
+    public IReadOnlyList<string>? VersionNotes { get; init; }
 }
 
 /// <summary>A replicated store as one node sees it.</summary>

@@ -221,7 +221,8 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         && (request.VersionRange == "" || (SemVersion.TryParse(agent.Version, out var version) && version.Satisfies(request.VersionRange)))
         && (request.Capability == "" || agent.Capabilities.Contains(request.Capability));
 
-    internal static bool Fits(RegisteredAgent agent, OpenTask task) => Fits(agent, task.Request) && (task.Worker is not { } worker || worker == agent.Name);
+    internal static bool Fits(RegisteredAgent agent, OpenTask task) =>
+        Fits(agent, task.Request) && (task.Worker is not { } worker || worker == agent.Name) && (task.KeptBy is not { } kept || kept.Service == agent.Service);
 
     private AgentPerformance PerformanceOf(OpenTask task)
     {
@@ -244,11 +245,11 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         && !_silentUntil.ContainsKey(agent.Id)
         && (agent.IsWorker || HasRoom(agent.Node));
 
-    private bool HasRoom(string node) =>
-        _attemptsByNode.GetValueOrDefault(node) < options.MaxAttemptsPerNode
-        && _members.Contains(node)
-        && !_unreachable.Contains(node)
-        && !_leavingNodes.Contains(node);
+    internal bool HasRoom(string node) => AttemptsOn(node) < options.MaxAttemptsPerNode && TakesWork(node);
+
+    internal bool TakesWork(string node) => _members.Contains(node) && !_unreachable.Contains(node) && !_leavingNodes.Contains(node);
+
+    internal int AttemptsOn(string node) => _attemptsByNode.GetValueOrDefault(node);
 
     private static void Add(Dictionary<string, int> counts, string name, int change)
     {

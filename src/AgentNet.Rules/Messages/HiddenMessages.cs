@@ -137,6 +137,7 @@ namespace AgentNet.Messages;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class UnstoredTask;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class ValueRemembered;
 [EditorBrowsable(EditorBrowsableState.Never)] public static partial class ValuesReflection;
+[EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class VersionRoute;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class WakeAgent;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class WarningCount;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class WorkFetched;

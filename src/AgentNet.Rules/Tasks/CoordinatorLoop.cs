@@ -30,6 +30,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     public void Restore(CoordinatorSnapshot snapshot)
     {
         tasks.Restore(snapshot);
+        tasks.Versions.Rollouts.Restore(snapshot.Rollouts);
         foreach (var ended in snapshot.UnstoredTasks) unstored.Add(ended.Turn, [ended.Task]);
         foreach (var change in CostChanges.Parser.ParseFrom(snapshot.UnstoredCosts).Changes) UnstoredCosts.Add(change);
     }
@@ -37,6 +38,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     /// <summary>Repeats a turn of the journal. Returns the ids of tasks of which the journal has lost earlier events.</summary>
     public IReadOnlyList<string> Replay(Turn turn)
     {
+        if (!turn.Rollouts.IsEmpty) tasks.Versions.Rollouts.Restore(turn.Rollouts);
         var unknown = turn.Events.Where(happened => !tasks.Replay(happened)).Select(happened => happened.TaskId).Distinct().ToList();
         unstored.Add(turn.Sequence, tasks.TakeSlept());
         unstored.Add(turn.Sequence, tasks.TakeEnded());
@@ -78,7 +80,8 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
 
         var (decisions, answers) = (tasks.TakeDecisions(), _answers);
         _answers = [];
-        if (decisions.Count == 0)
+        var rollouts = tasks.TakeChangedRollouts();
+        if (decisions.Count == 0 && rollouts is null)
         {
             answers.ForEach(send => send());
             return null;
@@ -90,6 +93,8 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         var snapshot = _eventsSinceSnapshot > eventsPerSnapshot ? tasks.ToSnapshot() : null;
         if (snapshot is not null) _eventsSinceSnapshot = 0;
         var (turns, ended) = (ToTurns(decisions), tasks.TakeEnded());
+        if (rollouts is not null) turns.Add(new Turn { Sequence = ++LastTurn, Rollouts = rollouts });
+        snapshot?.Rollouts = tasks.Versions.Rollouts.Save();
         unstored.Add(LastTurn, tasks.TakeSlept());
         unstored.Add(LastTurn, ended);
         UnstoredCosts.EndTurn(LastTurn);
@@ -172,6 +177,8 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             case ReportProgress report: return new ProgressRecorded { Attempt = report.Attempt, NextPart = tasks.Report(report) };
             case RenewLeases renewal: return new LeasesRenewed { Unwanted = { tasks.Renew(renewal) } };
             case FindTasks query: return Find(query);
+            case GetVersions: return tasks.ReportVersions();
+            case ChangeRollout change: return tasks.ChangeRollout(change);
             case StartTask start: return tasks.Start(start) ?? (IMessage)new TaskStarting();
             case SignalSent signal:
                 _isTimeToLook |= !signal.WakesNone;
@@ -251,7 +258,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         sendToAgent(new RunAttempt
         {
             AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = request, HasBudget = task.HasBudget,
-            Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory, IsFirstSend = isFirst,
+            Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory, IsFirstSend = isFirst, Route = task.Attempt!.Route,
         });
     }
 }

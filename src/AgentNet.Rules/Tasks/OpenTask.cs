@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Resources;
 using AgentNet.Tenants;
+using AgentNet.Versions;
 
 namespace AgentNet.Tasks;
 
@@ -34,6 +35,12 @@ public sealed class OpenTask(TaskInfo info)
 
     /// <summary>The name of the workers that must continue the task, since others would not understand what is remembered. Null for any agent.</summary>
     internal string? Worker => Info.Memory?.Worker;
+
+    /// <summary>The version of a program that has begun the task and keeps it. Null for any version.</summary>
+    internal ProgramVersion? KeptBy => ProgramVersion.Keeping(Info);
+
+    /// <summary>What <see cref="KeptBy"/> was when the task joined its waiting line. It leaves the line only after its assignment has changed that.</summary>
+    internal ProgramVersion? VersionOfLine { get; set; }
 
     /// <summary>Why and when there was no room for its last sub-task. It is not stored: the task submits that sub-task again.</summary>
     internal (string Message, long At)? Refusal { get; set; }

@@ -54,6 +54,9 @@ public sealed class TaskOptions
     /// <summary>What happens when the code of a task would repeat finished work or lose a result. See docs/durable-code.md.</summary>
     public ChangedCalls ChangedCalls { get; set; }
 
+    /// <summary>The capabilities whose tasks stay on the version of the program that began them. See docs/versions.md.</summary>
+    public string[] KeepVersion { get; set; } = [];
+
     /// <summary>Whether a task sleeps while it waits for the answer of a person. Its method then runs again after the answer.</summary>
     public bool SleepOnQuestions { get; set; }
 

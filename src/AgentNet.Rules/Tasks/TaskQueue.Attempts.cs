@@ -60,6 +60,7 @@ public sealed partial class TaskQueue
         var isCompleted = result.Outcome == TaskState.Completed;
         if (!result.Permanent) _agents.CountResult(task, isCompleted, Now);
         else if (result.Problem is { } problem) problem.Permanent = true;
+        if (result.Route is { Rollout: not 0 } route && task.Info.Failures == 0) Versions.Rollouts.Count(task, route, hasFailed: !isCompleted);
         if (isCompleted) End(task, TaskState.Completed, problem: null, result.Output);
         else Fail(task, result.Outcome, result.Problem, result.Permanent);
         ServeAgent(attempt.AgentId);
@@ -78,7 +79,8 @@ public sealed partial class TaskQueue
         var hasEnded = rejected.IsStopped || rejected.HasCrashed;
         if (Find(rejected.Attempt) is not { Attempt: { } attempt } task || (task.TellAgainAt is null && !hasEnded)) return;
 
-        if (!hasEnded) _agents.AgentIsSilent(attempt.AgentId, Now);
+        if (rejected.LackingVersion != "") Versions.NoteLack(task, rejected.LackingVersion);
+        else if (!hasEnded) _agents.AgentIsSilent(attempt.AgentId, Now);
         GiveBack(task, rejected.Problem, rejected.HasCrashed);
         ServeAgent(attempt.AgentId);
     }
@@ -318,7 +320,7 @@ public sealed partial class TaskQueue
         var taken = task.IsSuspect
             ? _running.Where(other => other is { IsSuspect: true, SubTasks.Count: 0 }).Select(other => other.Attempt!.Node).ToHashSet()
             : null;
-        if (_agents.Choose(task, taken, freed) is not { } assigned) return false;
+        if (_agents.Choose(task, taken, freed) is not { } assigned || !Versions.TryRoute(task, assigned, taken)) return false;
 
         var token = new Token { Epoch = _epoch, Number = _lastAttempt + 1 };
         assigned.Number = task.Info.AttemptCount + 1;

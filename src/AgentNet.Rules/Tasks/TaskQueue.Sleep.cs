@@ -107,6 +107,7 @@ public sealed partial class TaskQueue
         _open.Remove(task.Id);
         _limits.CountOpen(task, -1);
         _limits.CountStoredSleepers(task.Tenant, 1);
+        _byVersion.CountStoredSleeper(info, 1);
         _justSlept.Add(info);
         RememberEnded(EndedTask.Of(info));
     }
@@ -118,6 +119,7 @@ public sealed partial class TaskQueue
             // The event is written while the task changes.
             var task = new OpenTask(stored.Clone());
             _limits.CountStoredSleepers(task.Tenant, -1);
+            _byVersion.CountStoredSleeper(stored, -1);
             Open(task);
         }
 

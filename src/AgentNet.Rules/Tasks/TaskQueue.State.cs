@@ -52,6 +52,7 @@ public sealed partial class TaskQueue
         StoredSleepers = { _limits.StoredSleepers },
         Totals = _statistics.Totals.Clone(),
         LastEventAt = _lastEventAt,
+        VersionCounts = _byVersion.Save(),
         Reservations = Costs.ToSnapshot().ToByteString(),
     };
 
@@ -59,6 +60,7 @@ public sealed partial class TaskQueue
     {
         (_epoch, _lastNumber, _lastEventAt) = (snapshot.Epoch, snapshot.LastNumber, snapshot.LastEventAt);
         _statistics.Totals = snapshot.Totals.Clone();
+        _byVersion.Restore(snapshot.VersionCounts);
         Costs.Restore(Reservations.Parser.ParseFrom(snapshot.Reservations));
         foreach (var info in snapshot.OpenTasks) Open(new OpenTask(info));
         foreach (var ended in snapshot.EndedTasks) RememberEnded(ended);
@@ -161,7 +163,7 @@ public sealed partial class TaskQueue
         var attempt = new Attempt
         {
             Token = happened.Token, AgentId = assigned.AgentId, Node = assigned.Node, AssignedAt = happened.At, Choice = assigned.Choice,
-            WaitedBefore = info.WaitedForPersonUntil(happened.At), Host = assigned.Host, Version = assigned.Version,
+            WaitedBefore = info.WaitedForPersonUntil(happened.At), Host = assigned.Host, Version = assigned.Version, Route = assigned.Route,
         };
         if (info.Attempts.Count == AttemptsToRemember) info.Attempts.RemoveAt(1);
 
@@ -194,6 +196,7 @@ public sealed partial class TaskQueue
         if (ended.Declined) info.DeclinedBy.Add(info.Attempts[^1].AgentId);
         else if (ended.Outcome != TaskState.Pending) info.Failures++;
         if (ended.Crashed) info.Crashes++;
+        if (!ended.Declined) _byVersion.Count(info, info.Attempts[^1]);
     }
 
     private void Close(OpenTask task, TaskEvent happened)
@@ -220,6 +223,7 @@ public sealed partial class TaskQueue
                 if (IsOpen(dependant) && --dependant.OpenDependencies == 0) dependant.Info.State = TaskState.Pending;
 
         _statistics.CountEnded(info, attempt);
+        if (attempt is not null) _byVersion.Count(info, attempt);
         _justEnded.Add(info);
         RememberEnded(EndedTask.Of(info));
     }

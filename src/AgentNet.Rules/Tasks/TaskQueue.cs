@@ -135,7 +135,7 @@ public sealed partial class TaskQueue(
     {
         null => null,
         { Attempt: null, OpenDependencies: 0, IsQuestion: false } task when task.Info.RetryAt <= Now =>
-            _agents.ExplainRequirements(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task),
+            ExplainVersion(task) ?? _agents.ExplainRequirements(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task),
         var task => ExplainRefusal(task),
     };
 
@@ -150,6 +150,7 @@ public sealed partial class TaskQueue(
         statistics.Epoch = _epoch;
         statistics.MaxOpen = options.MaxOpen;
         statistics.Sleeping = SleeperCount;
+        statistics.Versions = SummarizeVersions();
         statistics.DrainedNodes.Add(_agents.DrainedNodes);
         statistics.Resources.Add(_agents.Resources.Summarize());
         return statistics;

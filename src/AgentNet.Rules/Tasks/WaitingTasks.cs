@@ -1,5 +1,6 @@
 using AgentNet.Resources;
 using AgentNet.Tenants;
+using AgentNet.Versions;
 
 namespace AgentNet.Tasks;
 
@@ -27,14 +28,15 @@ public sealed class WaitingTasks
 
     public void Add(OpenTask task)
     {
-        var (lines, key) = LineOf(task);
+        task.VersionOfLine = task.KeptBy;
+        var (lines, key) = LineOf(task, task.VersionOfLine);
         if (!lines.TryGetValue(key, out var line)) lines.Add(key, line = new(_limits));
         if (line.Add(task)) Count++;
     }
 
     public void Remove(OpenTask task)
     {
-        var (lines, key) = LineOf(task);
+        var (lines, key) = LineOf(task, task.VersionOfLine);
         if (!lines.TryGetValue(key, out var line) || !line.Remove(task)) return;
 
         Count--;
@@ -45,7 +47,7 @@ public sealed class WaitingTasks
     /// <summary>Whether tasks with the same requirements already wait for an agent. They come first, unless they only wait for the limits of their tenants.</summary>
     public bool HasLineFor(OpenTask task)
     {
-        var (lines, key) = LineOf(task);
+        var (lines, key) = LineOf(task, task.KeptBy);
         return lines.TryGetValue(key, out var line) && line.FindNext() is not null;
     }
 
@@ -111,7 +113,7 @@ public sealed class WaitingTasks
 
     private IEnumerable<WaitingLine> AllLines => _poolLines.Values.Concat(_conversationLines.Values);
 
-    private (Dictionary<LineKey, WaitingLine> Lines, LineKey Key) LineOf(OpenTask task)
+    private (Dictionary<LineKey, WaitingLine> Lines, LineKey Key) LineOf(OpenTask task, ProgramVersion? keptBy)
     {
         var request = task.Request;
 
@@ -125,7 +127,8 @@ public sealed class WaitingTasks
             request.VersionRange,
             task.IsSuspect,
             task.Info.DeclinedBy.Count == 0 ? "" : task.Id,
-            task.Needs.Count == 0 ? "" : KeyOfNeeds(task)));
+            task.Needs.Count == 0 ? "" : KeyOfNeeds(task),
+            keptBy));
     }
 
     // Sub-tasks can use what their ancestors have reserved, so they may start while others wait for the same resource.
@@ -133,5 +136,6 @@ public sealed class WaitingTasks
         $"{string.Join(',', task.Needs)} {(task.Ancestors.Any(ancestor => ancestor.Needs.Count > 0) ? task.Request.ParentId : "")}";
 
     private readonly record struct LineKey(
-        string Agent, string Capability = "", string Tags = "", string VersionRange = "", bool IsSuspect = false, string Declined = "", string Needs = "");
+        string Agent, string Capability = "", string Tags = "", string VersionRange = "", bool IsSuspect = false, string Declined = "", string Needs = "",
+        ProgramVersion? KeptBy = null);
 }

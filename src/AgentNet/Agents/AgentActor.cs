@@ -2,6 +2,7 @@ using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Registry;
+using AgentNet.Running;
 using AgentNet.Steps;
 using AgentNet.Storage;
 using Akka.DependencyInjection;
@@ -131,12 +132,14 @@ public sealed class AgentActor : ReceivePersistentActor
     {
         ConversationTurn[] history = [.. _state.History];
         var starts = runs.Where(Accept).Select(run => new Attempts.Start(run, history)).ToList();
+        foreach (var routed in starts.Where(start => start.Run.Route is not null)) HandOvers.Send(Context.System, routed.Run, history);
+        starts.RemoveAll(start => start.Run.Route is not null);
         if (starts.Count > 0) _attempts.Forward(starts);
     }
 
     private bool Accept(RunAttempt run)
     {
-        if (_agent is null)
+        if (_agent is null && run.Route is null)
         {
             // In the middle of an update, the coordinator knows this agent from another version.
             Reject(run, "unknown-agent", $"This build has no agent {AgentId.PoolOf(_id)}.");
@@ -146,7 +149,7 @@ public sealed class AgentActor : ReceivePersistentActor
         {
             Reject(run, "agent-inactive", $"{_id} takes no work: {_state.Status.Reason}");
         }
-        else if (run.Node != "" && run.Node != NodeId.Of(Cluster.Get(Context.System).SelfUniqueAddress))
+        else if (run.Route is null && run.Node != "" && run.Node != NodeId.Of(Cluster.Get(Context.System).SelfUniqueAddress))
         {
             Reject(run, "agent-moved", $"{_id} has moved to a node where nothing is reserved for the task.");
         }

@@ -83,6 +83,9 @@ public sealed class AgentDefinition
 
     public string DescriptorHash { get; }
 
+    /// <summary>The instructions of its model, if they are known at the start.</summary>
+    internal string? Instructions { get; private init; }
+
     /// <summary>The largest amounts that any of its capabilities needs.</summary>
     internal IReadOnlyList<ResourceAmount> Needs => field ??= ResourceAmount.Largest(_capabilities.Values.SelectMany(capability => capability.Needs));
 
@@ -137,12 +140,16 @@ public sealed class AgentDefinition
         Of(identity, description, method, createAgent, files: null);
 
     internal static AgentDefinition Of(
-        AgentAttribute identity, string description, MethodInfo method, Func<IServiceProvider, object> createAgent, FileLimits? files) => new(
+        AgentAttribute identity, string description, MethodInfo method, Func<IServiceProvider, object> createAgent, FileLimits? files,
+        string? instructions = null) => new(
         identity.Name,
         identity,
         method.DeclaringType!.Name,
         [new CapabilityMethod(identity.Name, description, method, typeof(TaskContext), createAgent) { Files = files }],
-        []);
+        [])
+        {
+            Instructions = instructions,
+        };
 
     public CapabilityMethod? Find(string capability) => _capabilities.GetValueOrDefault(capability);
 

@@ -16,7 +16,7 @@ internal static class DiagnosisRules
     private static readonly Func<NetworkHealth, IEnumerable<Finding>>[] Checks =
     [
         CheckCoordinator, CheckNodes, CheckReplicas, CheckQueues, CheckHeld, CheckFailures, CheckWarnings,
-        CheckSchedules, CheckAgents, CheckVersions, CheckSealKeys,
+        CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find, CheckSealKeys,
     ];
 
     /// <summary>Returns the worst findings first.</summary>

@@ -59,11 +59,13 @@ public sealed class AgentRunner(
     /// <summary>The version of the program, which each attempt records.</summary>
     internal string Version => options.Version;
 
+    internal bool Offers(RunAttempt run) => catalog.Find(run.AgentId)?.Find(run.Task.Capability) is not null;
+
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
     {
         using var tenant = Tenant.UseFor(run.Task);
-        var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now(), Version = Version };
+        var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now(), Version = Version, Route = run.Route };
         var timeout = run.Task.Timeout > 0 ? TimeSpan.FromMilliseconds(run.Task.Timeout) : options.Tasks.Timeout;
         using var time = new AttemptTimeout(run.Task.Id, timeout, tasks, clock, cancellationToken);
         TaskHistory? taskHistory = null;
@@ -191,6 +193,8 @@ public sealed class AgentRunner(
         {
             TaskId = run.Task.Id,
             Capability = run.Task.Capability,
+            Version = Version,
+            Rollout = run.Route?.Rollout ?? 0,
             Input = await _payloads.SaveMemoryAsync(run.AgentId, input, cancellationToken),
             Output = await _payloads.SaveMemoryAsync(run.AgentId, output, cancellationToken),
         };

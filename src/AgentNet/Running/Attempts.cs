@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Running;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Wire;
@@ -24,6 +25,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     private readonly Gatherer<Ended> _ended;
     private readonly List<AttemptResult> _results = [];
     private readonly List<IActorRef> _waitingForEnd = [];
+    private readonly HandOvers _handOvers = new();
 
     public Attempts(AgentRunner runner, PayloadStore payloads, IRequiredActor<Coordinator> coordinator, StoreFormat format)
     {
@@ -33,6 +35,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
 
         Receive<Start>(start => StartAll([start]));
         Receive<List<Start>>(StartAll);
+        Receive<HandOverAttempt>(TakeOver);
         Receive<Progressed>(progressed =>
         {
             progressed.Progress.Shorten();
@@ -90,6 +93,23 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     {
         foreach (var start in starts) StartAttempt(start);
         SendResults();
+    }
+
+    private void TakeOver(HandOverAttempt part)
+    {
+        if (_handOvers.Receive(part) is not { } history) return;
+
+        var run = part.Run;
+        if (!_runner.Offers(run))
+        {
+            var problem = new Problem(VersionRoute.NotInVersion, $"In version {_runner.Version}, the agent does not offer '{run.Task.Capability}'.");
+            _coordinator.Tell(new AttemptRejected { Attempt = run.Attempt, Problem = problem, LackingVersion = run.Route.Version });
+            return;
+        }
+
+        // The agent has chosen between two versions. The coordinator must know which one before the first sub-task arrives.
+        if (run.Route.OtherVersion != "") _coordinator.Tell(new RenewLeases { Node = _node, Version = _runner.Version, Attempts = { run.Attempt } });
+        StartAll([new Start(run, history)]);
     }
 
     private void StartAttempt(Start start)
@@ -193,6 +213,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         }
 
         SendResults();
+        _handOvers.ForgetIncomplete();
         if (renewal.Attempts.Count > 0 || renewal.Leaving) _coordinator.Tell(renewal);
     }
 

@@ -113,6 +113,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         Command<CheckAttempts>(_ =>
         {
             Loop.Tasks.Agents.Resources.SeeNodes(_cluster.State.Members.ToDictionary(member => NodeId.Of(member.UniqueAddress), NodeId.ResourcesOf));
+            CheckVersions();
             Loop.CheckAttempts(NodeIds(_cluster.State.Members), NodeIds(_cluster.State.Unreachable));
             Loop.LookForSleepers();
             Write();
@@ -207,6 +208,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         }
 
         _log.Info("Taking over {0} open tasks at turn {1}.", Loop.Tasks.OpenTasks.Count, LastSequenceNr);
+        CheckVersions();
         _epochStarts.Add(LastSequenceNr + 1);
         Loop.Start(NodeId.Of(_cluster.SelfUniqueAddress), LastSequenceNr, _store.GetLastNumber(), _lastClock.GetDifference());
         Timers.StartPeriodicTimer("check", new CheckAttempts(), TimeSpan.Zero, TimeSpan.FromMilliseconds(500));

@@ -1,0 +1,10 @@
+namespace AgentNet.Versions;
+
+internal static class VersionHosting
+{
+    public static IServiceCollection AddVersions(this IServiceCollection services) => services
+        .AddSingleton<VersionClient>()
+        .AddSingleton<VersionStore>()
+        .AddSingleton<ChangedAgentsCheck>()
+        .AddAkkaSetup((_, provider) => provider.GetRequiredService<ChangedAgentsCheck>().RunAsync().GetAwaiter().GetResult());
+}

@@ -1,0 +1,24 @@
+using AgentNet.Messages;
+
+namespace AgentNet.Versions;
+
+/// <summary>The versions of all programs.</summary>
+/// <param name="Capabilities">Statistics by version. The answer to a change has none.</param>
+internal sealed record VersionList(IReadOnlyList<VersionInfo> Versions, IReadOnlyList<VersionFigures> Capabilities)
+{
+    public static VersionList Of(VersionReport report) => new([.. report.Versions.Select(VersionInfo.Of)], [.. report.Work.Select(VersionFigures.Of)]);
+}
+
+/// <summary>The tasks of a capability that have ended on one version of a program or worker.</summary>
+/// <param name="Retried">The attempts that failed on this version, and were repeated.</param>
+/// <param name="MeanTime">The time of the last attempt of a task, in milliseconds. Null until a task has ended, like the other means.</param>
+/// <param name="MeanTokens">The tokens of a task and its sub-tasks.</param>
+internal sealed record VersionFigures(
+    string Capability, string Version, long Completed, long Failed, long Retried, double? MeanTime, double? MeanTokens, double? MeanCost)
+{
+    public static VersionFigures Of(VersionWork work)
+    {
+        double? tasks = work.Completed + work.Failed is > 0 and var ended ? ended : null;
+        return new(work.Capability, work.Version, work.Completed, work.Failed, work.Retried, work.RunTime / tasks, work.Tokens / tasks, work.Cost / tasks);
+    }
+}
