@@ -6,5 +6,6 @@ internal static class VersionHosting
         .AddSingleton<VersionClient>()
         .AddSingleton<VersionStore>()
         .AddSingleton<ChangedAgentsCheck>()
+        .AddLeaderJob<ScoreWatcher>()
         .AddAkkaSetup((_, provider) => provider.GetRequiredService<ChangedAgentsCheck>().RunAsync().GetAwaiter().GetResult());
 }

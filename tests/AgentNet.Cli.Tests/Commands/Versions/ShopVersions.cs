@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Scores;
 using AgentNet.Tasks;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -12,6 +13,8 @@ internal sealed class ShopVersions : IAsyncDisposable
     private readonly List<WebApplication> _nodes = [];
 
     public TaskClient Tasks => _nodes[0].Services.GetRequiredService<TaskClient>();
+
+    public ScoreClient Scores => _nodes[0].Services.GetRequiredService<ScoreClient>();
 
     public async Task StartAsync(string version, Action<AgentNetBuilder>? addAgents = null)
     {

@@ -65,6 +65,24 @@ public sealed class VersionsCommandTests
         (await shop.RunUntilAsync("versions", "sharing 10 %")).ShouldMatch(@"chat +1\.0\.0 +80 ");
     }
 
+    [Fact]
+    public async Task A_version_whose_answers_get_thumbs_down_is_withdrawn()
+    {
+        await using var shop = new ShopVersions();
+        await shop.StartAsync("1.0.0");
+        await shop.RunAsync("versions share shop 1.1.0 50");
+        await shop.StartAsync("1.1.0");
+        await shop.RunUntilAsync("cluster", "while an older version runs");
+
+        for (var number = 0; number < 120; number++)
+        {
+            var version = await shop.Tasks.CallAsync<string>("greet", "", new TaskCallOptions { Id = $"greet-{number}" });
+            await shop.Scores.VoteAsync($"greet-{number}", isUp: version == "1.0.0");
+        }
+
+        (await shop.RunUntilAsync("cluster", "is withdrawn")).ShouldMatch(@"'greet' has a mean 'vote' of 0\.00 in \d+ tasks, and on 1\.0\.0 of 1\.00 in");
+    }
+
     private static async Task OrderAsync(ShopVersions shop, string id)
     {
         await shop.Tasks.SubmitAsync(new TaskRequest { Id = id, Capability = "order", Input = Payload.FromObject(id) });
