@@ -16,6 +16,7 @@ internal sealed class ApplicationStart(MappedRoutes mapped, AgentNetOptions node
 
         // Without the node's probes, the health of the application is its own.
         if (!mapped.Parts.HasFlag(AgentNetRoutes.Health) && node.ManagementPort is null) NodeChecks.RemoveFrom(health.Value);
+        if (!mapped.Parts.HasFlag(AgentNetRoutes.Api)) NodeFile.KeepWhileRunning(app.ApplicationServices, mapped);
         if (mapped.Group is null) return;
 
         var services = app.ApplicationServices;

@@ -110,7 +110,7 @@ public static class GatewayHosting
         if (parts.HasFlag(AgentNetRoutes.Api))
         {
             MapApi(new ApiRoutes(limited).MapGroup("/v1").AddEndpointFilter<ProblemFilter>());
-            NodeFile.KeepWhileRunning(app, mapped.Prefix);
+            NodeFile.KeepWhileRunning(app.Services, mapped);
         }
 
         var open = limited.MapGroup("").ForTenants();

@@ -1,4 +1,6 @@
 using AgentNet.Joining;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
 
 namespace AgentNet.Gateway;
 
@@ -10,24 +12,27 @@ public sealed record NodeFile(string Name, Uri Url, int ProcessId)
     public static IReadOnlyList<NodeFile> FindRunning(string dataFolder) =>
         [.. LocalNode.FindOn(dataFolder).Select(node => new NodeFile(node.Name, node.Url, node.ProcessId))];
 
-    internal static void KeepWhileRunning(WebApplication app, string prefix)
+    internal static void KeepWhileRunning(IServiceProvider services, MappedRoutes mapped)
     {
         IReadOnlyList<IDisposable> files = [];
-        app.Lifetime.ApplicationStarted.Register(() => files = Announce(app.Services.GetRequiredService<AgentNetOptions>(), app.Urls, prefix));
-        app.Lifetime.ApplicationStopping.Register(() =>
+        var lifetime = services.GetRequiredService<IHostApplicationLifetime>();
+        lifetime.ApplicationStarted.Register(() => files = Announce(services, mapped));
+        lifetime.ApplicationStopping.Register(() =>
         {
             foreach (var file in files) file.Dispose();
         });
     }
 
-    private static IReadOnlyList<IDisposable> Announce(AgentNetOptions options, ICollection<string> addresses, string prefix)
+    private static IReadOnlyList<IDisposable> Announce(IServiceProvider services, MappedRoutes mapped)
     {
         // There is no address if a test calls the application without a server.
-        if (addresses.FirstOrDefault() is not { } address) return [];
+        if (services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault() is not { } address) return [];
 
         var binding = BindingAddress.Parse(address);
         var host = binding.Host is "*" or "+" or "0.0.0.0" or "[::]" ? "localhost" : binding.Host;
-        var url = new Uri($"{binding.Scheme}://{host}:{binding.Port}{prefix}{(prefix == "" ? "" : "/")}");
-        return new LocalNode(options.Name, url, Environment.ProcessId).Announce(options.DataFolder);
+        var url = new Uri($"{binding.Scheme}://{host}:{binding.Port}{mapped.Prefix}{(mapped.Prefix == "" ? "" : "/")}");
+        var options = services.GetRequiredService<AgentNetOptions>();
+        var node = new LocalNode(options.Name, url, Environment.ProcessId);
+        return mapped.Parts.HasFlag(AgentNetRoutes.Api) ? node.Announce(options.DataFolder) : node.AnnounceWithoutApi(options.DataFolder);
     }
 }

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using AgentNet.Cli.Output;
 using AgentNet.Client;
 using AgentNet.Gateway;
+using AgentNet.Joining;
 using AgentNet.Security;
 
 namespace AgentNet.Cli.Client;
@@ -15,7 +16,8 @@ internal sealed class CommandNodes(AgentNetHttpClientOptions options, string dat
     /// <summary>Ignores fields that this program does not know, since the node may be newer.</summary>
     private static readonly JsonSerializerOptions Json = new(GatewayJson.Options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip };
 
-    public override string ExplainOtherServer => "Name your node with --url.";
+    public override string ExplainOtherServer => (named is null ? LocalNode.ExplainMissingApi(dataFolder) : null)
+        ?? $"Name your node with --url, with the prefix of its MapAgentNet. If there is none: {LocalNode.MapApiAdvice}";
 
     public override string ExplainTrust => "name the authority with --ca FILE or in AGENTNET_CA.";
 
@@ -43,6 +45,7 @@ internal sealed class CommandNodes(AgentNetHttpClientOptions options, string dat
     public override string ExplainSilence(string? failure) =>
         named is not null ? $"No node answers at {string.Join(" or ", named.Select(node => node.OriginalString))} ({failure}). Start it there, or name another one with --url."
         : FindRunning().Any() ? $"No node on {dataFolder} answers: {failure}"
+        : LocalNode.ExplainMissingApi(dataFolder) is { } reason ? reason
         : otherwise is null ? $"No node runs on {dataFolder}. Start one with: agentnet dev --data {Shell.QuotePath(dataFolder)}"
         : $"No node runs on {dataFolder}, and none answers at {otherwise.OriginalString}. Start one with: agentnet dev";
 

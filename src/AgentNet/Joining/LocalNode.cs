@@ -4,6 +4,14 @@ namespace AgentNet.Joining;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LocalNode(string Name, Uri Url, int ProcessId)
 {
+    /// <summary>What a program must do, so that commands and other nodes reach it.</summary>
+    internal const string MapApiAdvice = "Add app.MapAgentNet(\"/agents\", AgentNetRoutes.Api) to the program: MapAgentChat alone serves only the chat.";
+
+    private const string WithApi = "json";
+
+    // Earlier versions do not read these files.
+    private const string WithoutApi = "no-api";
+
     private static string UserFolder => Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify), "agentnet");
 
     /// <summary>Finds the running nodes that use a data folder, in the order of their names.</summary>
@@ -12,15 +20,38 @@ public sealed record LocalNode(string Name, Uri Url, int ProcessId)
     /// <summary>Finds the node that this user has started last, with any data folder.</summary>
     public static LocalNode? FindNewest() => FilesIn(UserFolder).OrderByDescending(File.GetCreationTimeUtc).Where(IsHeld).Select(Read).OfType<LocalNode>().FirstOrDefault();
 
+    /// <summary>Explains that a program runs but cannot be reached. Returns null if there is no such program.</summary>
+    /// <param name="dataFolder">Null for any folder.</param>
+    internal static string? ExplainMissingApi(string? dataFolder = null) =>
+        FilesIn(dataFolder ?? UserFolder, WithoutApi).Where(IsHeld).Select(Read).OfType<LocalNode>().FirstOrDefault() is { } node
+            ? $"The program at {node.Url} runs {(dataFolder is null ? "on this machine" : $"on {dataFolder}")}, but does not map the API. {MapApiAdvice}"
+            : null;
+
     /// <summary>Lets other programs find the node until the files are disposed or the process dies.</summary>
-    public IReadOnlyList<IDisposable> Announce(string dataFolder)
+    public IReadOnlyList<IDisposable> Announce(string dataFolder) => Announce(dataFolder, WithApi);
+
+    /// <summary>Lets other programs explain why they cannot reach the node.</summary>
+    internal IReadOnlyList<IDisposable> AnnounceWithoutApi(string dataFolder)
     {
-        var inDataFolder = Hold(dataFolder, Name);
+        try
+        {
+            return Directory.Exists(dataFolder) ? Announce(dataFolder, WithoutApi) : [];
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // A node whose store is on a server may run without a folder that it can write to.
+            return [];
+        }
+    }
+
+    private IReadOnlyList<IDisposable> Announce(string dataFolder, string extension)
+    {
+        var inDataFolder = Hold(dataFolder, $"{Name}.{extension}");
         try
         {
             // A node that was killed leaves its file behind.
-            foreach (var left in FilesIn(UserFolder).Where(file => !IsHeld(file))) File.Delete(left);
-            return [inDataFolder, Hold(UserFolder, $"{ProcessId}-{Name}")];
+            foreach (var left in FilesIn(UserFolder, extension).Where(file => !IsHeld(file))) File.Delete(left);
+            return [inDataFolder, Hold(UserFolder, $"{ProcessId}-{Name}.{extension}")];
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
@@ -32,13 +63,14 @@ public sealed record LocalNode(string Name, Uri Url, int ProcessId)
     private FileStream Hold(string folder, string name)
     {
         // An open file shows that the node is running. Its process id does not: after a crash, another process may have it.
-        var path = Path.Combine(Directory.CreateDirectory(FolderIn(folder)).FullName, $"{name}.json");
+        var path = Path.Combine(Directory.CreateDirectory(FolderIn(folder)).FullName, name);
         var file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.Read, bufferSize: 0, FileOptions.DeleteOnClose);
         JsonSerializer.Serialize(file, this, JsonSerializerOptions.Web);
         return file;
     }
 
-    private static string[] FilesIn(string folder) => Directory.Exists(FolderIn(folder)) ? Directory.GetFiles(FolderIn(folder), "*.json") : [];
+    private static string[] FilesIn(string folder, string extension = WithApi) =>
+        Directory.Exists(FolderIn(folder)) ? Directory.GetFiles(FolderIn(folder), $"*.{extension}") : [];
 
     private static string FolderIn(string folder) => Path.Combine(folder, "nodes");
 

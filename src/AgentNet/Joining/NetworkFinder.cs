@@ -17,7 +17,11 @@ internal sealed class NetworkFinder(AgentNetOptions options, Database database, 
         for (var clock = Stopwatch.StartNew(); !storeLock.TryTake(formsNetwork: true); Thread.Sleep(LookAgainAfter))
         {
             if (!database.IsPostgres && LocalNode.FindOn(options.DataFolder) is [var node, ..]) return node.Url;
-            if (database.IsPostgres || clock.Elapsed > TimeToStartOrStop) storeLock.Take(formsNetwork: true);
+            if (!database.IsPostgres && clock.Elapsed <= TimeToStartOrStop) continue;
+            if (!database.IsPostgres && LocalNode.ExplainMissingApi(options.DataFolder) is { } reason)
+                throw new AgentNetException("store-in-use", $"This node cannot join the network that uses its store. {reason}");
+
+            storeLock.Take(formsNetwork: true);
         }
 
         return null;

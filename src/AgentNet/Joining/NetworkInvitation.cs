@@ -25,7 +25,10 @@ public sealed record NetworkInvitation(
     public static async Task<NetworkInvitation> AcceptAsync(AgentNetOptions options, AgentCatalog catalog, X509ChainPolicy? trust)
     {
         if (options.Join!.OriginalString == AgentNetOptions.LocalNetwork)
-            options.Join = LocalNode.FindNewest()?.Url ?? throw new AgentNetException("join-failed", "No node of yours runs on this machine. Start one, or leave AgentNet:Join out.");
+        {
+            options.Join = LocalNode.FindNewest()?.Url ?? throw new AgentNetException(
+                "join-failed", LocalNode.ExplainMissingApi() ?? "No node of yours runs on this machine. Start one, or leave AgentNet:Join out.");
+        }
 
         var invitation = await AskAsync(options, trust);
         for (var clock = Stopwatch.StartNew(); invitation.MayLackAgents(options, catalog) && clock.Elapsed < TimeToRegister; invitation = await AskAsync(options, trust))
@@ -92,7 +95,15 @@ public sealed record NetworkInvitation(
         {
             throw new AgentNetException("join-failed", $"The node at {options.Join} requires one of its API keys. Set AgentNet:JoinKey to it.", refused);
         }
-        catch (Exception error) when (error is HttpRequestException or TaskCanceledException or System.Text.Json.JsonException)
+        catch (Exception other) when (other is HttpRequestException { StatusCode: HttpStatusCode.NotFound } or System.Text.Json.JsonException)
+        {
+            throw new AgentNetException(
+                "join-failed",
+                $"The server at {options.Join} does not serve the API of a node there. Correct AgentNet:Join, which needs the prefix of MapAgentNet. "
+                + $"If there is none: {LocalNode.MapApiAdvice}",
+                other);
+        }
+        catch (Exception error) when (error is HttpRequestException or TaskCanceledException)
         {
             throw new AgentNetException("join-failed", $"No node of a network answers at {options.Join}: {error.Message.TrimEnd('.')}. Start one there, or leave AgentNet:Join out.", error);
         }

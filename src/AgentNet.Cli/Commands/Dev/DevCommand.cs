@@ -61,7 +61,8 @@ internal static class DevCommand
     /// <summary>Waits for a program to join, which may be started after this command.</summary>
     private static async Task WaitForProgramAsync(CommandContext context)
     {
-        if (LocalNode.FindNewest() is null) context.Tell("No program of yours runs on this machine yet. Start it, and this node joins it. Ctrl+C ends.");
+        if (LocalNode.FindNewest() is null)
+            context.Tell($"{LocalNode.ExplainMissingApi() ?? "No program of yours runs on this machine yet."} Start it, and this node joins it. Ctrl+C ends.");
         while (LocalNode.FindNewest() is null) await Task.Delay(PollInterval, context.CancellationToken);
     }
 
