@@ -1,3 +1,4 @@
+using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Messaging;
@@ -39,6 +40,7 @@ public sealed class AgentActor : ReceivePersistentActor
     private bool _isHealthy = true;
     private AttemptId? _newest;
     private bool _isForgotten;
+    private long _forgottenSequenceNr;
 
     public AgentActor(
         string id,
@@ -98,6 +100,7 @@ public sealed class AgentActor : ReceivePersistentActor
             Sender.Tell(new ConversationForgotten { Turns = _state.History.Count });
             _state.Forget();
             _isForgotten = true;
+            _forgottenSequenceNr = LastSequenceNr;
         });
         Command<Leftovers>(found =>
         {
@@ -135,6 +138,10 @@ public sealed class AgentActor : ReceivePersistentActor
         foreach (var routed in starts.Where(start => start.Run.Route is not null)) HandOvers.Send(Context.System, routed.Run, history);
         starts.RemoveAll(start => start.Run.Route is not null);
         if (starts.Count > 0) _attempts.Forward(starts);
+
+        // Conversations are listed, forgotten and expired by their journals. A transcript exists even if its first answer waits or fails.
+        if (LastSequenceNr == _forgottenSequenceNr && AgentId.IsConversation(_id) && starts.Exists(start => ChatInput.Is(start.Run.Task.Input)))
+            Persist(_state.Status.Clone(), _ => { });
     }
 
     private bool Accept(RunAttempt run)

@@ -7,7 +7,7 @@ namespace AgentNet.Exchanges;
 /// <summary>Reads what was said in a conversation, on any node. See docs/conversations.md.</summary>
 public sealed class TranscriptClient
 {
-    private const int MaxLimit = 100;
+    internal const int MaxLimit = 100;
 
     private readonly ExchangeServices _exchanges;
 
@@ -21,16 +21,49 @@ public sealed class TranscriptClient
         if (limit is < 1 or > MaxLimit) throw new AgentNetException("invalid-request", $"A page cannot have {limit} exchanges. Ask for 1 to {MaxLimit}.");
         if (before < 0) throw new AgentNetException("invalid-request", $"{before} is not the position of an exchange. Use 0 for the newest page.");
 
-        var page = await _exchanges.Store.ReadBeforeAsync(OwnerOf(conversation), before == 0 ? long.MaxValue : before, limit, cancellationToken);
-        var tasks = await _exchanges.FindTasksAsync(page.Where(entries => !entries.Last().IsLast).Select(entries => entries.First()), cancellationToken);
-        return [.. page.Select(entries => Describe(
-            entries.Key, [.. entries], entries.Last().IsLast ? ExchangeState.Completed : ExchangeServices.StateOf(tasks.GetValueOrDefault(entries.Key))))];
+        return await ReadAsync(conversation, before, limit, cancellationToken);
     }
 
     /// <summary>Returns a file that a <see cref="HostedFileContent"/> in the transcript refers to.</summary>
     public async Task<DataContent> GetFileAsync(string conversation, string fileId, CancellationToken cancellationToken = default) =>
         await _exchanges.Files.FindAsync(OwnerOf(conversation), fileId, cancellationToken)
         ?? throw new AgentNetException("unknown-file", "The conversation has no such file. It may have been deleted.");
+
+    /// <summary>Returns a page, and the position before which the earlier one lies, if there is one.</summary>
+    internal async Task<(IReadOnlyList<Exchange> Exchanges, long? Earlier)> GetPageAsync(
+        string conversation, long before, int limit, CancellationToken cancellationToken)
+    {
+        var found = await ReadAsync(conversation, before, limit + 1, cancellationToken);
+        return found.Count > limit ? (found[1..], found[1].Position) : (found, null);
+    }
+
+    /// <summary>Finds an exchange by the id of its task, which may have expired.</summary>
+    internal async Task<Exchange?> FindAsync(string conversation, string taskId, CancellationToken cancellationToken)
+    {
+        // A task that a backend has submitted for a person keeps its id.
+        foreach (var id in ((string[])[Tenant.Current.Enter(taskId), TenantId.Add(Tenant.Current.Name, taskId)]).Distinct())
+        {
+            if (await _exchanges.Store.FindPositionAsync(OwnerOf(conversation), id, cancellationToken) is { } position)
+                return (await ReadAsync(conversation, position + 1, limit: 1, cancellationToken)).Find(exchange => exchange.TaskId == taskId);
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns a random value that differs from that of a deleted conversation with the same name.</summary>
+    internal Task<byte[]?> FindSaltAsync(string conversation, CancellationToken cancellationToken) =>
+        _exchanges.Store.FindSaltAsync(OwnerOf(conversation), cancellationToken);
+
+    internal Task<byte[]> AddSaltAsync(string conversation, CancellationToken cancellationToken) =>
+        _exchanges.Store.AddSaltAsync(OwnerOf(conversation), cancellationToken);
+
+    private async Task<List<Exchange>> ReadAsync(string conversation, long before, int limit, CancellationToken cancellationToken)
+    {
+        var page = await _exchanges.Store.ReadBeforeAsync(OwnerOf(conversation), before == 0 ? long.MaxValue : before, limit, cancellationToken);
+        var tasks = await _exchanges.FindTasksAsync(page.Where(entries => !entries.Last().IsLast).Select(entries => entries.First()), cancellationToken);
+        return [.. page.Select(entries => Describe(
+            entries.Key, [.. entries], entries.Last().IsLast ? ExchangeState.Completed : ExchangeServices.StateOf(tasks.GetValueOrDefault(entries.Key))))];
+    }
 
     private static string OwnerOf(string conversation) =>
         AgentId.IsConversation(conversation) && conversation is [not '@', .., not '@'] && !conversation.Contains('\0')

@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Text;
 using AgentNet.Definitions;
 using AgentNet.Storage;
+using AgentNet.Tasks;
 
 namespace AgentNet.Exchanges;
 
@@ -11,12 +13,32 @@ namespace AgentNet.Exchanges;
 internal sealed class TranscriptStore(Database database, PayloadStore payloads)
 {
     private const string Prefix = "exchange ";
+    private const string SaltName = $"{Prefix}salt";
 
     /// <summary>Whether a payload is a part of a transcript, which the memory of its agent does not refer to.</summary>
     public static bool Owns(string name) => name.StartsWith(Prefix, StringComparison.Ordinal) || MessageFiles.IsId(name);
 
-    public Task BeginAsync(string owner, long position, TranscriptEntry first, CancellationToken cancellationToken) =>
-        database.WriteAsync([payloads.NoteWrite(owner), Insert(owner, position, 0, first)], cancellationToken);
+    public Task BeginAsync(string owner, long position, TranscriptEntry first, CancellationToken cancellationToken) => database.WriteAsync(
+        [
+            payloads.NoteWrite(owner),
+            Insert(owner, position, 0, first),
+            payloads.Insert(owner, PositionNameOf(first.TaskId!), JsonSerializer.SerializeToUtf8Bytes(position)),
+        ],
+        cancellationToken);
+
+    /// <summary>Returns the position of an exchange by the stored id of its task, which may have expired.</summary>
+    public async Task<long?> FindPositionAsync(string owner, string taskId, CancellationToken cancellationToken) =>
+        await payloads.FindAsync(owner, PositionNameOf(taskId), cancellationToken) is { } found ? JsonSerializer.Deserialize<long>(found) : null;
+
+    public Task<byte[]?> FindSaltAsync(string owner, CancellationToken cancellationToken) => payloads.FindAsync(owner, SaltName, cancellationToken);
+
+    /// <summary>Stores a random value that is deleted with the conversation. Returns the one of the first writer.</summary>
+    public async Task<byte[]> AddSaltAsync(string owner, CancellationToken cancellationToken)
+    {
+        var salt = JsonSerializer.SerializeToUtf8Bytes(Guid.NewGuid());
+        await database.WriteAsync([payloads.NoteWrite(owner), payloads.Insert(owner, SaltName, salt)], cancellationToken);
+        return await FindSaltAsync(owner, cancellationToken) ?? salt;
+    }
 
     /// <summary>Does nothing if the conversation was forgotten meanwhile.</summary>
     public Task AddAsync(string owner, long position, int index, TranscriptEntry entry, CancellationToken cancellationToken) => database.WriteAsync(
@@ -49,6 +71,8 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
 
     // The digits have a fixed width, so that names sort alike in every collation.
     private static string NameOf(long position, int index) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{position:d19}.{index:d5}");
+
+    private static string PositionNameOf(string taskId) => $"{Prefix}of {TaskIds.Hash(Encoding.UTF8.GetBytes(taskId))}";
 
     private static ILookup<long, TranscriptEntry> Group(List<(long Position, TranscriptEntry Entry)> rows) =>
         rows.ToLookup(row => row.Position, row => row.Entry);
