@@ -135,6 +135,7 @@ public static class GatewayHosting
         api.MapBatches();
         api.MapWorkflows();
         api.MapAgents();
+        api.MapTranscripts();
         api.MapInbox();
         api.MapPeople();
         api.MapSchedules();

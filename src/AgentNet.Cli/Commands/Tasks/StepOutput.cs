@@ -67,7 +67,7 @@ internal static class StepOutput
         context.Out.WriteLine(SafeText.OfLine($"{title} ({string.Join(", ", facts.OfType<string>())})"));
 
     /// <summary>Indents all lines of a text, so that none can pass for a label or another step.</summary>
-    private static void PrintText(CommandContext context, string label, string text)
+    public static void PrintText(CommandContext context, string label, string text)
     {
         foreach (var (index, line) in text.ReplaceLineEndings("\n").Split('\n').Index())
             context.Out.WriteLine($"  {(index == 0 ? SafeText.OfLine(label) : ""),-(LabelWidth - 1)} {SafeText.Of(line)}".TrimEnd());

@@ -1,0 +1,58 @@
+using AgentNet.Exchanges;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Agents;
+
+/// <summary>A page of what was said in a conversation.</summary>
+/// <param name="NextPageToken">Leads to earlier exchanges, if there are any.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record TranscriptResource(IReadOnlyList<ExchangeResource> Exchanges, string? NextPageToken);
+
+/// <summary>A message with the finished parts of its answer.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record ExchangeResource(string TaskId, DateTimeOffset SentAt, ExchangeState State, IReadOnlyList<ExchangePartResource> Parts)
+{
+    internal static ExchangeResource Of(Exchange exchange)
+    {
+        var parts = exchange.Input.Concat(exchange.Answer)
+            .SelectMany(message => message.Contents, (message, content) => ExchangePartResource.Of(message.Role.Value, content));
+        return new ExchangeResource(exchange.TaskId, exchange.SentAt, exchange.State, [.. parts.OfType<ExchangePartResource>()]);
+    }
+}
+
+/// <summary>A part of a message.</summary>
+/// <param name="Role">The author: user, assistant, tool or system.</param>
+/// <param name="Type">One of text, reasoning, file, call and result.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record ExchangePartResource(string Role, string Type)
+{
+    /// <summary>The text or the reasoning, or the address of a file that is not stored.</summary>
+    public string? Text { get; init; }
+
+    /// <summary>The name of the tool or of the file.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The same in a call and its result.</summary>
+    public string? CallId { get; init; }
+
+    /// <summary>The arguments of a call, or its result.</summary>
+    public RawJson? Value { get; init; }
+
+    public string? FileId { get; init; }
+
+    public string? MediaType { get; init; }
+
+    internal static ExchangePartResource? Of(string role, AIContent content) => content switch
+    {
+        TextContent text => new(role, "text") { Text = text.Text },
+        TextReasoningContent reasoning => new(role, "reasoning") { Text = reasoning.Text },
+        HostedFileContent file => new(role, "file") { Name = file.Name, FileId = file.FileId, MediaType = file.MediaType },
+        UriContent link => new(role, "file") { Text = link.Uri.OriginalString, MediaType = link.MediaType },
+        FunctionCallContent call => new(role, "call") { Name = call.Name, CallId = call.CallId, Value = ToJson(call.Arguments) },
+        FunctionResultContent result => new(role, "result") { CallId = result.CallId, Value = ToJson(result.Result) },
+        _ => null,
+    };
+
+    private static RawJson ToJson(object? value) =>
+        new(JsonSerializer.SerializeToUtf8Bytes(JsonSerializer.SerializeToElement(value, AIJsonUtilities.DefaultOptions), GatewayJson.Options));
+}
