@@ -14,8 +14,7 @@ internal static class AgUiEndpoint
     public static IResult Resume(ChatThread thread, Exchange exchange)
     {
         var run = thread.Follow(exchange);
-        var message = JsonSerializer.SerializeToElement(AgUiMessages.InputOf(thread.Show(exchange).Message!), GatewayJson.Options);
-        return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, exchange.TaskId, [message]));
+        return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, exchange.TaskId, [InputOf(thread, exchange)]));
     }
 
     // The client parses the body of an error only if its type is exactly application/json.
@@ -31,15 +30,32 @@ internal static class AgUiEndpoint
         var history = body.Items("messages");
         var resume = body.Items("resume");
         var last = history.LastOrDefault(one => one.Text("role") == "user");
-        var isNew = history is [.., var final] && final.Text("role") == "user" && await thread.FindAsync(thread.ExchangeIdOf(final.Text("id"))) is null;
+        var isNew = history is [.., var final] && final.Text("role") == "user" && await thread.FindSentAsync(final.Text("id")) is null;
         var message = isNew ? Read(last, request.Options) : null;
+        await RestoreFilesAsync(thread, history);
 
         var run = await AnswerAsync(thread, resume, stopsIfCancelled: !isNew);
         if (message is not null) run = await thread.SendAsync(message);
         else if (run is null && body.Field("forwardedProps").Text("exchange") is { } named) run = thread.Continue(await thread.GetAsync(named));
         else if (run is null && last.ValueKind == JsonValueKind.Undefined) throw NewMessage.Missing();
-        run ??= thread.Continue(await thread.FindRepeatedAsync(last.Text("id"), TextOf(last)) ?? throw NewMessage.Missing());
+        run ??= thread.Continue(await thread.FindRepeatedAsync(last.Text("id"), last.AllText()) ?? throw NewMessage.Missing());
         return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, runId, history));
+    }
+
+    private static JsonElement InputOf(ChatThread thread, Exchange exchange) =>
+        JsonSerializer.SerializeToElement(AgUiMessages.InputOf(thread.Show(exchange).Message!), GatewayJson.Options);
+
+    /// <summary>A snapshot returns the history to the client. Messages whose files were skipped are taken from the transcript, with links.</summary>
+    private static async Task RestoreFilesAsync(ChatThread thread, List<JsonElement> history)
+    {
+        var missing = history.Index().Where(message => message.Item.Items("content").Exists(part => part.Field("source").Text("value") == ""))
+            .DistinctBy(message => message.Item.Text("id") ?? "").ToDictionary(message => message.Item.Text("id") ?? "", message => message.Index);
+        for (long? before = 0; before is not null && missing.Count > 0;)
+        {
+            (var page, before) = await thread.ReadPageAsync(before.Value, TranscriptClient.MaxLimit);
+            foreach (var exchange in page)
+                if (exchange.Input is [{ MessageId: { } id }] && missing.Remove(id, out var index)) history[index] = InputOf(thread, exchange);
+        }
     }
 
     /// <summary>Answers interrupts. The client must cancel them to send a new message, so they stay open in that case.</summary>
@@ -66,9 +82,6 @@ internal static class AgUiEndpoint
             : throw new AgentNetException(
                 "invalid-request", """An interrupt is 'cancelled', or 'resolved' with a payload such as { "approved": true } or { "answer": "..." }.""");
     }
-
-    private static string TextOf(JsonElement message) =>
-        message.Text("content") ?? string.Concat(message.Items("content").Where(part => part.Text("type") == "text").Select(part => part.Text("text")));
 
     private static ChatMessage Read(JsonElement message, AgentChatOptions options)
     {

@@ -18,14 +18,18 @@ public sealed class AgentChatOptions
     /// <summary>The maximum number of characters of a message.</summary>
     public int MaxTextLength { get; set; } = 32_000;
 
-    /// <summary>The maximum number of bytes of a request. Most clients send their whole history, with its files.</summary>
+    /// <summary>The maximum number of bytes of a request, without the files of earlier messages.</summary>
     public int MaxRequestSize { get; set; } = 30_000_000;
+
+    /// <summary>The number of bytes that a request may have beyond that, for the files of earlier messages. Most clients send these each time.</summary>
+    public int MaxHistorySize { get; set; } = 500_000_000;
 
     internal void Validate()
     {
         if (AiSdkVersion is not (6 or 7)) throw new ArgumentException($"AiSdkVersion is {AiSdkVersion}. Use 6 or 7.");
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxTextLength);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxRequestSize);
+        ArgumentOutOfRangeException.ThrowIfNegative(MaxHistorySize);
         if (Budget is { } budget && (budget.Tokens < 0 || budget.Cost < 0 || budget.Depth < 0 || budget.Time < TimeSpan.Zero))
             throw new ArgumentException("A part of Budget is negative. Leave out limits that you do not need.");
     }

@@ -3,11 +3,12 @@ using AgentNet.Exchanges;
 namespace AgentNet.Gateway.Chats;
 
 /// <summary>Writes the UI message stream of Vercel's AI SDK.</summary>
-/// <param name="decisions">Whether the person has approved each of the calls that this request answers.</param>
+/// <param name="decisions">Whether the person has approved each of the calls that this request answers, or that were denied before.</param>
 internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDictionary<string, bool> decisions) : IAnswerEncoder
 {
     private const string Done = "[DONE]";
 
+    private readonly HashSet<string> _shownCalls = [.. decisions.Keys];
     private string? _openKind;
     private int _parts;
 
@@ -67,10 +68,10 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         ExchangeUpdate.ReasoningAdded added => Add("reasoning", added.Text),
         ExchangeUpdate.TextAdded added => Add("text", added.Text),
         ExchangeUpdate.FileAdded => [.. Close(), AiSdkMessages.PartOf(view.Step.Files[^1])],
-        ExchangeUpdate.ToolCalled => [.. Close(), Input(view.Step.Calls[^1])],
+        ExchangeUpdate.ToolCalled => [.. Close(), .. Show(AiSdkMessages.BegunCallsOf(view.Step))],
         ExchangeUpdate.StepFinished => [.. Close(), new { type = "finish-step" }],
-        ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call && !IsDenied(call) =>
-            [new { type = "tool-output-available", toolCallId = call.Id, output = call.Result, dynamic = true, providerExecuted = true }],
+        ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call =>
+            [.. Output(call), .. Show(AiSdkMessages.BegunCallsOf(view.Step))],
         ExchangeUpdate.Paused => [.. Close(), .. Questions(), .. Finish("other")],
         ExchangeUpdate.Ended { State: ExchangeState.Stopped } => [.. Close(), .. LostCalls(), new { type = "abort" }, .. Finish("other")],
         ExchangeUpdate.Ended => [.. Close(), .. Finish("stop")],
@@ -78,6 +79,11 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
     };
 
     private bool IsDenied(CallView call) => decisions.TryGetValue(call.Id, out var isApproved) && !isApproved;
+
+    private object[] Show(IEnumerable<CallView> calls) => [.. calls.Where(call => _shownCalls.Add(call.Id)).Select(Input)];
+
+    private object[] Output(CallView call) => IsDenied(call) ? [] :
+        [.. Show([call]), new { type = "tool-output-available", toolCallId = call.Id, output = call.Result, dynamic = true, providerExecuted = true }];
 
     private object[] Add(string kind, string delta)
     {
@@ -100,8 +106,8 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         ? new { type = "tool-approval-request", approvalId = question.Id, toolCallId = question.CallId, reason = question.Text }
         : AiSdkMessages.PartOf(question));
 
-    private IEnumerable<object> LostCalls() => Calls.Where(call => call.Result is null && !IsDenied(call))
-        .Select(call => new { type = "tool-output-error", toolCallId = call.Id, errorText = AiSdkMessages.NoResult, dynamic = true });
+    private IEnumerable<object> LostCalls() => Calls.Where(call => call.Result is null && !IsDenied(call)).SelectMany(call =>
+        Show([call]).Append(new { type = "tool-output-error", toolCallId = call.Id, errorText = AiSdkMessages.NoResult, dynamic = true }));
 
     private object[] Finish(string finishReason) => [new { type = "finish", finishReason, messageMetadata = AiSdkMessages.MetadataOf(view) }, Done];
 }

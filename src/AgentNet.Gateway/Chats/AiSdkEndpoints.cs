@@ -38,7 +38,7 @@ internal static class AiSdkEndpoints
         if (last.Text("role") == "assistant") return await ApproveAsync(request, thread, last);
         if (last.Text("role") != "user") throw NewMessage.Missing();
 
-        var text = string.Concat(last.Items("parts").Where(part => part.Text("type") == "text").Select(part => part.Text("text")));
+        var text = last.AllText("parts");
         var messageId = NewMessage.CheckId(last.Text("id"));
         while (await thread.FindRepeatedAsync(messageId, text) is { } known)
         {
@@ -61,7 +61,10 @@ internal static class AiSdkEndpoints
 
         // The client adds the stream to the message that it has.
         run.KnownSteps = parts.Count(part => part.Text("type") == "step-start");
-        return Stream(request, run, responded.DistinctBy(CallIdOf).ToDictionary(CallIdOf, IsApproved));
+
+        // The stream repeats the results of the last step. A call that was denied earlier must stay so.
+        var decided = responded.Concat(parts.Where(part => part.Text("state") == "output-denied"));
+        return Stream(request, run, decided.DistinctBy(CallIdOf).ToDictionary(CallIdOf, IsApproved));
 
         static string CallIdOf(JsonElement part) => part.Text("toolCallId") ?? "";
         static bool IsApproved(JsonElement part) => part.Field("approval").Flag("approved") == true;

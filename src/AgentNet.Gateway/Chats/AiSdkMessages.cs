@@ -23,6 +23,13 @@ internal static class AiSdkMessages
     public static IEnumerable<QuestionView> ApprovalsOf(ExchangeView exchange) =>
         exchange.Questions.Where(question => question is { IsApproval: true, CallId: not null }).DistinctBy(question => question.CallId);
 
+    /// <summary>Leaves out calls that wait for their turn. The client does not send an approval by itself while another call has no result.</summary>
+    public static IEnumerable<CallView> BegunCallsOf(StepView step)
+    {
+        var current = step.Calls.Find(call => call.Result is null);
+        return step.Calls.Where(call => call.Result is not null || ReferenceEquals(call, current));
+    }
+
     public static object PartOf(QuestionView question) => new { type = "data-question", question.Id, data = question };
 
     public static object PartOf(FileView file) => new { type = "file", file.Url, file.MediaType, filename = file.Name };
@@ -33,10 +40,11 @@ internal static class AiSdkMessages
         if (step.Reasoning != "") yield return new { type = "reasoning", text = step.Reasoning, state = "done" };
         if (step.Text != "") yield return new { type = "text", step.Text, state = "done" };
         foreach (var file in step.Files) yield return PartOf(file);
-        foreach (var call in step.Calls)
+        var isOpen = exchange.State is ExchangeState.Running or ExchangeState.Paused;
+        foreach (var call in isOpen ? BegunCallsOf(step) : step.Calls)
         {
             var approval = ApprovalsOf(exchange).FirstOrDefault(question => question.CallId == call.Id);
-            var isLost = call.Result is null && exchange.State is not (ExchangeState.Running or ExchangeState.Paused);
+            var isLost = call.Result is null && !isOpen;
             yield return new
             {
                 type = "dynamic-tool",

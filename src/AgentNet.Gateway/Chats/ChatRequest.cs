@@ -19,26 +19,28 @@ internal sealed record ChatRequest(HttpContext Http, string Agent, string Pool, 
 
     public string? Header(string name) => Http.Request.Headers[name].ToString().Trim() is { Length: > 0 } value ? value : null;
 
-    /// <summary>Reads the body as a JSON object. Unknown fields are allowed, since each client adds its own.</summary>
+    /// <summary>Reads the body as a JSON object. Unknown fields are allowed, since each client adds its own. Earlier files are empty.</summary>
     public async Task<JsonElement> ReadBodyAsync()
     {
         if (!Http.Request.HasJsonContentType()) throw new AgentNetException("not-json", "The body must be JSON. Send 'Content-Type: application/json'.");
-        if (Http.Request.ContentLength > Options.MaxRequestSize) throw TooLarge();
+
+        var maxLength = Options.MaxRequestSize + (long)Options.MaxHistorySize;
+        if (Http.Request.ContentLength > maxLength) throw TrimmedBody.HistoryTooLarge();
 
         // The limit is checked below, where the refusal can explain it.
-        if (Http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = 2L * Options.MaxRequestSize;
+        if (Http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = 2 * maxLength;
 
-        using var body = new MemoryStream();
+        var body = new TrimmedBody(Options.MaxRequestSize);
         var buffer = new byte[BufferSize];
-        while (await Http.Request.Body.ReadAsync(buffer, Aborted) is > 0 and var count)
+        for (var length = 0L; await Http.Request.Body.ReadAsync(buffer, Aborted) is > 0 and var count;)
         {
-            if (body.Length + count > Options.MaxRequestSize) throw TooLarge();
-            body.Write(buffer, 0, count);
+            if ((length += count) > maxLength) throw TrimmedBody.HistoryTooLarge();
+            body.Add(buffer.AsSpan(0, count));
         }
 
         try
         {
-            var json = JsonDocument.Parse(body.GetBuffer().AsMemory(0, (int)body.Length));
+            var json = JsonDocument.Parse(body.ToArray());
             Http.Response.RegisterForDispose(json);
             return json.RootElement.ValueKind == JsonValueKind.Object
                 ? json.RootElement
@@ -49,7 +51,4 @@ internal sealed record ChatRequest(HttpContext Http, string Agent, string Pool, 
             throw new AgentNetException("invalid-json", $"The body is not JSON. See line {wrong.LineNumber + 1}, byte {wrong.BytePositionInLine + 1}.", wrong);
         }
     }
-
-    private AgentNetException TooLarge() =>
-        new("message-too-large", $"The request has more than {Options.MaxRequestSize:N0} bytes. Send smaller files, or reload the page.");
 }

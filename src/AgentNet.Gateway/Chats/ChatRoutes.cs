@@ -22,10 +22,10 @@ internal sealed class ChatRoutes(RouteGroupBuilder group, string agent, AgentCha
 
     private static IResult AsDetails(HttpContext http, Problem problem, int status) => ProblemFilter.ToDetails(problem);
 
-    // The messages of server errors are for operators, and may quote an exception.
+    // The messages of server errors and of a tenant's limit are for operators, and may quote an exception.
     private static Problem ForPeople(HttpContext http, Problem problem, int status)
     {
-        if (status < StatusCodes.Status500InternalServerError) return problem;
+        if (status < StatusCodes.Status500InternalServerError && problem.Code != "tenant-full") return problem;
 
         http.RequestServices.GetRequiredService<ILogger<ChatRoutes>>()
             .LogWarning("Request {Request} to a chat was refused with {Code}: {Reason}", http.TraceIdentifier, problem.Code, problem.Message);

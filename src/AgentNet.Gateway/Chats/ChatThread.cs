@@ -11,11 +11,13 @@ namespace AgentNet.Gateway.Chats;
 /// <summary>A conversation of the current person with the chat's agent. Each id from a client is looked up in it before it is used.</summary>
 internal sealed class ChatThread
 {
+    public const int PageSize = 20;
+
     private const int MaxIdLength = 100;
     private const int MaxAnswers = 100;
-    private const int PageSize = 20;
 
     private readonly ChatRequest _request;
+    private byte[]? _salt;
 
     public ChatThread(ChatRequest request, string? id)
     {
@@ -35,6 +37,8 @@ internal sealed class ChatThread
     private InboxClient Inbox => _request.Get<InboxClient>();
 
     private ExchangeClient Client => _request.Get<ExchangeClient>();
+
+    private TranscriptClient Transcripts => _request.Get<TranscriptClient>();
 
     public static bool IsValidId(string id) => id.Length is > 0 and <= MaxIdLength && id.All(one => char.IsAsciiLetterOrDigit(one) || one is '_' or '-');
 
@@ -63,35 +67,35 @@ internal sealed class ChatThread
         return new AnswerRun(new ExchangeView(id, "", request.Options), stop => exchanges.FollowAsync(id, stop));
     }
 
-    /// <summary>Returns the id of the task for a message. A repeated request has the same one. No other person or thread has it.</summary>
-    public string ExchangeIdOf(string? messageId) => $"chat-{Hash($"{CurrentPerson.Id}\n{Conversation}\n{NewMessage.CheckId(messageId)}")}";
-
     public async Task<AnswerRun> SendAsync(ChatMessage message)
     {
         var task = await Client.CreateRequestAsync(_request.Agent, Id, [message], null, Aborted);
-        var id = await SubmitAsync(_request, task, ExchangeIdOf(message.MessageId));
+        _salt ??= await Transcripts.FindSaltAsync(Conversation, Aborted) ?? await Transcripts.AddSaltAsync(Conversation, Aborted);
+        var id = await SubmitAsync(_request, task, ExchangeIdOf(_salt, message.MessageId!));
         return new AnswerRun(CreateView(id), stop => Client.FollowAsync(id, stop));
     }
 
-    /// <summary>Returns the newest exchanges before a position, oldest first.</summary>
-    public Task<IReadOnlyList<Exchange>> ReadAsync(long before = 0, int limit = PageSize) =>
-        _request.Get<TranscriptClient>().GetAsync(Conversation, before, limit, Aborted);
+    /// <summary>Returns the newest exchanges before a position, oldest first, and the position for the page before them.</summary>
+    public Task<(IReadOnlyList<Exchange> Exchanges, long? Earlier)> ReadPageAsync(long before, int limit) =>
+        Transcripts.GetPageAsync(Conversation, before, limit, Aborted);
 
-    /// <summary>Finds an exchange of this thread: a recent one, or one whose task has not expired.</summary>
-    public async Task<Exchange?> FindAsync(string exchangeId)
-    {
-        if ((await ReadAsync()).FirstOrDefault(exchange => exchange.TaskId == exchangeId) is { } recent) return recent;
-        if (await FindTaskAsync(exchangeId) is not { } task) return null;
-
-        return (await ReadAsync(before: task.Number + 1, limit: 1)).FirstOrDefault(exchange => exchange.TaskId == exchangeId);
-    }
+    /// <summary>Returns the newest exchanges, oldest first.</summary>
+    public Task<IReadOnlyList<Exchange>> ReadAsync(int limit = PageSize) => Transcripts.GetAsync(Conversation, before: 0, limit, Aborted);
 
     public async Task<Exchange> GetAsync(string exchangeId) => await FindAsync(exchangeId) ?? throw Unknown("answer");
 
-    /// <summary>Finds the exchange of a message that was sent before. Files are not compared, since a reloaded page has only links.</summary>
+    /// <summary>Finds the exchange of a message that was sent before.</summary>
+    public async Task<Exchange?> FindSentAsync(string? messageId)
+    {
+        var id = NewMessage.CheckId(messageId);
+        _salt ??= await Transcripts.FindSaltAsync(Conversation, Aborted);
+        return _salt is null ? null : await FindAsync(ExchangeIdOf(_salt, id));
+    }
+
+    /// <summary>Also refuses a message that has changed. Files are not compared, since a reloaded page has only links.</summary>
     public async Task<Exchange?> FindRepeatedAsync(string? messageId, string text)
     {
-        var known = await FindAsync(ExchangeIdOf(messageId));
+        var known = await FindSentAsync(messageId);
         return known is null || TextOf(known) == text
             ? known
             : throw new AgentNetException("duplicate-id", "A message that was sent cannot be changed. Send a new one.");
@@ -166,6 +170,9 @@ internal sealed class ChatThread
 
     private static AgentNetException Unknown(string kind) => new("unknown-exchange", $"This thread has no such {kind}. Reload the chat.");
 
+    // The coordinator remembers the ids of deleted tasks. With the salt, a thread does not share ids with a deleted one of the same name.
+    private static string ExchangeIdOf(byte[] salt, string messageId) => $"chat-{Hash($"{Convert.ToHexString(salt)}\n{messageId}")}";
+
     private static async Task<string> SubmitAsync(ChatRequest request, TaskRequest task, string id)
     {
         task.Id = id;
@@ -175,6 +182,8 @@ internal sealed class ChatThread
         await request.Get<ExchangeClient>().SendAsync(task.SubmittedBy(request.Http.User), CancellationToken.None);
         return id;
     }
+
+    private Task<Exchange?> FindAsync(string exchangeId) => Transcripts.FindAsync(Conversation, exchangeId, Aborted);
 
     private ExchangeView CreateView(string exchangeId) => new(exchangeId, $"{_request.Root}/threads/{Id}", _request.Options);
 

@@ -3,7 +3,7 @@ using AgentNet;
 [assembly: ErrorCode("invalid-message", 422, "The chat request has no new message, or one that cannot be used",
     "Send the message as the last of the list, with an id, and its files as data instead of links.")]
 [assembly: ErrorCode("message-too-large", 413, "The chat message or its request is too large",
-    "Send less text or fewer files, or raise MaxTextLength or MaxRequestSize in the options of MapAgentChat.")]
+    "Send less text, fewer files or only the new message, or raise MaxTextLength, MaxRequestSize or MaxHistorySize in the options of MapAgentChat.")]
 [assembly: ErrorCode("unknown-exchange", 404, "The thread has no such exchange or question",
     "Take the id from the thread's transcript. Threads of other people cannot be reached.")]
 [assembly: ErrorCode("stream-interrupted", 503, "The stream of an answer has ended early",

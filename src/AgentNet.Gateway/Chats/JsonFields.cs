@@ -13,6 +13,10 @@ internal static class JsonFields
     public static List<JsonElement> Items(this JsonElement json, string name) =>
         json.Field(name) is { ValueKind: JsonValueKind.Array } list ? [.. list.EnumerateArray()] : [];
 
+    /// <summary>Returns the text of a message, whose field is either a string or a list of parts.</summary>
+    public static string AllText(this JsonElement message, string name = "content") =>
+        message.Text(name) ?? string.Concat(message.Items(name).Where(part => part.Text("type") == "text").Select(part => part.Text("text")));
+
     public static bool? AsFlag(this JsonElement json) => json.ValueKind is JsonValueKind.True or JsonValueKind.False ? json.GetBoolean() : null;
 
     public static string? AsText(this JsonElement json)

@@ -69,7 +69,7 @@ internal static class OpenAIEndpoints
     private static bool HasSeen(ChatRequest request, JsonElement body, QuestionView question) =>
         request.Header("X-Stainless-Retry-Count") is null or "0"
         && (body.Items("messages") is not [.., var asked, _] || asked.Text("role") != "assistant"
-            || OpenAIThreads.TextOf(asked).Contains(question.Text.Trim(), StringComparison.Ordinal));
+            || asked.AllText().Contains(question.Text.Trim(), StringComparison.Ordinal));
 
     private static bool IsChosen(string choice, string text) =>
         choice.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase) || choice.Equals(text.Trim().TrimEnd('.', '!'), StringComparison.OrdinalIgnoreCase);

@@ -18,7 +18,7 @@ internal static class OpenAIThreads
 
         var messages = body.Items("messages");
         var said = messages.FindAll(message => message.Text("role") == "user");
-        var prefix = $"{ChatThread.Hash(TextOf(said[0]))[..16]}-";
+        var prefix = $"{ChatThread.Hash(said[0].AllText())[..16]}-";
         var fresh = new ChatThread(request, prefix + ChatThread.Hash(messageId)[..16]);
         if (said.Count == 1) return fresh;
 
@@ -30,15 +30,12 @@ internal static class OpenAIThreads
             .ToList();
         if (namesakes.Count <= 1) return namesakes.FirstOrDefault() ?? fresh;
 
-        var answered = TextOf(messages.LastOrDefault(message => message.Text("role") == "assistant"));
+        var answered = messages.LastOrDefault(message => message.Text("role") == "assistant").AllText();
         foreach (var thread in namesakes)
-            if (await thread.ReadAsync(limit: 1) is [var last] && IsSame(last, TextOf(said[^2]), answered)) return thread;
+            if (await thread.ReadAsync(limit: 1) is [var last] && IsSame(last, said[^2].AllText(), answered)) return thread;
 
         return namesakes[0];
     }
-
-    public static string TextOf(JsonElement message) =>
-        message.Text("content") ?? string.Concat(message.Items("content").Where(part => part.Text("type") == "text").Select(part => part.Text("text")));
 
     private static bool IsSame(Exchange exchange, string said, string answered) =>
         ChatThread.TextOf(exchange) == said && answered.Contains(exchange.Answer.LastOrDefault()?.Text.Trim() ?? "", StringComparison.Ordinal);

@@ -1,5 +1,4 @@
 using AgentNet.Exchanges;
-using Microsoft.Net.Http.Headers;
 
 namespace AgentNet.Gateway.Chats;
 
@@ -8,11 +7,6 @@ internal static class ThreadEndpoints
 {
     private const string AgUi = "ag-ui";
     private const string AiSdk = "ai-sdk";
-    private const int MaxPageSize = 100;
-
-    // Browsers show these without running anything. All other files are downloads.
-    private static readonly string[] InlineTypes =
-        ["image/png", "image/jpeg", "image/gif", "image/webp", "audio/mpeg", "audio/wav", "audio/ogg", "video/mp4", "video/webm"];
 
     public static void MapThreads(this ChatRoutes routes)
     {
@@ -45,10 +39,10 @@ internal static class ThreadEndpoints
     {
         var query = new Query(request.Http, "format", "pageSize", "pageToken");
         var format = query.Text("format") == "" ? null : FormatOf(query);
-        var size = (int)query.Number("pageSize", 20, min: 1, max: MaxPageSize);
-        var found = await thread.ReadAsync(query.Number("pageToken", 0), size + 1);
-        var exchanges = await Task.WhenAll(found.TakeLast(size).Select(thread.ShowAsync));
-        var nextPageToken = found.Count > size ? $"{found[1].Position}" : null;
+        var size = (int)query.Number("pageSize", ChatThread.PageSize, min: 1, max: TranscriptClient.MaxLimit);
+        var (found, earlier) = await thread.ReadPageAsync(query.Number("pageToken", 0), size);
+        var exchanges = await Task.WhenAll(found.Select(thread.ShowAsync));
+        var nextPageToken = earlier is null ? null : $"{earlier}";
         return format is null ? GatewayJson.Answer(new { exchanges, nextPageToken }) : GatewayJson.Answer(new
         {
             messages = exchanges.SelectMany(exchange => format == AgUi ? AgUiMessages.Of(exchange) : AiSdkMessages.Of(exchange)),
@@ -63,19 +57,8 @@ internal static class ThreadEndpoints
         return Results.NoContent();
     }
 
-    private static async Task<IResult> GetFileAsync(ChatRequest request, ChatThread thread)
-    {
-        var file = await request.Get<TranscriptClient>().GetFileAsync(thread.Conversation, request.PathValue("file"), request.Aborted);
-        var isInline = InlineTypes.Contains(file.MediaType);
-        var disposition = new ContentDispositionHeaderValue(isInline ? "inline" : "attachment");
-        if (!string.IsNullOrEmpty(file.Name)) disposition.SetHttpFileName(file.Name);
-
-        var headers = request.Http.Response.Headers;
-        headers.ContentDisposition = disposition.ToString();
-        headers.XContentTypeOptions = "nosniff";
-        headers.ContentSecurityPolicy = "default-src 'none'; frame-ancestors 'none'; sandbox";
-        return Results.Bytes(file.Data, isInline ? file.MediaType : "application/octet-stream");
-    }
+    private static async Task<IResult> GetFileAsync(ChatRequest request, ChatThread thread) =>
+        FileAnswer.Of(request.Http, await request.Get<TranscriptClient>().GetFileAsync(thread.Conversation, request.PathValue("file"), request.Aborted));
 
     private static async Task<IResult> AnswerAsync(ChatRequest request, ChatThread thread)
     {

@@ -105,6 +105,38 @@ public sealed class ChatAnswerTests(ChatApplication app)
     }
 
     [Fact]
+    public async Task An_OpenAI_client_approves_the_calls_of_one_step_one_after_the_other()
+    {
+        var page = app.Open();
+        var order = NewKey();
+        await page.SayAsync($"cancel&find&cancel {order}", protocol: ChatPage.OpenAI);
+
+        (await page.SayAsync("no", protocol: ChatPage.OpenAI)).Text.ShouldEndWith("[Answer with yes or no.]");
+        (await page.SayAsync("yes", protocol: ChatPage.OpenAI)).Text.ShouldBe($"Result: cancel {order} done");
+
+        app.Model.Calls.Where(call => call.EndsWith(order)).ShouldBe([$"find {order}", $"cancel {order}"]);
+    }
+
+    [Fact]
+    public async Task The_AI_SDK_gets_a_call_when_it_begins_or_when_the_answer_ends_without_it()
+    {
+        var page = app.Open();
+        var paused = await page.SayAsync("cancel&find 1");
+        var exchange = $"{paused.Event("start")["messageId"]}";
+        CallsOf(paused).ShouldBe(["input-available 1", "approval-request 1"]);
+        (await page.GetAsync("?format=ai-sdk")).Body.ShouldNotContain($"{exchange}-1-2");
+
+        await page.PostAsync($"threads/{page.Thread}/exchanges/{exchange}/stop", new { });
+
+        CallsOf(await page.GetAsync($"/exchanges/{exchange}/stream?format=ai-sdk"))
+            .ShouldBe(["input-available 1", "output-error 1", "input-available 2", "output-error 2"]);
+        (await page.GetAsync("?format=ai-sdk")).Body.ShouldContain($"{exchange}-1-2");
+
+        static IEnumerable<string> CallsOf(ChatResult result) =>
+            result.Events.Where(one => one["toolCallId"] is not null).Select(one => $"{$"{one["type"]}"["tool-".Length..]} {$"{one["toolCallId"]}"[^1]}");
+    }
+
+    [Fact]
     public async Task Only_the_next_message_of_an_OpenAI_client_answers_an_approval()
     {
         var page = app.Open();

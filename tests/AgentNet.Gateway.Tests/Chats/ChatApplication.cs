@@ -49,6 +49,11 @@ public sealed class ChatApplication : NodeFixture
             chat.MaxTextLength = 100;
             chat.MaxRequestSize = 2000;
         });
+        app.MapAgentChat("/small", "support", chat =>
+        {
+            chat.MaxRequestSize = 50_000;
+            chat.MaxHistorySize = 500_000;
+        });
         return app;
     }
 }

@@ -1,8 +1,4 @@
-using AgentNet.Messages;
-using AgentNet.Storage;
-using AgentNet.Tasks;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.Extensions.DependencyInjection;
 using static AgentNet.Gateway.Tests.Chats.ChatPage;
 
 namespace AgentNet.Gateway.Tests.Chats;
@@ -28,38 +24,24 @@ public sealed class ChatNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_message_is_not_answered_again_when_its_task_has_expired()
-    {
-        await using var app = await StartAsync();
-        var page = PageOf(app);
-        var first = await page.SayAsync("Hello");
-        await Wait.UntilAsync(ExpireAsync, left => left.Count == 0);
-
-        var again = await page.SayAsync("Hello");
-
-        again.Text.ShouldBe(first.Text);
-        $"{again.Event("finish")["messageMetadata"]!["state"]}".ShouldBe("completed");
-        (await page.GetExchangesAsync()).Count.ShouldBe(1);
-        await app.StopAsync();
-
-        async Task<IReadOnlyList<TaskInfo>> ExpireAsync()
-        {
-            await app.Services.GetRequiredService<TaskStore>().DeleteAsync(DateTimeOffset.UtcNow.AddDays(1));
-            return await app.Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { Capability = "support", Limit = 10 });
-        }
-    }
-
-    [Fact]
-    public async Task A_person_is_not_told_the_reason_of_a_server_error()
+    public async Task A_message_that_a_full_queue_has_refused_without_the_reason_can_be_sent_again()
     {
         await using var app = await StartAsync(("AgentNet:Tasks:MaxOpen", "1"));
         var page = PageOf(app);
-        await page.SayUntilAsync("hold forever", "begins");
+        var first = await page.SayUntilAsync("hold forever", "begins");
 
-        var refused = await page.SayAsync("Hello", "m2");
+        foreach (var protocol in (string[])[AgUi, AiSdk, ChatPage.OpenAI])
+        {
+            var refused = await page.SayAsync("Hello", "m2", protocol);
+            refused.Refusal.ShouldBe("503 queue-full");
+            refused.Body.ShouldContain("The chat is not available at the moment.");
+            refused.Body.ShouldNotContain("limit");
+        }
 
-        refused.Refusal.ShouldBe("503 queue-full");
-        refused.Body.ShouldStartWith("The chat is not available at the moment.");
+        await page.PostAsync($"threads/{page.Thread}/exchanges/{first}/stop", new { });
+
+        (await page.SayAsync("Hello", "m2")).Text.ShouldEndWith("Hello");
+        (await page.GetExchangesAsync()).Count.ShouldBe(2);
         await app.StopAsync();
     }
 

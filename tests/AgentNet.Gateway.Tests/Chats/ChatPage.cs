@@ -32,7 +32,7 @@ internal sealed record ChatPage(string Url, string Prefix, string? User, string 
         new() { ["id"] = id, ["role"] = role, ["content"] = text, ["parts"] = new JsonArray(new JsonObject { ["type"] = "text", ["text"] = text }) };
 
     /// <summary>Returns a request with a file, in the form of one protocol.</summary>
-    public JsonObject BodyWithFile(string protocol, string url, string mediaType = "image/png")
+    public JsonObject BodyWithFile(string protocol, string url, string mediaType = "image/png", string id = "m1")
     {
         object part = protocol switch
         {
@@ -40,7 +40,7 @@ internal sealed record ChatPage(string Url, string Prefix, string? User, string 
             AiSdk => new { type = "file", url, mediaType, filename = "photo.png" },
             _ => new { type = "image_url", image_url = new { url } },
         };
-        var body = BodyOf("");
+        var body = BodyOf("", id);
         body["messages"]![0]![protocol == AiSdk ? "parts" : "content"] = System.Text.Json.JsonSerializer.SerializeToNode(new[] { part });
         return body;
     }

@@ -58,12 +58,48 @@ public sealed class ChatThreadTests(ChatApplication app)
 
         (await page.GetExchangesAsync()).ShouldBeEmpty();
         (await ListAsync("")).ShouldBe("b, next ");
-        (await page.SayAsync("again", id: "again")).Text.ShouldBe("Message 1: again");
+        (await page.GetAsync("?pageSize=100")).Status.ShouldBe(200);
 
         async Task<string> ListAsync(string query)
         {
             var list = (await page.CallAsync(HttpMethod.Get, $"threads{query}")).Json;
             return $"{string.Join(' ', list["threads"]!.AsArray().Select(thread => thread!["id"]))}, next {list["nextPageToken"]}";
+        }
+    }
+
+    [Theory]
+    [InlineData(AgUi)]
+    [InlineData(AiSdk)]
+    [InlineData(ChatPage.OpenAI)]
+    public async Task The_ids_of_a_deleted_thread_get_fresh_answers(string protocol)
+    {
+        var page = app.Open() with { Headers = new() { ["X-Message-Id"] = "m1" } };
+        var order = NewKey();
+        foreach (var text in (string[])[$"find {order}", $"find {order}", "Other words"])
+        {
+            var answer = await page.SayAsync(text, protocol: protocol);
+
+            answer.Text.ShouldEndWith(text.StartsWith("find") ? $"{text} done" : "Message 1: Other words");
+            (await page.GetExchangesAsync()).Count.ShouldBe(1);
+            (await page.CallAsync(HttpMethod.Delete, $"threads/{page.Thread}")).Status.ShouldBe(204);
+        }
+
+        app.Model.Calls.Count(call => call.EndsWith(order)).ShouldBe(2);
+    }
+
+    [Theory]
+    [InlineData("cancel 1")]
+    [InlineData("fail")]
+    public async Task A_thread_is_listed_although_its_first_answer_is_not_complete(string text)
+    {
+        var page = app.Open();
+        for (var round = 0; round < 2; round++)
+        {
+            await page.SayAsync(text);
+
+            await Wait.UntilAsync(() => page.CallAsync(HttpMethod.Get, "threads"), list => list.Body.Contains(page.Thread));
+            await page.CallAsync(HttpMethod.Delete, $"threads/{page.Thread}");
+            (await page.CallAsync(HttpMethod.Get, "threads")).Body.ShouldNotContain(page.Thread);
         }
     }
 

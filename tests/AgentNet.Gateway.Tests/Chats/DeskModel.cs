@@ -6,6 +6,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.Gateway.Tests.Chats;
 
 /// <summary>The scripted model of a support desk, with its tools. The first word of a message chooses the script. tests/Conformance uses it too.</summary>
+/// <remarks>"find+cancel" calls two tools in two steps, and "find&amp;cancel" in one.</remarks>
 /// <param name="gates">A folder. The answer to "hold KEY" stops in mid-sentence until the folder has a file KEY, which any process can create.</param>
 internal sealed class DeskModel(string gates) : IChatClient
 {
@@ -50,6 +51,11 @@ internal sealed class DeskModel(string gates) : IChatClient
             // Some servers number their calls anew in each answer.
             yield return Update(new FunctionCallContent($"call_{results.Count}", tool, new Dictionary<string, object?> { ["order"] = key }));
         }
+        else if (script.Contains('&') && results.Count == 0)
+        {
+            foreach (var (index, name) in script.Split('&').Index())
+                yield return Update(new FunctionCallContent($"call_{index}", name, new Dictionary<string, object?> { ["order"] = key }));
+        }
         else if (script == "ask" && results.Count == 0)
         {
             yield return Update(new FunctionCallContent("call_0", "ask", new Dictionary<string, object?>()));
@@ -90,7 +96,8 @@ internal sealed class DeskModel(string gates) : IChatClient
         yield return Update(new UsageContent(new UsageDetails { InputTokenCount = 10, OutputTokenCount = 5, TotalTokenCount = 15 }));
     }
 
-    public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
+    public Task<ChatResponse> GetResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
         GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
 
     public object? GetService(Type serviceType, object? serviceKey = null) => null;

@@ -62,6 +62,21 @@ export async function checkRules() {
       [['TOOL_CALL_RESULT', interrupt.toolCallId]]);
     assert.deepEqual(textsOf(agent), ['One moment.', 'Result: cancel 3 done']);
   });
+  await check('AG-UI: an approval can be given after later messages, and beside other calls', async () => {
+    const agent = connect();
+    const [{ id: interruptId }] = (await run(agent, 'cancel&find 4')).end.outcome.interrupts;
+    await run(agent, 'Why?', { resume: [{ interruptId, status: 'cancelled' }] });
+    await run(agent, undefined, { resume: [{ interruptId, status: 'resolved', payload: { approved: true } }] });
+    assert.deepEqual(textsOf(agent, 'tool'), ['cancel 4 done', 'find 4 done']);
+    assert.equal(textsOf(agent).at(-1), 'Result: find 4 done');
+  });
+  await check('AG-UI: a snapshot keeps the pictures of earlier messages, as links', async () => {
+    const agent = connect();
+    await run(agent, [{ type: 'image', source: { type: 'data', value: Buffer.alloc(3000).toString('base64'), mimeType: 'image/png' } }]);
+    await run(agent, 'draw');
+    const [{ source }] = /** @type {any} */ (agent.messages[0].content);
+    assert.equal((await (await fetch(url + source.value, { headers })).arrayBuffer()).byteLength, 3000);
+  });
   await check('AG-UI: a question takes a text', async () => {
     const agent = connect();
     const [interrupt] = (await run(agent, 'ask')).end.outcome.interrupts;

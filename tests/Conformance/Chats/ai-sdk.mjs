@@ -15,9 +15,10 @@ const libraryOf = version => version === 7 ? version7 : version6;
  * Creates the class behind useChat, with its state in a plain object instead of React.
  * @param {number} version
  * @param {any[]} messages
+ * @param {boolean} isDocumented Whether it has the setup of docs/chat.md. Otherwise it has that of the SDK's own guide.
  * @returns {Chat}
  */
-function connect(version, id = newId(), messages = []) {
+function connect(version, id = newId(), messages = [], isDocumented = false) {
   const ai = libraryOf(version);
   const root = `${url}/${version === 7 ? 'chat' : 'chat6'}`;
   const state = {
@@ -28,13 +29,28 @@ function connect(version, id = newId(), messages = []) {
     replaceMessage: (/** @type {number} */ index, /** @type {any} */ message) => state.messages = state.messages.with(index, structuredClone(message)),
     snapshot: structuredClone,
   };
+  /** @type {import('ai').PrepareSendMessagesRequest<any>} */
+  const onlyNew = ({ id, trigger, messages, messageId }) => ({ body: { id, trigger, message: messages.find(m => m.id === messageId) ?? messages.at(-1) } });
   const transport = new ai.DefaultChatTransport({
     api: `${root}/ai-sdk`,
     headers,
+    prepareSendMessagesRequest: isDocumented ? onlyNew : undefined,
     prepareReconnectToStreamRequest: (/** @type {any} */ { id, requestMetadata }) =>
       ({ api: requestMetadata && `${root}/threads/${id}/exchanges/${requestMetadata.exchange}/stream?format=ai-sdk` }),
   });
-  return new ai.AbstractChat({ id, state, transport, sendAutomaticallyWhen: ai.lastAssistantMessageIsCompleteWithApprovalResponses });
+  const sendAutomaticallyWhen = isDocumented ? undefined : ai.lastAssistantMessageIsCompleteWithApprovalResponses;
+  return new ai.AbstractChat({ id, state, transport, sendAutomaticallyWhen });
+}
+
+/**
+ * Answers the first open approval in the way of docs/chat.md.
+ * @param {Chat} chat
+ * @param {boolean} approved
+ */
+async function respond(chat, approved) {
+  const { id } = partsOf(chat, 'dynamic-tool').find(part => part.state === 'approval-requested').approval;
+  await chat.addToolApprovalResponse({ id, approved });
+  await chat.sendMessage();
 }
 
 /**
@@ -87,6 +103,36 @@ export async function checkRules(version) {
     await chat.sendMessage({ text: 'find+cancel 3' });
     await decide(chat, true, /^One moment\.\|One moment\.\|Result: cancel 3 done ready$/);
     assert.equal(chat.messages.length, 2);
+  });
+  await check(`${name}: the client sends each approval of a step with several calls by itself`, async () => {
+    const chat = connect(version);
+    await chat.sendMessage({ text: 'find&cancel&cancel&find 5' });
+    assert.deepEqual(shapeOf(await reload(chat)), shapeOf(chat));
+    await chat.addToolApprovalResponse({ id: partsOf(chat, 'dynamic-tool')[1].approval.id, approved: false });
+    await until(() => `${chat.error ?? partsOf(chat, 'dynamic-tool')[2]?.state} ${chat.status}`, /^approval-requested ready$/);
+    await decide(chat, true, /^Result: find 5 done ready$/);
+    assert.deepEqual(partsOf(chat, 'dynamic-tool').map(part => part.state), ['output-available', 'output-denied', 'output-available', 'output-available']);
+  });
+  await check(`${name}: the documented setup approves calls of earlier messages, also during a later answer`, async () => {
+    const [chat, key] = [connect(version, newId(), [], true), newId()];
+    await chat.sendMessage({ text: 'cancel&find 6' });
+    await chat.sendMessage({ text: 'cancel 7' });
+    await respond(chat, true);
+    assert.equal(textOf(chat), 'Result: find 6 done|One moment.');
+    const running = chat.sendMessage({ text: `hold ${key}` });
+    await until(() => textOf(chat), /begins, $/);
+    const approved = respond(chat, true);
+    await until(() => partsOf(chat, 'dynamic-tool')[2].state, /^(?!approval-requested)/);
+    release(key);
+    await Promise.all([running, approved]);
+    assert.equal(chat.error, undefined);
+    assert.match(textOf(chat), /^Result: find 6 done\|One moment\.\|Result: cancel 7 done\|Process \d+ begins, and ends\.$/);
+  });
+  await check(`${name}: the documented setup regenerates a failed answer`, async () => {
+    const chat = connect(version, newId(), [], true);
+    await chat.sendMessage({ text: 'fail' });
+    await chat.regenerate({ messageId: chat.lastMessage.id });
+    assert.deepEqual((await threads(chat.id)).exchanges.map((/** @type {any} */ exchange) => exchange.state), ['failed', 'failed']);
   });
   await check(`${name}: a denied call does not run`, async () => {
     const chat = connect(version);
