@@ -109,6 +109,26 @@ public sealed class RolloutTests
     }
 
     [Fact]
+    public void A_task_that_requires_a_tag_stays_on_the_node_of_its_agent()
+    {
+        var network = Start(share: 100);
+
+        network.Ask(new SubmitTasks { Tasks = { new TaskRequest { Id = "a", Capability = "greet", Tags = { "eu" } } } });
+
+        network.Running["a"].Route.Node.ShouldBe("node 1.0.0");
+    }
+
+    [Fact]
+    public void Nothing_is_routed_while_a_node_of_an_earlier_release_hides_the_versions()
+    {
+        var network = Start(share: 50);
+
+        network.Loop.Tasks.Versions.See([]);
+
+        network.Submit("a", "order").ShouldBeNull();
+    }
+
+    [Fact]
     public void Changes_that_cannot_work_are_refused()
     {
         var network = new VersionRig();

@@ -42,7 +42,8 @@ internal sealed class VersionRig
         _versions = versions;
         _agents = new(new RegisteredAgent
         {
-            Id = "clerk-1", Name = "clerk", Service = "shop", Node = $"node {versions[0]}", Capabilities = { "order", "greet" }, MaxConcurrency = 10_000,
+            Id = "clerk-1", Name = "clerk", Service = "shop", Node = $"node {versions[0]}", Capabilities = { "order", "greet" }, Tags = { "eu" },
+            MaxConcurrency = 10_000,
         });
         SeeVersions();
         Pass(0);
