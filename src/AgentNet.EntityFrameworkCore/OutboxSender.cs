@@ -91,7 +91,7 @@ internal sealed class OutboxSender(
         if (!mayHaveArrived && entry.UnconfirmedSince == claimedAt) entry.UnconfirmedSince = null;
 
         var waited = now - (entry.ErrorSince ?? now);
-        var isTemporary = mayHaveArrived || Retry.IsUnavailable(error)
+        var isTemporary = mayHaveArrived || code == "rate-limited" || Retry.IsUnavailable(error)
             || code is "update-unfinished" or "too-many-sleeping" or "signals-full" or "payload-sealed"
             || (code is "unknown-capability" or "dependency-unknown" && waited < options.UnknownTimeout.TotalMilliseconds);
         if (!isTemporary)

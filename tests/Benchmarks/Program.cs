@@ -13,7 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks -- cost
 //   dotnet run -c Release --project tests/Benchmarks -- durable [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
-//   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants NUMBER
+//   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER
 //   dotnet run -c Release --project tests/Benchmarks -- start PROGRAM... | idle PROGRAM
 // The program also starts itself again, as an HTTP client, as a node whose restart is measured, and for more nodes than fit into a process.
 return args switch
@@ -26,6 +26,7 @@ return args switch
     ["tasks", var count] => await GrowAsync(Growth.MeasureTasksAsync, count),
     ["sleepers", var count] => await GrowAsync(SleepingTasks.MeasureAsync, count),
     ["sleepers", var count, "--signals"] => await GrowAsync(SleepingTasks.MeasureSignalsAsync, count),
+    ["reports", var count] => await GrowAsync(CostReports.MeasureAsync, count),
     ["nodes", var count] => await GrowAsync(ManyNodes.MeasureAsync, count),
     ["tenants", var count] => CompareTenants(count),
     ["start" or "idle", _, ..] when args[1..].FirstOrDefault(program => !File.Exists(program)) is { } missing => RefuseMissing(missing),
@@ -178,6 +179,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable [--postgres CONNECTION] | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable [--postgres CONNECTION] | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER");
     return 2;
 }

@@ -158,7 +158,7 @@ internal sealed class UplinkHost(
             logger.LogWarning("Task {TaskId} of {Url} is refused: {Reason}", task.TaskId, _options.Url, refused.Message);
 
             // Waiting here for room would hold up the other tenants, so the other network retries the task.
-            var failure = new FailureBody(refused.Message, refused.Code, Permanent: refused.Code != "tenant-full");
+            var failure = new FailureBody(refused.Message, refused.Code, Permanent: refused.Code is not ("tenant-full" or "rate-limited"));
             await there.ReportAsync(task.Token, WorkerReport.Fail, failure, stop);
         }
     }

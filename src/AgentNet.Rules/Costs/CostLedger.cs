@@ -17,6 +17,12 @@ internal sealed class CostLedger
 
     public UnstoredCosts Unstored { get; } = new();
 
+    /// <summary>The reservations whose attempts are running.</summary>
+    public IEnumerable<ModelUse> Running => _runningByTask.Values.SelectMany(running => running);
+
+    /// <summary>Gets each request that is added (1) or taken back (-1), and whether it is a running reservation.</summary>
+    public Action<ModelUse, int, bool>? Counted { get; set; }
+
     /// <summary>Returns the reservation of a step, if its usage has not been reported.</summary>
     public TaskStep? FindReservation(string taskId, TaskStep step) => _reservations.GetValueOrDefault(KeyOf(taskId, step))?.Step;
 
@@ -46,6 +52,7 @@ internal sealed class CostLedger
 
         foreach (var use in running)
         {
+            Counted?.Invoke(use, -1, true);
             use.AbandonedAt = now;
             _abandoned.Enqueue(use);
             Count(use);
@@ -87,8 +94,14 @@ internal sealed class CostLedger
     private void Reserve(ModelUse use)
     {
         _reservations[KeyOf(use)] = use;
-        if (use.AbandonedAt > 0) _abandoned.Enqueue(use);
-        else if (_runningByTask.TryGetValue(use.TaskId, out var running)) running.Add(use);
+        if (use.AbandonedAt > 0)
+        {
+            _abandoned.Enqueue(use);
+            return;
+        }
+
+        Counted?.Invoke(use, 1, true);
+        if (_runningByTask.TryGetValue(use.TaskId, out var running)) running.Add(use);
         else _runningByTask[use.TaskId] = [use];
     }
 
@@ -100,10 +113,15 @@ internal sealed class CostLedger
             return;
         }
 
+        Counted?.Invoke(reserved, -1, true);
         var running = _runningByTask[reserved.TaskId];
         running.Remove(reserved);
         if (running.Count == 0) _runningByTask.Remove(reserved.TaskId);
     }
 
-    private void Count(ModelUse use, bool takesBack = false) => Unstored.Add(new CostChange { Use = use, TakesBack = takesBack });
+    private void Count(ModelUse use, bool takesBack = false)
+    {
+        Unstored.Add(new CostChange { Use = use, TakesBack = takesBack });
+        Counted?.Invoke(use, takesBack ? -1 : 1, false);
+    }
 }

@@ -28,6 +28,7 @@ namespace AgentNet.Messages;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class AuditedTasks;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class BudgetExtended;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class BudgetReserved;
+[EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class CapUse;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class Capability;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class ChangePriority;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class CheckHealth;

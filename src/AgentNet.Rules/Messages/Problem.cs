@@ -19,6 +19,12 @@ public sealed partial class Problem
     /// <summary>The code of a task that has used up its budget.</summary>
     internal const string BudgetExceeded = "budget-exceeded";
 
+    /// <summary>The code of a task whose tenant or person has used up a cap on tokens or money. Its message is written for that person.</summary>
+    internal const string CapReached = "cap-reached";
+
+    /// <summary>The code for a new task that exceeds a cap on tasks. Its message is written for the person who sent it.</summary>
+    internal const string RateLimited = "rate-limited";
+
     /// <summary>The code for a limit in money on a model without prices.</summary>
     internal const string PriceMissing = "price-missing";
 
@@ -32,7 +38,7 @@ public sealed partial class Problem
         TaskDeclinedException => new Problem(TaskDeclinedException.Code, error.Message),
         TaskPostponedException => new Problem(TaskPostponedException.Code, error.Message),
         PermanentTaskException permanent => new Problem(permanent.Code, permanent.Message),
-        SubTaskException { Outcome.Problem: { Code: TooDeep } problem } => problem,
+        SubTaskException { Outcome.Problem: { Code: TooDeep or CapReached } problem } => problem,
         SubTaskException => new Problem("sub-task-failed", error.Message),
         _ => new Problem(AgentError, $"{error.GetType().Name}: {error.Message}"),
     };

@@ -12,8 +12,10 @@ public sealed partial class TaskRequest
     /// <summary>The beginning of an addressee that is a role.</summary>
     internal const string ToRole = "role:";
 
+    internal bool IsQuestion => Capability == OpenTask.QuestionCapability;
+
     /// <summary>Whether this is a question for others, such as the approval of the person's own refund.</summary>
-    internal bool IsHiddenFromPerson => Capability == OpenTask.QuestionCapability && Addressee != ToPerson;
+    internal bool IsHiddenFromPerson => IsQuestion && Addressee != ToPerson;
 
     /// <summary>Returns the stored id of a task that the input names. A person's own ids are stored with their mark.</summary>
     internal string FindStoredId(string namedId)

@@ -12,7 +12,12 @@ public sealed partial class CoordinatorLoop
     internal UnstoredCosts UnstoredCosts => tasks.Costs.Unstored;
 
     /// <summary>Called after the replay, with the last turn whose costs the store has.</summary>
-    internal void StartCosts(long storedTurn) => UnstoredCosts.ForgetUntil(storedTurn);
+    /// <param name="readUses">Reads the store as of that turn, see <see cref="Caps.SpendingCaps.Load"/>.</param>
+    internal void StartCosts(long storedTurn, Func<bool, int, IEnumerable<StoredUse>> readUses)
+    {
+        UnstoredCosts.ForgetUntil(storedTurn);
+        tasks.Spending.Load(tasks.Costs, readUses, tasks.Now);
+    }
 
     /// <summary>Returns changes to store, unless there are none or some are being stored.</summary>
     internal List<CostChange>? BeginStoringCosts()
@@ -35,6 +40,7 @@ public sealed partial class CoordinatorLoop
     private void Forget(ForgetCosts forget, Action<IMessage> answer)
     {
         tasks.Costs.Forget(forget.Tenant, forget.Person);
+        tasks.Spending.Forget(forget.Tenant, forget.Person);
         (_afterStoringCosts ?? _answers).Add(() => answer(new CostsForgotten()));
     }
 }

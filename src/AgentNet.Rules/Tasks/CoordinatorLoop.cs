@@ -257,7 +257,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         var request = task.Info.InheritedLabels.Count == 0 ? task.Request : new TaskRequest(task.Request) { Labels = { task.Info.InheritedLabels } };
         sendToAgent(new RunAttempt
         {
-            AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = request, HasBudget = task.HasBudget,
+            AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = request, HasBudget = tasks.LimitsModels(task),
             Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory, IsFirstSend = isFirst, Route = task.Attempt!.Route,
         });
     }

@@ -263,7 +263,7 @@ public sealed partial class TaskQueue
         // A sleeping task needs its alarm to wake, even if that is overdue. The next turn of a conversation must come after this one, so this one
         // keeps its place in the line.
         var isLater = task.IsAsleep || (task.Info.RetryAt > Now && !task.IsConversation);
-        if (!isLater && !task.IsQuestion) Waiting.Add(task);
+        if (!isLater && !task.IsQuestion && TryEnterCaps(task)) Waiting.Add(task);
         SetAlarm(task, isLater ? task.Info.RetryAt : task.Request.Deadline);
     }
 

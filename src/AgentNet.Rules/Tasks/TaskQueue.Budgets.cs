@@ -26,11 +26,16 @@ public sealed partial class TaskQueue
         var step = new TaskStep(request.Step) { Token = request.Attempt.Token };
         var (usage, nearlyUsed) = (step.Usage, false);
         var usualLength = usage.OutputTokens;
-        var isLimited = !request.AnyLength || task.Budgeted.Any(limited => limited.Budget!.Tokens > 0 || (limited.Budget.Cost > 0 && request.OutputPrice > 0));
+        var allowances = Spending.FindAll(task.Request, Now);
+        var isLimited = !request.AnyLength || allowances.Any(allowance => LimitsLength(allowance, request))
+            || task.Budgeted.Any(limited => limited.Budget!.Tokens > 0 || (limited.Budget.Cost > 0 && request.OutputPrice > 0));
 
         // The request is a repetition, because its answer was lost.
         if ((FindStep(task, step) ?? Costs.FindReservation(task.Id, step)) is { } reserved)
             return new BudgetReserved { OutputTokens = isLimited ? reserved.Usage.OutputTokens : int.MaxValue };
+
+        if (step.IsUnpriced && allowances.FirstOrDefault(allowance => allowance.Cap.Options.Cost is not null) is { } inMoney)
+            return RefuseUnpriced($"The cap '{inMoney.Cap.Name}' is in money", step.What);
 
         var shortest = request.AnyLength ? ShortestAnswer : Math.Min(ShortestAnswer, usualLength);
         if (request.AnyLength && isLimited) usage.OutputTokens = request.Longest > 0 ? request.Longest : int.MaxValue;
@@ -50,6 +55,8 @@ public sealed partial class TaskQueue
                 || IsNearly(used.Cost + usage.Cost + usage.OutputTokens * request.OutputPrice, budget.Cost)
                 || IsNearly(time, budget.Time);
         }
+
+        if (allowances.Length > 0 && FitIntoCaps(allowances, request, usage, Math.Max(usualLength, shortest), shortest) is { } capped) return capped;
 
         usage.Cost += usage.OutputTokens * request.OutputPrice;
         DecideStep(task.Id, step);
@@ -110,7 +117,7 @@ public sealed partial class TaskQueue
 
     /// <summary>Finds the task of an older attempt that may go on: nothing limits it, or its node has got the task again and continues the work.</summary>
     private OpenTask? FindContinued(AttemptId older) => _open.TryGetValue(older.TaskId, out var task)
-        && (!task.HasBudget || (task.Attempt is { } current && task.Info.Attempts.Any(known => known.Token.Equals(older.Token) && known.Node == current.Node)))
+        && (!LimitsModels(task) || (task.Attempt is { } current && task.Info.Attempts.Any(known => known.Token.Equals(older.Token) && known.Node == current.Node)))
             ? task
             : null;
 

@@ -85,6 +85,7 @@ public sealed partial class TaskQueue
         slept.WakeAt = Math.Min(slept.WakeAt, TaskRequestRules.LastTime);
         SetAlarm(task, 0);
         Decide(task.Id, null, new TaskEvent { Slept = slept });
+        LeaveCaps(task);
         if (IsOpen(task)) Wait(task);
     }
 

@@ -54,6 +54,7 @@ public sealed partial class TaskQueue
         LastEventAt = _lastEventAt,
         VersionCounts = _byVersion.Save(),
         Reservations = Costs.ToSnapshot().ToByteString(),
+        Rates = _rates.ToSnapshot().ToByteString(),
     };
 
     public void Restore(CoordinatorSnapshot snapshot)
@@ -62,6 +63,7 @@ public sealed partial class TaskQueue
         _statistics.Totals = snapshot.Totals.Clone();
         _byVersion.Restore(snapshot.VersionCounts);
         Costs.Restore(Reservations.Parser.ParseFrom(snapshot.Reservations));
+        _rates.Restore(Rates.Parser.ParseFrom(snapshot.Rates));
         foreach (var info in snapshot.OpenTasks) Open(new OpenTask(info));
         foreach (var ended in snapshot.EndedTasks) RememberEnded(ended);
         foreach (var (tenant, count) in snapshot.StoredSleepers) _limits.CountStoredSleepers(tenant, count);
@@ -115,6 +117,7 @@ public sealed partial class TaskQueue
         var info = new TaskInfo { Request = request, Number = ++_lastNumber, SubmittedAt = at };
         if (request.ParentId != "" && _open.GetValueOrDefault(request.ParentId)?.Info is { Labels.Count: > 0 } parent)
             info.InheritedLabels.Add(TaskLabels.Inherit(parent, request));
+        if (!_rates.IsEmpty) info.RetryAt = _rates.Count(request, at);
         Open(new OpenTask(info));
     }
 

@@ -34,7 +34,7 @@ public sealed partial class TaskQueue
         var full = CheckRoom(added, submission.CanWait);
         foreach (var request in added.Values)
             if (request.ParentId != "") _open[request.ParentId].Refusal = full is null ? null : (full.Message, Now);
-        if (full is not null) return full;
+        if ((full ?? CheckCaps(added.Values)) is { } refusal) return refusal;
 
         List<TaskRequest> sorted = [.. added.Values];
         if (sorted.Exists(request => request.Dependencies.Count > 0) && SortByDependencies(added, ended, sorted) is { } wrong) return wrong;
@@ -146,14 +146,14 @@ public sealed partial class TaskQueue
 
     private void StartOrWait(OpenTask task)
     {
-        if (task.Request.StartAt > 0 && task.Request.StartAt > Now) DecideSleep(task, new TaskSlept { WakeAt = task.Request.StartAt });
+        if (task.Request.StartAt > 0 && task.Request.StartAt > Now) DecideSleep(task, new TaskSlept { WakeAt = Math.Max(task.Request.StartAt, task.Info.RetryAt) });
         else StartNow(task);
     }
 
     private void StartNow(OpenTask task)
     {
         // Tasks that are already waiting come first.
-        if (!task.IsQuestion && !Waiting.HasLineFor(task) && TryAssign(task)) return;
+        if (!task.IsQuestion && TryEnterCaps(task) && !Waiting.HasLineFor(task) && TryAssign(task)) return;
 
         Wait(task);
 

@@ -66,6 +66,7 @@ public sealed partial class TaskQueue(
         // If the last event is in the future, this clock is behind.
         var clockSetBy = clockDifference ?? (_lastEventAt == 0 ? 0 : Math.Min(0, Now - _lastEventAt));
         BeginEpoch(_epoch + 1, Math.Abs(clockSetBy) > LargestClockError ? clockSetBy : 0, lastNumber > _lastNumber ? lastNumber : 0);
+        RestoreCaps();
         foreach (var task in _open.Values.Where(task => task.Attempt is null))
         {
             if (task.OpenDependencies == 0) Wait(task);
@@ -134,6 +135,7 @@ public sealed partial class TaskQueue(
     public string? ExplainWait(string taskId) => _open.GetValueOrDefault(taskId) switch
     {
         null => null,
+        var task when ExplainCaps(task) is { } cap => cap,
         { Attempt: null, OpenDependencies: 0, IsQuestion: false } task when task.Info.RetryAt <= Now =>
             ExplainVersion(task) ?? _agents.ExplainRequirements(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task),
         var task => ExplainRefusal(task),
@@ -153,6 +155,7 @@ public sealed partial class TaskQueue(
         statistics.Versions = SummarizeVersions();
         statistics.DrainedNodes.Add(_agents.DrainedNodes);
         statistics.Resources.Add(_agents.Resources.Summarize());
+        statistics.Caps.Add(Spending.Summarize(Now));
         return statistics;
     }
 
@@ -220,6 +223,7 @@ public sealed partial class TaskQueue(
         else (ended.AgentId, ended.Node, ended.StartedAt) = (attempt.AgentId, attempt.Node, attempt.StartedAt);
         SetAlarm(task, 0);
         Decide(task.Id, attempt?.Token, new TaskEvent { Ended = ended });
+        LeaveCaps(task);
         if (task.Parent is { } waiting) WakeForSubTask(waiting);
     }
 

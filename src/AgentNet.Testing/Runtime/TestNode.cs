@@ -33,7 +33,7 @@ internal sealed partial class TestNode(IServiceProvider services, TestClock cloc
         var registry = services.GetRequiredService<AgentRegistry>();
         var strategies = services.GetRequiredService<BalancingStrategies>();
         // A fixed seed gives each run of a test the same delays before retries.
-        var queue = new TaskQueue(() => registry.View, options.Tasks, strategies, clock, new Random(0), options.Tenants);
+        var queue = new TaskQueue(() => registry.View, options.Tasks, strategies, clock, new Random(0), options.Tenants) { Caps = options.Caps };
         _loop = new CoordinatorLoop(queue, new UnstoredTasks(storedTurn: 0), _assigned.Enqueue);
         _loop.Start(_id, lastTurn: 0, lastNumber: 0, clockDifference: null);
         queue.Agents.Resources.SeeNodes(new Dictionary<string, IReadOnlyList<Resources.ResourceAmount>> { [_id] = options.ReadResources() });

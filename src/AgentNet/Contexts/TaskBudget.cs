@@ -79,7 +79,7 @@ public sealed partial class TaskBudget
         if (request.AnyLength && _run.HasBudget) request.Step.Usage.OutputTokens = UsualAnswer;
         while (true)
         {
-            var answer = await AskAsync<BudgetReserved>(request, cancellationToken);
+            var answer = await PassCapsAsync(request, cancellationToken);
             if (answer.OutputTokens > 0 || !answer.Budget.AsksPerson) return answer;
 
             var question = $"Task {answer.TaskId} has used up its budget of {answer.Budget.Describe()}. May it go on, and use as much again as it had at first?";

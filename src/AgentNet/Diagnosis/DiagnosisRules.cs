@@ -16,7 +16,7 @@ internal static class DiagnosisRules
     private static readonly Func<NetworkHealth, IEnumerable<Finding>>[] Checks =
     [
         CheckCoordinator, CheckNodes, CheckReplicas, CheckQueues, CheckHeld, CheckFailures, CheckWarnings,
-        CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find, CheckSealKeys,
+        CheckCaps, CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find, CheckSealKeys,
     ];
 
     /// <summary>Returns the worst findings first.</summary>
@@ -30,6 +30,11 @@ internal static class DiagnosisRules
         if (network.Statistics is { } statistics && statistics.Pending + statistics.Waiting + statistics.Assigned + statistics.InProgress + statistics.Sleeping is var open && open > statistics.MaxOpen * NearlyFull)
             yield return new Finding("queue-nearly-full", "tasks", FindingLevel.Warning, "", "The queue is nearly full", $"{open:N0} tasks are open, of at most {statistics.MaxOpen:N0}. Start more nodes, or raise AgentNet:Tasks:MaxOpen.");
     }
+
+    private static IEnumerable<Finding> CheckCaps(NetworkHealth network) => (network.Statistics?.Caps ?? []).GroupBy(use => use.Cap).Select(cap => new Finding(
+        "cap-nearly-used", "models", FindingLevel.Warning, cap.Key, $"The cap '{cap.Key}' is {(cap.Any(use => use.IsReached) ? "reached" : "nearly used up")}",
+        $"{cap.First().Message}{(cap.Skip(1).Any() ? " Others have used over 80 % too." : "")} To allow more, raise AgentNet:Caps:{cap.Key}.",
+        "agentnet costs --by person"));
 
     private static IEnumerable<Finding> CheckNodes(NetworkHealth network) => network.Nodes.Where(node => !node.IsReachable).Select(node => new Finding(
         "node-unreachable", "cluster", FindingLevel.Wrong, node.Name, $"{node.Name} does not answer",

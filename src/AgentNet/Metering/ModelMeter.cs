@@ -143,7 +143,7 @@ internal sealed class ModelMeter : IAsyncDisposable
         if (step.What == "") step.What = UnknownModel;
         try
         {
-            var request = new ReserveBudget { Step = step, OutputPrice = _price.OfOutputToken, Longest = longest };
+            var request = new ReserveBudget { Step = step, OutputPrice = _price.OfOutputToken, Longest = longest, EstimatesInput = true };
             return await _context.Budget.ReserveAsync(request, cancellationToken);
         }
         catch (AgentNetException refused) when (refused.Code == Problem.PriceMissing)

@@ -94,7 +94,7 @@ public sealed class AgentRunner(
             var isTimeout = error is OperationCanceledException && time.End.IsCancellationRequested && !cancellationToken.IsCancellationRequested;
             result.Outcome = isTimeout ? TaskState.TimedOut : TaskState.Failed;
             result.Problem = isTimeout ? new Problem("timed-out", $"The attempt took longer than {timeout}.") : Problem.Of(error);
-            result.Permanent = error is PermanentTaskException || result.Problem.Code is Problem.TooDeep or Problem.NotAllowed;
+            result.Permanent = error is PermanentTaskException || result.Problem.Code is Problem.TooDeep or Problem.NotAllowed or Problem.CapReached;
             result.Declined = error is TaskDeclinedException;
             if (error is TaskPostponedException postponed) result.RetryAfter = Math.Max(1, (long)postponed.Delay.TotalMilliseconds);
             if (!cancellationToken.IsCancellationRequested && !result.Declined && result.RetryAfter == 0)

@@ -14,7 +14,8 @@ public sealed class ScheduleRunner(ScheduleStore store, TaskClient tasks, Schedu
     // A capability may be unknown for a moment when nodes start.
     private static readonly TimeSpan TimeToRegister = TimeSpan.FromMinutes(1);
     private static readonly ParallelOptions Several = new() { MaxDegreeOfParallelism = 16 };
-    private static readonly string[] TemporaryProblems = ["coordinator-unavailable", "coordinator-timeout", "queue-full", "tenant-full", "store-behind", "state-unavailable", "update-unfinished"];
+    private static readonly string[] TemporaryProblems =
+        ["coordinator-unavailable", "coordinator-timeout", "queue-full", "tenant-full", "rate-limited", "store-behind", "state-unavailable", "update-unfinished"];
 
     /// <param name="runningSince">When this node has begun to run schedules. After an outage, agents may register only after that.</param>
     internal async Task RunAsync(DateTimeOffset runningSince, CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using System.Reflection;
 using AgentNet.Agents;
 using AgentNet.Audit;
 using AgentNet.Balancing;
+using AgentNet.Caps;
 using AgentNet.HostedWorkers;
 using AgentNet.Resources;
 using AgentNet.Schedules;
@@ -111,6 +112,9 @@ public sealed class AgentNetOptions
     /// <summary>The shares of tenants that do not have the usual one, such as AgentNet:Tenants:acme:Weight=3.</summary>
     public Dictionary<string, TenantOptions> Tenants { get; set; } = [];
 
+    /// <summary>Limits for each tenant or person, such as AgentNet:Caps:daily:For=person with Tokens=100000 and Per=day.</summary>
+    public Dictionary<string, CapOptions> Caps { get; set; } = [];
+
     public SignalOptions Signals { get; set; } = new();
 
     /// <summary>Tasks that signals start, such as AgentNet:Triggers:ship:Signal=payment and AgentNet:Triggers:ship:Capability=ship. All nodes need the same triggers.</summary>
@@ -172,6 +176,7 @@ public sealed class AgentNetOptions
         options.Seal.ReadKeys();
         options.ReadResources();
         options.Uplink?.Check();
+        foreach (var (name, cap) in options.Caps) cap.Check(name);
         foreach (var (name, worker) in options.HostedWorkers) worker.Check(name);
         foreach (var (name, webhook) in options.Webhooks) webhook.Check(name);
         foreach (var (name, schedule) in options.Schedules) schedule.Check(name);

@@ -7,6 +7,13 @@ public sealed partial class Coordinator
 {
     private const string StoreCostsLater = "store costs later";
 
+    /// <summary>Reads what the store has of the costs, again if the last coordinator has added to it meanwhile.</summary>
+    private void StartCosts()
+    {
+        do Loop.StartCosts(_store.Costs.GetStoredTurn(), _store.Costs.ReadUses);
+        while (!Loop.Tasks.Spending.IsEmpty && _store.Costs.GetStoredTurn() != Loop.UnstoredCosts.StoredTurn);
+    }
+
     private void ReceiveCosts()
     {
         Command<StoreCosts>(_ =>

@@ -66,7 +66,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         _startedAt = clock.GetUtcNow().ToUnixTimeMilliseconds();
         _cleanupInterval = TimeSpan.FromTicks(Math.Clamp(options.Tasks.Retention.Ticks / 2, ShortestCleanupInterval.Ticks, LongestCleanupInterval.Ticks));
         _createLoop = () => new CoordinatorLoop(
-            new TaskQueue(() => registry.View, options.Tasks, strategies, clock, Random.Shared, options.Tenants),
+            new TaskQueue(() => registry.View, options.Tasks, strategies, clock, Random.Shared, options.Tenants) { Caps = options.Caps },
             new UnstoredTasks(store.GetStoredTurn()),
             _attempts.Add,
             options.Tasks.EventsPerSnapshot);
@@ -146,7 +146,11 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
             Timers.StartSingleTimer(StoreAgain, new StoreEndedTasks(), StoreRetryDelay);
             Write();
         });
-        Command<Measure>(_ => _metrics.Statistics = GetStatistics());
+        Command<Measure>(_ =>
+        {
+            _metrics.Statistics = GetStatistics();
+            foreach (var use in Loop.Tasks.Spending.TakeWarnings(Loop.Tasks.Now)) _log.Warning("{0} To allow more, raise AgentNet:Caps:{1}.", use.Message, use.Cap);
+        });
         Command<DeleteExpired>(_ =>
         {
             // The number of sleeping tasks is wrong if the database has lost the end of the journal.
@@ -199,7 +203,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
             return;
         }
 
-        Loop.StartCosts(_store.Costs.GetStoredTurn());
+        StartCosts();
         var lastKnownTurn = Math.Max(_lastSnapshot, Math.Max(Loop.Unstored.StoredTurn, Loop.UnstoredCosts.StoredTurn));
         if (lastKnownTurn > LastSequenceNr)
         {

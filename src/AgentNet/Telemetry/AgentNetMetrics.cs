@@ -61,6 +61,8 @@ public sealed class AgentNetMetrics
             registry.View.Agents.CountBy(registry.StatusOf).Select(count => In(count.Value, Statuses[count.Key])));
         meter.CreateObservableCounter(
             "agentnet.code.warnings", () => Statistics is { } statistics ? CountWarnings(statistics) : [], "{warning}", "Mistakes in the code of tasks.");
+        meter.CreateObservableGauge(
+            "agentnet.cap.used", () => Statistics is { } statistics ? MeasureCaps(statistics) : [], description: "The largest share of a cap that is used, from 0.8 on.");
         meter.CreateObservableGauge("agentnet.members", () => CountMembers(Cluster.Get(system).State), "{node}", "Nodes of the network, as this one sees them.");
 
         void Observe(string name, string unit, string description, Func<Statistics, IEnumerable<Measurement<long>>> read) =>
@@ -120,6 +122,11 @@ public sealed class AgentNetMetrics
     private static IEnumerable<Measurement<long>> CountWarnings(Statistics statistics) => statistics.Totals.Warnings
         .Select(warning => new Measurement<long>(warning.Count, new("capability", warning.Capability), new("code", warning.Code)))
         .Append(new Measurement<long>(0));
+
+    // The value without labels keeps the metric in existence while no cap is nearly used.
+    private static IEnumerable<Measurement<double>> MeasureCaps(Statistics statistics) => statistics.Caps.GroupBy(use => use.Cap)
+        .Select(cap => new Measurement<double>(cap.Max(use => use.IsReached ? Math.Max(1, use.Share) : use.Share), KeyValuePair.Create("cap", (object?)cap.Key)))
+        .Append(new Measurement<double>(0));
 
     private static IEnumerable<Measurement<long>> CountMembers(ClusterEvent.CurrentClusterState state) => state.Members
         .CountBy(member => state.Unreachable.Contains(member) ? "unreachable" : member.Status.ToString().ToLowerInvariant())

@@ -7,7 +7,8 @@ namespace AgentNet.Tenants;
 public sealed partial class Tenant
 {
     // Other messages may contain the text of an exception, or the name of a node.
-    private static readonly string[] ExplainedProblems = ["timed-out", "deadline-passed", "dependency-failed", "dependency-skipped", "budget-exceeded"];
+    private static readonly string[] ExplainedProblems =
+        ["timed-out", "deadline-passed", "dependency-failed", "dependency-skipped", "budget-exceeded", Problem.CapReached];
 
     /// <summary>The owner of the tasks and conversations that the current code begins. Empty if there is none.</summary>
     internal string Person { get; }

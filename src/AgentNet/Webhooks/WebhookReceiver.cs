@@ -16,7 +16,8 @@ internal sealed class WebhookReceiver(
     SignalClient signals, DeadLetterStore letters, PayloadStore payloads, AgentNetOptions options, AgentNetMetrics metrics, TimeProvider clock,
     ILogger<WebhookReceiver> logger)
 {
-    private static readonly string[] TemporaryProblems = ["coordinator-unavailable", "coordinator-timeout", "queue-full", "tenant-full", "store-behind"];
+    private static readonly string[] TemporaryProblems =
+        ["coordinator-unavailable", "coordinator-timeout", "queue-full", "tenant-full", "rate-limited", "store-behind"];
 
     /// <exception cref="AgentNetException">The node has no such webhook.</exception>
     public WebhookOptions Find(string name) => options.Webhooks.GetValueOrDefault(name)

@@ -1,4 +1,6 @@
 using AgentNet.Balancing;
+using AgentNet.Caps;
+using AgentNet.Costs;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Google.Protobuf;
@@ -12,12 +14,14 @@ internal sealed class CoordinatorRig
     private readonly KnownAgents _agents =
         new(new RegisteredAgent { Id = "chat-1", Name = "chat", Node = "node-a", Capabilities = { "chat" }, MaxConcurrency = 1000 });
     private readonly List<byte[]> _journal = [];
+    private readonly Dictionary<string, CapOptions> _caps;
     private readonly int _eventsPerSnapshot;
     private (byte[] Content, int Turn)? _snapshot;
     private long _storedTurn;
 
-    public CoordinatorRig(int eventsPerSnapshot = int.MaxValue)
+    public CoordinatorRig(int eventsPerSnapshot = int.MaxValue, params CapOptions[] caps)
     {
+        _caps = caps.Index().ToDictionary(cap => $"cap{cap.Index}", cap => cap.Item);
         _eventsPerSnapshot = eventsPerSnapshot;
         FailOver();
     }
@@ -37,11 +41,15 @@ internal sealed class CoordinatorRig
 
     public void FailOver()
     {
-        var queue = new TaskQueue(() => _agents, new TaskOptions(), new StrategyChoice(new BalancingOptions(), [], new Random(1)), Clock, new Random(1));
+        var queue = new TaskQueue(() => _agents, new TaskOptions(), new StrategyChoice(new BalancingOptions(), [], new Random(1)), Clock, new Random(1))
+        {
+            Caps = _caps,
+        };
         Loop = new CoordinatorLoop(queue, new UnstoredTasks(0), run => Started[run.Task.Id] = run.Attempt, _eventsPerSnapshot);
         if (_snapshot is { } snapshot) Loop.Restore(CoordinatorSnapshot.Parser.ParseFrom(snapshot.Content));
         foreach (var turn in _journal.Skip(_snapshot?.Turn ?? 0)) Loop.Replay(Turn.Read(turn)).ShouldBeEmpty();
-        Loop.StartCosts(_storedTurn);
+        Loop.StartCosts(_storedTurn, (_, firstDay) => Stored.Where(change => change.Use.Day >= firstDay).Select(change =>
+            new StoredUse(change.Use.Tenant, change.Use.Person, change.Use.Mark, (change.TakesBack ? -1 : 1) * change.Use.Step.Usage.Tokens, 0)));
         Loop.Start("node-a", _journal.Count, lastNumber: 0, clockDifference: 0);
         Check();
     }

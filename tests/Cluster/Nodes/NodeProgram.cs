@@ -11,7 +11,7 @@ namespace ClusterTests.Nodes;
 internal static class NodeProgram
 {
     /// <summary>The agents if the setting is missing.</summary>
-    public const string UsualAgents = "echo,sleep,block,fail,remember,greeter,wait,work,draw";
+    public const string UsualAgents = "echo,sleep,block,fail,remember,greeter,wait,work,draw,chat";
 
     /// <summary>The number of tasks for the capability "work" that may run at the same time.</summary>
     public const int WorkLimit = 5;
@@ -32,6 +32,7 @@ internal static class NodeProgram
         // For the story about limits.
         builder.Configuration["AgentNet:Tasks:Limits:work"] = $"{WorkLimit}";
         builder.Configuration["AgentNet:Resources:gpu"] = "1";
+        StandInModel.Configure(builder.Configuration);
         builder.AddAgentNet(net =>
         {
             foreach (var name in (builder.Configuration["Agents"] ?? UsualAgents).Split(',')) AddAgent(net, name);
@@ -69,6 +70,7 @@ internal static class NodeProgram
         }),
 
         "work" => net.AddAgent(name, name, (int milliseconds, TaskContext task) => WorkAsync(milliseconds, net.Configuration, task)),
+        "chat" => StandInModel.Add(net),
         "shop" => Shop.Add(net),
         "order" => net.AddAgent<OrderAgent>(),
         "press" => net.AddAgent<Press>(),

@@ -9,6 +9,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
     public static IReadOnlyList<Story> All { get; } =
     [
         new("limits", LimitsStory.RunAsync, Setup.Sqlite),
+        new("caps", CapsStory.RunAsync, Setup.Sqlite),
         new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Sqlite),
         new("kill-all", KillAllStory.RunAsync, Setup.Sqlite),
         new("power-failure", PowerFailureStory.RunAsync, Setup.Sqlite),

@@ -1,0 +1,72 @@
+using System.ComponentModel.DataAnnotations;
+
+namespace AgentNet.Caps;
+
+/// <summary>A limit for each tenant, person or other key. All nodes need the same caps, since any of them may become the coordinator.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class CapOptions
+{
+    /// <summary>Who has an allowance of their own: each "tenant", each "person", or the whole "network". Tasks and Running can also be for each value of a "label".</summary>
+    public string For { get; set; } = "";
+
+    /// <summary>The name of the label, if the cap is for a label.</summary>
+    public string Label { get; set; } = "";
+
+    /// <summary>The tokens of language models in each day or month.</summary>
+    [Range(1, 1e15)]
+    public long? Tokens { get; set; }
+
+    /// <summary>The cost of language models in each day or month, in the currency of their prices.</summary>
+    [Range(1e-9, 1e9)]
+    public double? Cost { get; set; }
+
+    /// <summary>The number of new tasks in each period. Sub-tasks do not count.</summary>
+    [Range(1, 1_000_000)]
+    public int? Tasks { get; set; }
+
+    /// <summary>The number of tasks that run at the same time. Sub-tasks and sleeping tasks do not count.</summary>
+    [Range(1, int.MaxValue)]
+    public int? Running { get; set; }
+
+    /// <summary>The period: "day" or "month" in UTC. Tasks can also be limited in any "second", "minute" or "hour".</summary>
+    public string Per { get; set; } = "";
+
+    /// <summary>What happens at the cap: "refuse" the work, let it "wait", or "ask" a person for as much again. Only Tokens and Cost can ask.</summary>
+    public string AtLimit { get; set; } = Cap.Refuse;
+
+    /// <summary>Limits only the people or labels of this tenant.</summary>
+    public string Tenant { get; set; } = "";
+
+    /// <summary>Limits only the tasks of this capability. Only for Tasks and Running.</summary>
+    public string Capability { get; set; } = "";
+
+    /// <summary>Limits only these tenants, people or values of the label.</summary>
+    public string[] Only { get; set; } = [];
+
+    /// <summary>The tenants, people or values of the label that this cap does not limit.</summary>
+    public string[] Except { get; set; } = [];
+
+    internal bool LimitsModels => Tokens is not null || Cost is not null;
+
+    internal void Check(string name)
+    {
+        var limitsTasks = Tasks is not null || Running is not null;
+        var mistake = this switch
+        {
+            { For: not (Cap.ForTenant or Cap.ForPerson or Cap.ForNetwork or Cap.ForLabel) } => "needs For: tenant, person, network or label.",
+            _ when !LimitsModels && !limitsTasks => "limits nothing. Set Tokens, Cost, Tasks or Running.",
+            _ when LimitsModels && limitsTasks => "limits both models and tasks. Move Tasks and Running to a cap of their own.",
+            { AtLimit: not (Cap.Refuse or Cap.Wait or Cap.Ask) } => $"has AtLimit '{AtLimit}'. Use refuse, wait or ask.",
+            { LimitsModels: true, Per: not (Cap.Day or Cap.Month) } => "needs Per: day or month.",
+            { LimitsModels: true, For: Cap.ForLabel } => "limits Tokens or Cost, which can be for a tenant, a person or the network, but not for a label.",
+            { LimitsModels: true, Capability: not "" } => "limits Tokens or Cost, which count all capabilities. Remove Capability.",
+            { Tasks: not null, Per: not (Cap.Second or Cap.Minute or Cap.Hour or Cap.Day or Cap.Month) } => "needs Per: second, minute, hour, day or month.",
+            { Running: not null, Tasks: null, Per: not "" } => "limits the tasks that run at the same time, which needs no period. Remove Per, or set Tasks.",
+            { LimitsModels: false, AtLimit: Cap.Ask } => "cannot ask a person: only Tokens and Cost can. Set AtLimit to refuse or wait.",
+            _ when (For == Cap.ForLabel) == (Label == "") || Label.Contains('=') => "needs both For=label and the name of a Label, or neither.",
+            { For: Cap.ForNetwork } when Tenant != "" || Only.Length + Except.Length > 0 => "is for the whole network. Remove Tenant, Only and Except.",
+            _ => null,
+        };
+        if (mistake is not null) throw new AgentNetException("invalid-setting", $"'AgentNet:Caps:{name}' {mistake}");
+    }
+}

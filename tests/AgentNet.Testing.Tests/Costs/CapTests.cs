@@ -1,0 +1,100 @@
+using AgentNet.Agents;
+using AgentNet.Diagnosis;
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tasks;
+using Microsoft.Extensions.DependencyInjection;
+using static AgentNet.Testing.Tests.Costs.CostNetwork;
+
+namespace AgentNet.Testing.Tests.Costs;
+
+public sealed class CapTests
+{
+    private static readonly Action<TaskRequest> Ada = request => request.Person = "ada";
+
+    [Theory]
+    [InlineData("faq", "Tokens=2250")]
+    [InlineData("ask", "Cost=0.0095")]
+    [InlineData("delegate", "Tokens=2250")]
+    public async Task A_person_is_refused_at_the_cap_until_the_next_day(string capability, string limit)
+    {
+        await using var network = await StartAsync(new CountingModel(), [.. Prices, .. Cap($"For=person Per=day {limit}")]);
+
+        foreach (var expected in (string[])["completed", "completed", "cap-reached"]) (await network.RunAsync(capability, "Hello", Ada)).ShouldBe(expected);
+        (await network.RunAsync(capability, "Hello", request => request.Person = "bob")).ShouldBe("completed");
+        var findings = await network.Services.GetRequiredService<NetworkDiagnosis>().FindAsync();
+        findings.Single(finding => finding.Rule == "cap-nearly-used").Detail.ShouldStartWith("Person 'ada' has used 9");
+
+        await network.AdvanceAsync(TimeSpan.FromHours(12));
+        (await network.RunAsync(capability, "Hello", Ada)).ShouldBe("completed");
+    }
+
+    [Fact]
+    public async Task A_task_waits_for_the_next_month_unless_it_could_never_fit()
+    {
+        await using var network = await StartAsync(new CountingModel(), Cap("For=network Per=month Tokens=1120 AtLimit=wait"));
+        await network.RunAsync("faq", "Hello");
+
+        await (await network.SubmitAsync<string>("faq", "Hello")).ResultAsync();
+
+        network.Clock.GetUtcNow().ShouldBe(new DateTimeOffset(2027, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        (await network.RunAsync("faq", new string('a', 10_000))).ShouldBe("cap-reached");
+    }
+
+    [Fact]
+    public async Task Tasks_at_a_cap_share_one_question_that_their_person_does_not_see()
+    {
+        await using var network = await StartAsync(new CountingModel(), Cap("For=person Per=day Tokens=1120 AtLimit=ask"));
+        var tasks = network.Services.GetRequiredService<TaskClient>();
+        await network.RunAsync("faq", "Hello", Ada);
+        var waiting = await network.SubmitAsync<string>("ask", "Hello", Ada);
+        var cancelled = await network.SubmitAsync<string>("faq", "Hello", Ada);
+        await network.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        (await tasks.FindAsync(new FindTasks { Capability = "ask-person", Limit = 10 })).Count.ShouldBe(1);
+        using (CurrentPerson.Use("ada")) (await tasks.FindAsync(new FindTasks { Capability = "ask-person", Limit = 10 })).ShouldBeEmpty();
+        await cancelled.CancelAsync();
+        await network.AnswerAsync("yes");
+        await waiting.ResultAsync();
+
+        var refused = await network.SubmitAsync<string>("faq", "Hello", Ada);
+        await network.AnswerAsync("no");
+        await network.AdvanceAsync(TimeSpan.FromMinutes(1));
+        (await refused.GetAsync()).Problem.Code.ShouldBe("cap-reached");
+    }
+
+    [Fact]
+    public async Task Forgetting_a_person_does_not_reset_their_cap()
+    {
+        await using var network = await StartAsync(new CountingModel(), Cap("For=person Per=day Tokens=1120"));
+        await network.RunAsync("faq", "Hello", Ada);
+
+        await network.Services.GetRequiredService<ConversationClient>().ForgetPersonAsync("ada");
+
+        (await network.RunAsync("faq", "Hello", Ada)).ShouldBe("cap-reached");
+        var stored = network.Services.GetRequiredService<AgentNet.Costs.CostStore>().ReadUses(ofPeople: true, firstDay: 0).ShouldHaveSingleItem();
+        (stored.Person, stored.Tokens).ShouldBe(("", 1100));
+    }
+
+    [Fact]
+    public async Task A_cap_in_money_needs_prices()
+    {
+        await using var network = await StartAsync(new CountingModel(), Cap("For=network Per=day Cost=5"));
+
+        (await network.RunAsync("faq", "Hello")).ShouldBe("price-missing");
+    }
+
+    [Theory]
+    [InlineData("Tokens=5 Per=day", "needs For")]
+    [InlineData("For=person", "limits nothing")]
+    [InlineData("For=person Cost=5 Per=week", "day or month")]
+    [InlineData("For=person Cost=-5 Per=day", "Cost")]
+    [InlineData("For=person Tasks=5", "needs Per")]
+    [InlineData("For=person Tasks=5 Per=minute AtLimit=ask", "cannot ask")]
+    [InlineData("For=person Tasks=5 Tokens=5 Per=day", "a cap of their own")]
+    [InlineData("For=label Running=1", "the name of a Label")]
+    public async Task A_wrong_cap_stops_the_start(string cap, string advice) =>
+        (await Should.ThrowAsync<AgentNetException>(() => StartAsync(new CountingModel(), Cap(cap)))).Message.ShouldContain(advice);
+
+    private static string[] Cap(string settings) => [.. settings.Split(' ').Select(setting => $"AgentNet:Caps:limit:{setting}")];
+}
