@@ -1,5 +1,6 @@
 using System.Data.Common;
 using AgentNet.Audit;
+using AgentNet.Caps;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Audit;
 using Google.Protobuf;
@@ -70,6 +71,8 @@ public sealed class ProblemFilter : IEndpointFilter
             var status = ProblemCatalog.Find(problem.Code)?.Status ?? StatusCodes.Status500InternalServerError;
             if (status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden)
                 http.RequestServices.GetRequiredService<ClientRefusals>().Count(http.User);
+            if (RetryAdvice.ReadSeconds(problem, http.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow()) is { } seconds)
+                http.Response.Headers.RetryAfter = $"{seconds}";
             var shown = PersonIdentity.Of(http.User) is null ? problem : ForPerson(problem);
             return (http.GetEndpoint()?.Metadata.GetMetadata<ProblemFormat>()?.Answer(http, shown, status) ?? ToDetails(shown)).ExecuteAsync(http);
         }

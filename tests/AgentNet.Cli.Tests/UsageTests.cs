@@ -37,6 +37,20 @@ public sealed class UsageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_command_does_not_wait_for_a_cap()
+    {
+        await using var node = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0", "--Logging:LogLevel:Default", "None"]).Build();
+        node.MapGet("/v1/inbox", (HttpResponse answer) =>
+        {
+            answer.Headers.RetryAfter = "3600";
+            return Results.Problem("Try again later.", statusCode: 429, extensions: new Dictionary<string, object?> { ["code"] = "rate-limited" });
+        });
+        await node.StartAsync();
+
+        (await Outcome.OfAsync("inbox", "--url", node.Urls.First()).WaitAsync(TimeSpan.FromMinutes(1))).Error.ShouldContain("rate-limited");
+    }
+
+    [Fact]
     public async Task A_command_that_waits_when_the_last_node_ends_explains_how_to_continue()
     {
         await using var node = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0", "--Logging:LogLevel:Default", "None"]).Build();

@@ -1,3 +1,5 @@
+using AgentNet.Caps;
+
 namespace Simulation;
 
 /// <summary>The database, which survives every process. It checks that everything written keeps the product's promises.</summary>
@@ -82,7 +84,10 @@ internal sealed class Journal(World world)
     /// <summary>Restores a coordinator from a snapshot or from the first turn.</summary>
     public CoordinatorLoop Recover(TimeProvider clock, Action<RunAttempt> sendToAgent)
     {
-        var tasks = new TaskQueue(() => world.Registry, world.Options, world.Strategies, clock, world.Chance("coordinator"), world.TenantOptions);
+        var tasks = new TaskQueue(() => world.Registry, world.Options, world.Strategies, clock, world.Chance("coordinator"), world.TenantOptions)
+        {
+            Caps = world.Caps,
+        };
         var loop = new CoordinatorLoop(tasks, new UnstoredTasks(_unstored.StoredTurn), sendToAgent, EventsPerSnapshot);
         var snapshot = world.Chance("snapshot").Next(2) == 0 ? _snapshot : null;
         if (snapshot is { } saved) loop.Restore(saved.State.Clone());
@@ -140,7 +145,14 @@ internal sealed class Journal(World world)
         var ofTenant = running.Count(other => other.Tenant == task.Tenant);
         World.Require("limits-hold", ofCapability < world.Options.Limits[task.Request.Capability], $"{task.Id} starts beside {ofCapability} tasks of its capability.");
         World.Require("limits-hold", ofTenant < (world.TenantOptions.GetValueOrDefault(task.Tenant)?.MaxRunning ?? int.MaxValue), $"{task.Id} starts beside {ofTenant} tasks of its tenant.");
+        foreach (var cap in world.Caps.Values.Where(cap => IsCapped(task, cap)))
+        {
+            var capped = _replica.OpenTasks.Count(other => other.Attempt is not null && IsCapped(other, cap));
+            World.Require("caps-hold", capped < cap.Running, $"{task.Id} starts beside {capped} tasks of its cap.");
+        }
     }
+
+    private static bool IsCapped(OpenTask task, CapOptions cap) => task.Request.ParentId == "" && cap.Only.Contains(task.Tenant);
 
     /// <summary>While a tenant waits below its limit, others with the same requirements take one turn each.</summary>
     private void CheckShares(OpenTask task)
@@ -148,6 +160,7 @@ internal sealed class Journal(World world)
         if (!HasNoRequirements(task)) return;
 
         var waiting = _replica.OpenTasks.Where(other => other is { Attempt: null, OpenDependencies: 0, Info.RetryAt: 0 } && HasNoRequirements(other) && _replica.ExplainWait(other.Id) is null)
+            .Where(other => !world.Caps.Values.Any(cap => IsCapped(other, cap)))
             .Select(other => other.Tenant).Where(tenant => tenant != task.Tenant).ToHashSet();
         foreach (var pair in _startedMeanwhile.Keys.Where(pair => !waiting.Contains(pair.Waiting))) _startedMeanwhile.Remove(pair);
         foreach (var tenant in waiting)

@@ -1,5 +1,6 @@
 using AgentNet;
 using AgentNet.Balancing;
+using AgentNet.Caps;
 using AgentNet.People;
 using AgentNet.Registry;
 using AgentNet.Replication;
@@ -34,6 +35,7 @@ internal sealed class World : TimeProvider
         Trace = trace is null ? null : line => trace.WriteLine($"{Now / 1000.0,8:f3}  {line}");
         var strategy = (seed % 4) switch { 0 => "least-loaded", 1 => "round-robin", 2 => "weighted-round-robin", _ => "capability-score" };
         Strategies = new BalancingStrategies(new AgentNetOptions { Balancing = { Default = strategy } }, [], Chance("strategy"));
+        if (seed % 3 == 0) Caps["parallel"] = new() { For = Cap.ForTenant, Only = ["b"], Running = 2, AtLimit = Cap.Wait };
         Journal = new Journal(this);
         foreach (var name in (string[])["n1", "n2", "n3", NodeId.Outside]) StartNode(name);
         Every(null, 500, WatchNodes);
@@ -45,6 +47,7 @@ internal sealed class World : TimeProvider
     public Journal Journal { get; }
     public TaskOptions Options { get; } = new() { MaxOpen = 20, MaxAttemptsPerNode = 3, Timeout = TimeSpan.FromSeconds(15), Limits = { ["greet"] = 5 } };
     public Dictionary<string, TenantOptions> TenantOptions { get; } = new() { ["a"] = new() { MaxRunning = 2 } };
+    public Dictionary<string, CapOptions> Caps { get; } = [];
     public BalancingStrategies Strategies { get; }
     public RegistryView Registry { get; private set; } = RegistryView.Empty;
     public HashSet<string> Members => [.. from node in _nodes where node.IsMember select node.Id];

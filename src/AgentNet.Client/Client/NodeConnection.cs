@@ -160,9 +160,10 @@ internal sealed class NodeConnection(HttpClient http, AgentNetHttpClientOptions 
     private static bool CannotWork(HttpResponseMessage response) =>
         response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout;
 
-    // A node says when to repeat a request, unless only the end of other tasks would help. A proxy may not say it.
+    // A node says when to repeat a request, unless only the end of other tasks would help. A proxy may not say it. A cap can refuse for hours, so only
+    // the second of the node's limit of requests is waited for.
     private static bool IsFinal(HttpResponseMessage response) =>
-        response.Headers.RetryAfter is null && response.Content.Headers.ContentType?.MediaType == "application/problem+json";
+        response.Headers.RetryAfter?.Delta is not { TotalSeconds: <= 1 } && response.Content.Headers.ContentType?.MediaType == "application/problem+json";
 
     private Uri? FindNode(List<Uri> tried) => Node is { } last && !tried.Contains(last) ? last : nodes.Find().Except(tried).FirstOrDefault();
 

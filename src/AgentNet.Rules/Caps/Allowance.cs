@@ -35,7 +35,7 @@ internal sealed class Allowance(Cap cap, string key, int firstDay, string tenant
 
     public double Share => Math.Max(_usedTokens / (double?)MaxTokens ?? 0, _usedNanos / MaxNanos ?? 0);
 
-    /// <summary>The id of the question that extends it next. That for a tenant lies outside of the tenant, whose own clients could otherwise answer it.</summary>
+    /// <summary>The id of the question that extends it next. A tenant's question lies outside of the tenant, so its clients cannot answer it.</summary>
     public string QuestionId
     {
         get

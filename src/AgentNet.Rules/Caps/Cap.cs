@@ -12,6 +12,7 @@ internal sealed class Cap(string name, CapOptions options)
     public const string ForTenant = "tenant", ForPerson = "person", ForNetwork = "network", ForLabel = "label";
     public const string Second = "second", Minute = "minute", Hour = "hour", Day = "day", Month = "month";
     public const string Refuse = "refuse", Wait = "wait", Ask = "ask";
+    public const string TimeFormat = "yyyy-MM-dd HH:mm 'UTC'";
 
     private readonly HashSet<string> _only = KeysOf(options, options.Only);
     private readonly HashSet<string> _except = KeysOf(options, options.Except);
@@ -23,7 +24,7 @@ internal sealed class Cap(string name, CapOptions options)
     public static Cap[] Select(IReadOnlyDictionary<string, CapOptions> all, Func<CapOptions, bool> isWanted) =>
         [.. all.Where(cap => isWanted(cap.Value)).OrderBy(cap => cap.Key, StringComparer.Ordinal).Select(cap => new Cap(cap.Key, cap.Value))];
 
-    public static string Describe(long time) => DateTimeOffset.FromUnixTimeMilliseconds(time).ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+    public static string Describe(long time) => DateTimeOffset.FromUnixTimeMilliseconds(time).ToString(TimeFormat, CultureInfo.InvariantCulture);
 
     /// <summary>Returns whose allowance a request to a model uses, or null if this cap does not limit it. Keys have only hashes of people and labels.</summary>
     public string? FindKey(string tenant, string mark) => options.For switch

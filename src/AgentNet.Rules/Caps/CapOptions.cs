@@ -6,7 +6,9 @@ namespace AgentNet.Caps;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CapOptions
 {
-    /// <summary>Who has an allowance of their own: each "tenant", each "person", or the whole "network". Tasks and Running can also be for each value of a "label".</summary>
+    /// <summary>
+    /// Who has an allowance of their own: each "tenant", each "person", or the whole "network". Tasks and Running can also be for each value of a "label".
+    /// </summary>
     public string For { get; set; } = "";
 
     /// <summary>The name of the label, if the cap is for a label.</summary>

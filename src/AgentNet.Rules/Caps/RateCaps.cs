@@ -25,7 +25,7 @@ internal sealed class RateCaps(IReadOnlyDictionary<string, CapOptions> options)
                 if (count > max) return new Problem(Problem.RateLimited, $"{limit} Send fewer at once.");
                 if (!_ends.TryGetValue((cap.Name, key), out var ends) || ends.Count + count <= max) continue;
                 if (ends.ElementAt(ends.Count + count - max - 1) is var free && free > now)
-                    return new Problem(Problem.RateLimited, $"{limit} Try again {(free - now <= 120_000 ? $"in {(free - now + 999) / 1000} s" : $"after {Cap.Describe(free + 59_999)}")}.");
+                    return new Problem(Problem.RateLimited, $"{limit} {RetryAdvice.Write(free, now)}");
             }
         }
 

@@ -26,7 +26,8 @@ internal sealed class RunningCaps(IReadOnlyDictionary<string, CapOptions> option
                 if (count + (_gates.GetValueOrDefault((cap, key))?.Taken ?? 0) <= max) continue;
 
                 var advice = count > max ? "Send fewer at once." : "Try again when an earlier one has finished.";
-                return new Problem(Problem.RateLimited, $"The limit '{cap.Name}' allows {max} {(max == 1 ? "request" : "requests")} at the same time. {advice}");
+                var allowed = max == 1 ? "1 request" : $"{max} requests";
+                return new Problem(Problem.RateLimited, $"The limit '{cap.Name}' allows {allowed} at the same time. {advice}");
             }
         }
 

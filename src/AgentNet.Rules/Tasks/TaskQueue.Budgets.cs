@@ -117,7 +117,8 @@ public sealed partial class TaskQueue
 
     /// <summary>Finds the task of an older attempt that may go on: nothing limits it, or its node has got the task again and continues the work.</summary>
     private OpenTask? FindContinued(AttemptId older) => _open.TryGetValue(older.TaskId, out var task)
-        && (!LimitsModels(task) || (task.Attempt is { } current && task.Info.Attempts.Any(known => known.Token.Equals(older.Token) && known.Node == current.Node)))
+        && (!LimitsModels(task)
+            || (task.Attempt is { } current && task.Info.Attempts.Any(known => known.Token.Equals(older.Token) && known.Node == current.Node)))
             ? task
             : null;
 

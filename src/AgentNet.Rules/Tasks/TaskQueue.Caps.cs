@@ -41,7 +41,7 @@ public sealed partial class TaskQueue
     private BudgetReserved? FitIntoCaps(Allowance[] allowances, ReserveBudget request, Usage usage, long usualLength, long shortest)
     {
         if (request.EstimatesInput) (usage.InputTokens, usage.Cost) = (usage.InputTokens * InputMargin, usage.Cost * InputMargin);
-        foreach (var allowance in allowances.Where(allowance => request.ApprovedQuestion != "" && request.ApprovedQuestion == allowance.QuestionId)) allowance.Extend();
+        if (request.ApprovedQuestion != "") Array.Find(allowances, allowance => allowance.QuestionId == request.ApprovedQuestion)?.Extend();
 
         // A cap that refuses comes first, so that no person is asked in vain.
         var reached = allowances.Where(allowance => allowance.FindRoom(usage, request.OutputPrice, besideRunning: false) < shortest).ToList();
@@ -51,14 +51,19 @@ public sealed partial class TaskQueue
 
         foreach (var allowance in allowances)
         {
-            var room = allowance.FindRoom(usage, request.OutputPrice, besideRunning: true);
-            var enough = Math.Min(Math.Min(usualLength, usage.OutputTokens), allowance.FindRoom(usage, request.OutputPrice, besideRunning: false));
+            var unused = allowance.FindRoom(usage, request.OutputPrice, besideRunning: false);
+            var unreserved = allowance.FindRoom(usage, request.OutputPrice, besideRunning: true);
+
+            // Requests that run together reserve at most half of the rest. Otherwise a node that dies would take all of it along.
+            var shared = unreserved - (unused / 2);
+            var room = unreserved == unused || request.CannotWait ? unreserved : shared;
+            var enough = Math.Min(Math.Min(usualLength, usage.OutputTokens), unused);
             if (room < (request.CannotWait ? shortest : enough)) return new BudgetReserved { IsBusy = true };
 
             allowance.IsReached = false;
             if (!LimitsLength(allowance, request)) continue;
 
-            var share = request.AnyLength ? Math.Min(LongestCappedAnswer, Math.Max(usualLength, room / 2)) : room;
+            var share = request.AnyLength ? Math.Min(LongestCappedAnswer, Math.Max(usualLength, shared / 2)) : room;
             usage.OutputTokens = Math.Min(usage.OutputTokens, Math.Min(room, share));
         }
 
@@ -78,7 +83,10 @@ public sealed partial class TaskQueue
         if (cap.Options.AtLimit != Cap.Ask) return answer;
 
         // It has no addressee, so the person whose cap it is never sees it.
-        answer.Question = new TaskRequest { Id = allowance.QuestionId, Capability = OpenTask.QuestionCapability, Person = allowance.Person, Deadline = allowance.EndsAt };
+        answer.Question = new TaskRequest
+        {
+            Id = allowance.QuestionId, Capability = OpenTask.QuestionCapability, Person = allowance.Person, Deadline = allowance.EndsAt,
+        };
         answer.QuestionText = $"{allowance.DescribeOwner()} has reached the cap '{cap.Name}' of {allowance.DescribeLimit()} each {cap.Options.Per}. "
             + $"Allow as much again until {Cap.Describe(allowance.EndsAt)}?";
         return answer;

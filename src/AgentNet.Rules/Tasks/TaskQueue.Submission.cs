@@ -146,8 +146,10 @@ public sealed partial class TaskQueue
 
     private void StartOrWait(OpenTask task)
     {
-        if (task.Request.StartAt > 0 && task.Request.StartAt > Now) DecideSleep(task, new TaskSlept { WakeAt = Math.Max(task.Request.StartAt, task.Info.RetryAt) });
-        else StartNow(task);
+        if (task.Request.StartAt > 0 && task.Request.StartAt > Now)
+            DecideSleep(task, new TaskSlept { WakeAt = Math.Max(task.Request.StartAt, task.Info.RetryAt) });
+        else
+            StartNow(task);
     }
 
     private void StartNow(OpenTask task)

@@ -27,7 +27,8 @@ public sealed partial class TaskBudget
             var answer = await AskAsync<BudgetReserved>(request, cancellationToken);
             if (answer.IsBusy)
             {
-                if (request.CannotWait) throw new TaskPostponedException(AnswerCheckInterval, "Requests that are still running have reserved the rest of a cap.");
+                if (request.CannotWait)
+                    throw new TaskPostponedException(AnswerCheckInterval, "Requests that are still running have reserved the rest of a cap.");
 
                 var delay = Clamp(waited / 4, ShortestDelay, LongestDelay) * (0.5 + Random.Shared.NextDouble());
                 await Task.Delay(delay, cancellationToken);
@@ -55,7 +56,8 @@ public sealed partial class TaskBudget
         if (question.State >= TaskState.Completed) return await IsYesAsync(question.Result);
 
         var age = _context.Clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(question.SubmittedAt);
-        throw new TaskPostponedException(Clamp(age / 4, LongestDelay, AnswerCheckInterval), "A cap is reached, and a person was asked for more. See `agentnet inbox`.");
+        var delay = Clamp(age / 4, LongestDelay, AnswerCheckInterval);
+        throw new TaskPostponedException(delay, "A cap is reached, and a person was asked for more. See `agentnet inbox`.");
 
         async Task<TaskInfo> FindOrAskAsync()
         {

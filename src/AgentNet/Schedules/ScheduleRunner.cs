@@ -15,7 +15,9 @@ public sealed class ScheduleRunner(ScheduleStore store, TaskClient tasks, Schedu
     private static readonly TimeSpan TimeToRegister = TimeSpan.FromMinutes(1);
     private static readonly ParallelOptions Several = new() { MaxDegreeOfParallelism = 16 };
     private static readonly string[] TemporaryProblems =
-        ["coordinator-unavailable", "coordinator-timeout", "queue-full", "tenant-full", "rate-limited", "store-behind", "state-unavailable", "update-unfinished"];
+    [
+        "coordinator-unavailable", "coordinator-timeout", "queue-full", "tenant-full", "rate-limited", "store-behind", "state-unavailable", "update-unfinished",
+    ];
 
     /// <param name="runningSince">When this node has begun to run schedules. After an outage, agents may register only after that.</param>
     internal async Task RunAsync(DateTimeOffset runningSince, CancellationToken cancellationToken)

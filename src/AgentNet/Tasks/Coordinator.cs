@@ -149,7 +149,8 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         Command<Measure>(_ =>
         {
             _metrics.Statistics = GetStatistics();
-            foreach (var use in Loop.Tasks.Spending.TakeWarnings(Loop.Tasks.Now)) _log.Warning("{0} To allow more, raise AgentNet:Caps:{1}.", use.Message, use.Cap);
+            foreach (var use in Loop.Tasks.Spending.TakeWarnings(Loop.Tasks.Now))
+                _log.Warning("{0} To allow more, raise AgentNet:Caps:{1}.", use.Message, use.Cap);
         });
         Command<DeleteExpired>(_ =>
         {

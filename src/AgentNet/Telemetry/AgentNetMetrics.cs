@@ -62,7 +62,8 @@ public sealed class AgentNetMetrics
         meter.CreateObservableCounter(
             "agentnet.code.warnings", () => Statistics is { } statistics ? CountWarnings(statistics) : [], "{warning}", "Mistakes in the code of tasks.");
         meter.CreateObservableGauge(
-            "agentnet.cap.used", () => Statistics is { } statistics ? MeasureCaps(statistics) : [], description: "The largest share of a cap that is used, from 0.8 on.");
+            "agentnet.cap.used", () => Statistics is { } statistics ? MeasureCaps(statistics) : [],
+            description: "The largest share of a cap that is used, from 0.8 on.");
         meter.CreateObservableGauge("agentnet.members", () => CountMembers(Cluster.Get(system).State), "{node}", "Nodes of the network, as this one sees them.");
 
         void Observe(string name, string unit, string description, Func<Statistics, IEnumerable<Measurement<long>>> read) =>
@@ -125,7 +126,8 @@ public sealed class AgentNetMetrics
 
     // The value without labels keeps the metric in existence while no cap is nearly used.
     private static IEnumerable<Measurement<double>> MeasureCaps(Statistics statistics) => statistics.Caps.GroupBy(use => use.Cap)
-        .Select(cap => new Measurement<double>(cap.Max(use => use.IsReached ? Math.Max(1, use.Share) : use.Share), KeyValuePair.Create("cap", (object?)cap.Key)))
+        .Select(cap => new Measurement<double>(
+            cap.Max(use => use.IsReached ? Math.Max(1, use.Share) : use.Share), KeyValuePair.Create("cap", (object?)cap.Key)))
         .Append(new Measurement<double>(0));
 
     private static IEnumerable<Measurement<long>> CountMembers(ClusterEvent.CurrentClusterState state) => state.Members

@@ -56,6 +56,32 @@ public sealed class CapTests
     }
 
     [Fact]
+    public void A_node_that_dies_with_many_requests_takes_at_most_half_of_the_rest_along()
+    {
+        var rig = new CoordinatorRig(caps: new CapOptions { For = "person", Tokens = 10_000, Per = "day" });
+        var ids = Enumerable.Range(0, 200).Select(number => $"t{number}").ToList();
+        ids.ForEach(id => rig.Submit(id, "ada"));
+
+        var running = ids.FindAll(id => !rig.Reserve(id, input: 20, output: 180).IsBusy);
+        running.ForEach(rig.Complete);
+        rig.Store();
+
+        (running.Count, rig.UnconfirmedTokens).ShouldBe((25, 5000));
+        rig.Reserve(ids[^1], input: 20, output: 180).OutputTokens.ShouldBe(180);
+    }
+
+    [Theory]
+    [InlineData(44_001, "Try again in 45 s.", 45)]
+    [InlineData(3_590_000, "Try again after 2026-12-30 13:00 UTC.", 3600)]
+    public void A_refusal_says_when_to_try_again(long milliseconds, string advice, long seconds)
+    {
+        var now = new DateTimeOffset(2026, 12, 30, 12, 0, 0, TimeSpan.Zero);
+
+        RetryAdvice.Write(now.ToUnixTimeMilliseconds() + milliseconds, now.ToUnixTimeMilliseconds()).ShouldBe(advice);
+        RetryAdvice.ReadSeconds(new Problem("rate-limited", $"Too many. {advice}"), now).ShouldBe(seconds);
+    }
+
+    [Fact]
     public void The_next_coordinator_learns_an_extension_from_its_answered_question()
     {
         var rig = new CoordinatorRig(caps: new CapOptions { For = "tenant", Tokens = 1000, Per = "day", AtLimit = "ask" });
@@ -74,7 +100,8 @@ public sealed class CapTests
 
         BudgetReserved Approve(string name) => (BudgetReserved)rig.Ask(new ReserveBudget
         {
-            Attempt = rig.Started["acme~a"], ApprovedQuestion = question.Id, Step = new TaskStep { Name = name, Usage = new Usage { InputTokens = 100, OutputTokens = 900 } },
+            Attempt = rig.Started["acme~a"], ApprovedQuestion = question.Id,
+            Step = new TaskStep { Name = name, Usage = new Usage { InputTokens = 100, OutputTokens = 900 } },
         });
     }
 

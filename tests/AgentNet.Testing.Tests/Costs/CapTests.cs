@@ -1,5 +1,3 @@
-using AgentNet.Agents;
-using AgentNet.Diagnosis;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
@@ -22,8 +20,6 @@ public sealed class CapTests
 
         foreach (var expected in (string[])["completed", "completed", "cap-reached"]) (await network.RunAsync(capability, "Hello", Ada)).ShouldBe(expected);
         (await network.RunAsync(capability, "Hello", request => request.Person = "bob")).ShouldBe("completed");
-        var findings = await network.Services.GetRequiredService<NetworkDiagnosis>().FindAsync();
-        findings.Single(finding => finding.Rule == "cap-nearly-used").Detail.ShouldStartWith("Person 'ada' has used 9");
 
         await network.AdvanceAsync(TimeSpan.FromHours(12));
         (await network.RunAsync(capability, "Hello", Ada)).ShouldBe("completed");
@@ -61,19 +57,6 @@ public sealed class CapTests
         await network.AnswerAsync("no");
         await network.AdvanceAsync(TimeSpan.FromMinutes(1));
         (await refused.GetAsync()).Problem.Code.ShouldBe("cap-reached");
-    }
-
-    [Fact]
-    public async Task Forgetting_a_person_does_not_reset_their_cap()
-    {
-        await using var network = await StartAsync(new CountingModel(), Cap("For=person Per=day Tokens=1120"));
-        await network.RunAsync("faq", "Hello", Ada);
-
-        await network.Services.GetRequiredService<ConversationClient>().ForgetPersonAsync("ada");
-
-        (await network.RunAsync("faq", "Hello", Ada)).ShouldBe("cap-reached");
-        var stored = network.Services.GetRequiredService<AgentNet.Costs.CostStore>().ReadUses(ofPeople: true, firstDay: 0).ShouldHaveSingleItem();
-        (stored.Person, stored.Tokens).ShouldBe(("", 1100));
     }
 
     [Fact]

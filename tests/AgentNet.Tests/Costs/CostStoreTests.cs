@@ -1,5 +1,6 @@
 using AgentNet.Costs;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tests.Storage;
 
@@ -58,6 +59,18 @@ public sealed class CostStoreTests : IDisposable
         (await ReadAsync(Query("person"))).ShouldBe(["other ada 4", "acme bob 2", "rest 1"]);
         (await ReadAsync(Query("label"))).ShouldBe(["team=shop 2"]);
         (await ReadAsync(Query("tenant"))).ShouldBe(["other 4", "acme 3"]);
+    }
+
+    [Fact]
+    public async Task A_new_coordinator_finds_what_tenants_and_people_have_used_also_if_they_are_forgotten()
+    {
+        await _costs.SaveAsync([Use("acme~a", "ada", 1), Use("acme~b", "bob", 2)], afterTurn: 0);
+        await _costs.ForgetAsync("acme", "ada", CancellationToken.None);
+
+        _costs.ReadUses(ofPeople: true, CostUnits.DayOf(Today)).ShouldBe(
+            [new("acme", "", PersonId.MarkOf("ada"), 10, 1_000_000_000), new("acme", "bob", PersonId.MarkOf("bob"), 10, 2_000_000_000)], ignoreOrder: true);
+        _costs.ReadUses(ofPeople: false, CostUnits.DayOf(Today)).ShouldHaveSingleItem().Tokens.ShouldBe(20);
+        _costs.ReadUses(ofPeople: false, CostUnits.DayOf(Today) + 1).ShouldBeEmpty();
     }
 
     [Fact]

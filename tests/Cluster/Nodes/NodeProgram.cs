@@ -11,7 +11,7 @@ namespace ClusterTests.Nodes;
 internal static class NodeProgram
 {
     /// <summary>The agents if the setting is missing.</summary>
-    public const string UsualAgents = "echo,sleep,block,fail,remember,greeter,wait,work,draw,chat";
+    public const string UsualAgents = "echo,sleep,block,fail,remember,greeter,wait,work,draw";
 
     /// <summary>The number of tasks for the capability "work" that may run at the same time.</summary>
     public const int WorkLimit = 5;
@@ -32,7 +32,6 @@ internal static class NodeProgram
         // For the story about limits.
         builder.Configuration["AgentNet:Tasks:Limits:work"] = $"{WorkLimit}";
         builder.Configuration["AgentNet:Resources:gpu"] = "1";
-        StandInModel.Configure(builder.Configuration);
         builder.AddAgentNet(net =>
         {
             foreach (var name in (builder.Configuration["Agents"] ?? UsualAgents).Split(',')) AddAgent(net, name);

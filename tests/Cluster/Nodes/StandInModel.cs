@@ -9,16 +9,8 @@ internal sealed class StandInModel(IConfiguration configuration) : IChatClient
 {
     public const int InputTokens = 20;
     public const int LongestAnswer = 80;
-    public const int TokensOfPerson = 10_000;
 
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
-
-    public static void Configure(IConfiguration configuration)
-    {
-        configuration["AgentNet:Caps:monthly:For"] = "person";
-        configuration["AgentNet:Caps:monthly:Per"] = "month";
-        configuration["AgentNet:Caps:monthly:Tokens"] = $"{TokensOfPerson}";
-    }
 
     public static AgentNetBuilder Add(AgentNetBuilder net)
     {
@@ -26,7 +18,8 @@ internal sealed class StandInModel(IConfiguration configuration) : IChatClient
         return net.AddAgent<Chat>();
     }
 
-    public async Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
+    public async Task<ChatResponse> GetResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
         // The name has the tokens, since the process may be killed before a content is written.
         var output = Math.Min(LongestAnswer, options!.MaxOutputTokens!.Value);

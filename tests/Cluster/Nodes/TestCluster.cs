@@ -66,6 +66,16 @@ internal sealed class TestCluster : IDisposable
         return _disks;
     }
 
+    /// <summary>Kills the nodes, which start with these settings next time.</summary>
+    public void KillAll(string[] nextProgram)
+    {
+        foreach (var node in Nodes)
+        {
+            node.Kill();
+            node.Program = nextProgram;
+        }
+    }
+
     /// <summary>Deletes everything that a node has stored, as when it gets a new disk.</summary>
     public void Wipe(NodeProcess node)
     {

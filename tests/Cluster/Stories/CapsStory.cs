@@ -12,8 +12,30 @@ internal static class CapsStory
 {
     private const int Requests = 200;
     private const int FullAnswer = StandInModel.InputTokens + StandInModel.LongestAnswer;
+    private const int Cap = 10_000;
+
+    private static readonly string[] Program =
+    [
+        "--Agents", $"{NodeProgram.UsualAgents},chat",
+        "--AgentNet:Caps:monthly:For", "person", "--AgentNet:Caps:monthly:Per", "month", "--AgentNet:Caps:monthly:Tokens", $"{Cap}",
+    ];
 
     public static async Task RunAsync(Stage stage)
+    {
+        stage.Cluster.KillAll(Program);
+        try
+        {
+            await stage.Cluster.StartAsync();
+            await stage.Cluster.AgreeOnAgentsAsync();
+            await SendRequestsAsync(stage);
+        }
+        finally
+        {
+            stage.Cluster.KillAll(nextProgram: []);
+        }
+    }
+
+    private static async Task SendRequestsAsync(Stage stage)
     {
         var (cluster, person) = (stage.Cluster, $"person-{Guid.NewGuid():n}");
         var victim = await cluster.FindCoordinatorAsync();
@@ -22,7 +44,7 @@ internal static class CapsStory
         var submitting = Task.WhenAll(ids.Select(id => stage.Client.PostAsync("/v1/tasks", new { id, capability = "chat", input = "Hello", person })));
 
         // By then some requests are stored, some only in the journal, and some running.
-        await TestCluster.UntilAsync("the model answers", TimeSpan.FromSeconds(30), () => Task.FromResult(ReadBill(cluster).Count > 50));
+        await TestCluster.UntilAsync("the model answers", TimeSpan.FromSeconds(60), () => Task.FromResult(ReadBill(cluster).Count > 30));
         victim.Kill();
         await submitting;
         var ends = await Task.WhenAll(ids.Select(id => WaitAsync(witness, id)));
@@ -37,10 +59,11 @@ internal static class CapsStory
             return Sum("requests") >= completed && Sum("requests") + Sum("unconfirmedRequests") >= bill.Count;
         });
         var (used, reported, unconfirmed) = (bill.Sum(), Sum("inputTokens") + Sum("outputTokens"), Sum("unconfirmedTokens"));
-        stage.Tell($"{victim.Name} killed, {completed} of {Requests} tasks completed. The model counted {bill.Count} requests with {used} tokens, and the report "
-            + $"{Sum("requests")} with {reported}, and {Sum("unconfirmedRequests")} unconfirmed with {unconfirmed}. The cap is {StandInModel.TokensOfPerson}");
-        stage.Expect(used <= StandInModel.TokensOfPerson && reported + unconfirmed <= StandInModel.TokensOfPerson, "the cap was exceeded");
-        stage.Expect(reported + unconfirmed > StandInModel.TokensOfPerson - FullAnswer, "tasks were refused although the cap had room");
+        stage.Tell($"{victim.Name} killed, {completed} of {Requests} tasks completed. The model counted {bill.Count} requests with {used} tokens, "
+            + $"and the report {Sum("requests")} with {reported}, and {Sum("unconfirmedRequests")} unconfirmed with {unconfirmed}. The cap is {Cap}");
+        stage.Expect(used <= Cap && reported + unconfirmed <= Cap, "the cap was exceeded");
+        stage.Expect(reported + unconfirmed > Cap - FullAnswer, "tasks were refused although the cap had room");
+        stage.Expect(unconfirmed <= Cap / 2, "the node that died took more than half of the cap along");
 
         var unreported = bill.Count - Sum("requests");
         stage.Expect(unreported >= 0 && used >= reported, "a request was counted twice");

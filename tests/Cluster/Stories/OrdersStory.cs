@@ -16,7 +16,7 @@ internal static class OrdersStory
     public static async Task RunAsync(Stage stage)
     {
         var (cluster, client) = (stage.Cluster, stage.Client);
-        Kill(cluster, Program);
+        cluster.KillAll(Program);
         try
         {
             await cluster.StartAsync();
@@ -42,7 +42,7 @@ internal static class OrdersStory
         }
         finally
         {
-            Kill(cluster, []);
+            cluster.KillAll(nextProgram: []);
         }
     }
 
@@ -105,13 +105,4 @@ internal static class OrdersStory
 
     private static Task ForEachAsync<T>(IEnumerable<T> items, Func<T, Task> send) =>
         Parallel.ForEachAsync(items, new ParallelOptions { MaxDegreeOfParallelism = RequestsAtOnce }, async (item, _) => await send(item));
-
-    private static void Kill(TestCluster cluster, string[] nextProgram)
-    {
-        foreach (var node in cluster.Nodes)
-        {
-            node.Kill();
-            node.Program = nextProgram;
-        }
-    }
 }

@@ -9,7 +9,6 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
     public static IReadOnlyList<Story> All { get; } =
     [
         new("limits", LimitsStory.RunAsync, Setup.Sqlite),
-        new("caps", CapsStory.RunAsync, Setup.Sqlite),
         new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Sqlite),
         new("kill-all", KillAllStory.RunAsync, Setup.Sqlite),
         new("power-failure", PowerFailureStory.RunAsync, Setup.Sqlite),
@@ -17,6 +16,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("hosted-workers", HostedWorkersStory.RunAsync, Setup.Sqlite),
         new("uplink", UplinkStory.RunAsync, Setup.Sqlite),
         new("orders", OrdersStory.RunAsync, Setup.Sqlite),
+        new("caps", CapsStory.RunAsync, Setup.Sqlite, IsLong: true),
         new("replicas", ReplicasStory.RunAsync, Setup.Replicated),
         new("power-failure", PowerFailureStory.RunAsync, Setup.Replicated),
         new("full-disk", FullDiskStory.RunAsync, Setup.Replicated, IsLong: true),
