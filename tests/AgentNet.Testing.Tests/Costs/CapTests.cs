@@ -1,6 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 using Microsoft.Extensions.DependencyInjection;
 using static AgentNet.Testing.Tests.Costs.CostNetwork;
 
@@ -57,6 +58,26 @@ public sealed class CapTests
         await network.AnswerAsync("no");
         await network.AdvanceAsync(TimeSpan.FromMinutes(1));
         (await refused.GetAsync()).Problem.Code.ShouldBe("cap-reached");
+    }
+
+    [Theory]
+    [InlineData("person", 1)]
+    [InlineData("tenant", 0)]
+    public async Task A_tenant_sees_the_questions_about_its_people_and_not_the_one_about_itself(string owner, int seen)
+    {
+        await using var network = await StartAsync(new CountingModel(), Cap($"For={owner} Per=day Tokens=1120 AtLimit=ask"));
+        var tasks = network.Services.GetRequiredService<TaskClient>();
+        using (Tenant.Use("acme"))
+        {
+            await network.RunAsync("faq", "Hello", Ada);
+            await network.RunAsync("faq", "Hello", request => request.MergeFrom(new TaskRequest { Id = "waiting", Person = "ada" }));
+            (await tasks.FindAsync(new FindTasks { Capability = "ask-person", Limit = 10 })).Count.ShouldBe(seen);
+        }
+
+        await network.AnswerAsync("yes");
+        await network.AdvanceAsync(TimeSpan.FromMinutes(5));
+
+        (await tasks.GetAsync("acme~waiting")).State.ShouldBe(TaskState.Completed);
     }
 
     [Fact]
