@@ -7,6 +7,7 @@ using AgentNet.Cli.Commands.Agents;
 using AgentNet.Cli.Commands.Dev;
 using AgentNet.Cli.Commands.Doctor;
 using AgentNet.Cli.Commands.Mcp;
+using AgentNet.Cli.Commands.Replays;
 using AgentNet.Cli.Commands.Retries;
 using AgentNet.Cli.Commands.Run;
 using AgentNet.Cli.Commands.Tasks;
@@ -112,6 +113,7 @@ internal static class CommandLine
             ClientsCommand.Create(),
             DoctorCommand.Create(),
             CostsCommand.Create(),
+            ReplayCommand.Create(),
             AuditCommand.Create(),
             BackupCommand.Create(),
             RestoreCommand.Create(),

@@ -15,6 +15,7 @@ using AgentNet.Gateway.Management;
 using AgentNet.Gateway.Mcp;
 using AgentNet.Gateway.Messaging;
 using AgentNet.Gateway.People;
+using AgentNet.Gateway.Replays;
 using AgentNet.Gateway.Schedules;
 using AgentNet.Gateway.Scores;
 using AgentNet.Gateway.Signals;
@@ -132,6 +133,7 @@ public static class GatewayHosting
         api.MapRetries();
         api.MapSteps();
         api.MapScores();
+        api.MapReplays();
         api.MapBatches();
         api.MapWorkflows();
         api.MapAgents();

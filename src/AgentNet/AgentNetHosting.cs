@@ -14,6 +14,7 @@ using AgentNet.Metering;
 using AgentNet.Node;
 using AgentNet.People;
 using AgentNet.Registry;
+using AgentNet.Replays;
 using AgentNet.Resources;
 using AgentNet.Retries;
 using AgentNet.Running;
@@ -80,6 +81,7 @@ public static class AgentNetHosting
             .AddHistory()
             .AddSteps()
             .AddScores()
+            .AddReplays()
             .AddMetering(builder.Configuration)
             .AddRunning()
             .AddConversations()

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Definitions;
 using AgentNet.ReadyAgents.Models;
+using AgentNet.ReadyAgents.Replays;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Configuration;
@@ -88,6 +89,7 @@ public static class ModelAgentHosting
         if (options.MaxFileSize is < 1 or > LargestFileSize)
             throw new ArgumentException($"MaxFileSize of '{name}' is {options.MaxFileSize}. Use 1 to {LargestFileSize} bytes.");
 
+        ReplayableAgent.Add(net, name, create, options.Tools);
         return net.AddAgent(AgentDefinition.Of(
             new AgentAttribute(name) { Tags = ["model"] },
             options.Description,

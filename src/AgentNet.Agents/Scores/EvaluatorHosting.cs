@@ -1,4 +1,6 @@
+using AgentNet.Metering;
 using AgentNet.ReadyAgents.Models;
+using AgentNet.ReadyAgents.Replays;
 using AgentNet.Scores;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.AI.Evaluation;
@@ -24,7 +26,8 @@ public static class EvaluatorHosting
             "invalid-setting", $"The evaluator for '{capability}' needs the model '{model}'. Set Models:{model}:Endpoint and Models:{model}:Name.");
         net.Services.AddSingleton(new Scorer(capability, async (services, messages, answer, cancellationToken) =>
         {
-            var judge = new ChatConfiguration(services.GetRequiredKeyedService<IChatClient>(key));
+            // The judge reads what users wrote, and may share its client with an agent that has functions.
+            var judge = new ChatConfiguration(PlainClient.Of(services.GetRequiredKeyedService<IChatClient>(key), services.GetRequiredService<ModelPrices>()));
             var response = new ChatResponse(new ChatMessage(ChatRole.Assistant, answer));
             var result = await evaluator.EvaluateAsync(messages, response, judge, cancellationToken: cancellationToken);
             return result.Metrics.Values.Select(ToScore).OfType<TaskScore>();

@@ -1,0 +1,80 @@
+using System.Text.Json;
+using AgentNet.Definitions;
+using AgentNet.Replays;
+using AgentNet.Steps;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ReadyAgents.Replays;
+
+/// <summary>What a model was first asked in a stored task, what it answered, and the results of its calls as it read them.</summary>
+/// <param name="Steps">The names of the steps with its answers.</param>
+internal sealed record Recording(
+    IReadOnlyList<ChatMessage> Messages,
+    ChatOptions Options,
+    IReadOnlyList<string> Steps,
+    IReadOnlyList<ChatResponse> Answers,
+    IReadOnlyList<(ReplayCall Call, object? Result)> Results)
+{
+    /// <exception cref="NotReplayableException">The task cannot be replayed.</exception>
+    public static async Task<Recording> ReadAsync(StepClient client, string taskId, CancellationToken cancellationToken)
+    {
+        List<StepDetails> steps = [];
+        for (var after = "0"; after is not null;)
+        {
+            var page = await client.ListAsync(taskId, long.Parse(after, null), int.MaxValue, _ => true, cancellationToken);
+            steps.AddRange(page.Steps.Where(step => step is { Kind: ListedStep.Model, Result: not null }));
+            after = page.NextPageToken;
+        }
+
+        if (steps.Count == 0) throw new NotReplayableException("It has no recorded request to a model.");
+        if (steps.Find(step => step.Prompt is null) is { } lacking) throw new NotReplayableException(lacking.Note!);
+
+        var messages = steps[0].Prompt!.Messages.Select(Read<ChatMessage>).ToList();
+        var answers = steps.ConvertAll(step => Read<ChatResponse>(step.Result!.Value));
+        if (ContentsOf(messages).Any(content => content is HostedFileContent or DataContent)) throw new NotReplayableException("Its prompt has files.");
+        if (answers.Exists(answer => ContentsOf(answer.Messages).Any(content => content is FunctionResultContent)))
+            throw new NotReplayableException("The client of its model has run a function itself.");
+
+        var results = steps.Skip(1).SelectMany((next, index) => ReadResults(answers[index], next.Prompt!));
+        return new Recording(messages, ReadOptions(steps[0].Prompt!), steps.ConvertAll(step => step.Name), answers, [.. results]);
+    }
+
+    public static IEnumerable<FunctionCallContent> CallsOf(ChatResponse answer) => ContentsOf(answer.Messages).OfType<FunctionCallContent>();
+
+    public static ReplayCall ToCall(FunctionCallContent call) =>
+        new(call.Name, JsonSerializer.SerializeToElement(call.Arguments ?? new Dictionary<string, object?>(), ChatInput.Json));
+
+    public static NotReplayableException RefuseHosted(string? tool) => new($"It has the tool '{tool}', which the provider of the model would run.");
+
+    private static IEnumerable<AIContent> ContentsOf(IEnumerable<ChatMessage> messages) => messages.SelectMany(message => message.Contents);
+
+    private static T Read<T>(JsonElement json) => json.Deserialize<T>(ChatInput.Json)!;
+
+    private static ChatOptions ReadOptions(StepPrompt prompt)
+    {
+        var options = prompt.Options is { } recorded ? Read<ChatOptions>(recorded) : new ChatOptions();
+        if (options.ConversationId is not null) throw new NotReplayableException("The provider of the model keeps its history, which a replay would change.");
+
+        options.Instructions = prompt.Instructions;
+        options.Tools = prompt.Tools?.EnumerateArray().Select(AITool (tool) => AIFunctionFactory.CreateDeclaration(
+            tool.TextOf("name")!, tool.TextOf("description"), tool.Find("parameters") ?? throw RefuseHosted(tool.TextOf("name")))).ToList();
+        return options;
+    }
+
+    /// <summary>The next prompt ends with the results of all calls, whether they were functions, sub-tasks, questions or refusals.</summary>
+    private static IEnumerable<(ReplayCall Call, object? Result)> ReadResults(ChatResponse answer, StepPrompt next)
+    {
+        var last = next.Messages.Reverse().Select(Read<ChatMessage>).TakeWhile(message => message.Role == ChatRole.Tool).Reverse();
+        var results = ContentsOf(last).OfType<FunctionResultContent>().ToList();
+        if (results.Count == 0) throw new NotReplayableException("A later message has steered its answer.");
+
+        foreach (var call in CallsOf(answer))
+        {
+            // Some servers give all calls the same id.
+            if (results.Find(result => result.CallId == call.CallId) is not { } found) continue;
+
+            results.Remove(found);
+            yield return (ToCall(call), found.Result is JsonElement { ValueKind: JsonValueKind.String } text ? text.GetString() : found.Result);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using AgentNet.Agents;
+using AgentNet.Messages;
+using AgentNet.Metering;
+using AgentNet.People;
+using AgentNet.ReadyAgents.Models;
+using AgentNet.Replays;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace AgentNet.ReadyAgents.Replays;
+
+/// <summary>Chooses the client and the options for the replay of one task. It may create the agent to read them, but never runs it.</summary>
+internal sealed class ReplaySetup(ReplayPlan plan, ReplayableAgent source, IServiceProvider services)
+{
+    private AIAgent Agent => field ??= CreateAgent();
+
+    public IChatClient GetClient()
+    {
+        var client = plan.Model is { } key
+            ? services.GetKeyedService<IChatClient>(key) ?? services.GetRequiredService<IChatClient>()
+            : Agent.GetService<IChatClient>() ?? throw new NotReplayableException("Its agent has no IChatClient. Name a model with --set Model=NAME.");
+        return PlainClient.Of(client, services.GetRequiredService<ModelPrices>());
+    }
+
+    /// <summary>Returns options whose tools are only names and schemas, without code.</summary>
+    public async Task<ChatOptions> GetOptionsAsync(ChatOptions recorded, TaskRequest original, CancellationToken cancellationToken)
+    {
+        var options = plan.UsesCurrentBuild ? await ReadBuildAsync(recorded, original, cancellationToken) : recorded.Clone();
+        options.Instructions = plan.Instructions ?? options.Instructions;
+        if (plan.Model is not null) options.ModelId = null;
+        return options;
+    }
+
+    private AIAgent CreateAgent()
+    {
+        try
+        {
+            return source.Create(services);
+        }
+        catch (Exception error)
+        {
+            throw new NotReplayableException($"Its agent cannot be created: {error.Message}");
+        }
+    }
+
+    private async Task<ChatOptions> ReadBuildAsync(ChatOptions recorded, TaskRequest original, CancellationToken cancellationToken)
+    {
+        if (Agent.GetService<ChatClientAgent>() is not { AIContextProviders: null or [] } agent)
+            throw new NotReplayableException("Its agent makes its prompts with code, such as context providers, which is not run. Set Instructions instead of Build.");
+
+        var options = agent.GetService<ChatOptions>()?.Clone() ?? new ChatOptions();
+        List<AITool> tools = [];
+        foreach (var name in source.Tools.Distinct().Where(name => original.May?.Names.Contains(name) != false && MayUse(name)))
+        {
+            var offered = name == Question.Capability ? Question.Offer
+                : (await services.GetRequiredService<AgentClient>().DescribeAsync(name, cancellationToken))?.Capabilities.FirstOrDefault(one => one.Name == name)
+                ?? throw new NotReplayableException($"No agent offers its tool '{name}'.");
+
+            // Only its name and schema are read, so it needs no context.
+            tools.Add(new NetworkFunction(offered, null!, null!));
+        }
+
+        tools.AddRange(options.Tools?.Where(tool => MayUse(tool.Name)) ?? []);
+        options.Tools = tools.Count == 0 ? null : [.. FittedFunction.Fit(tools).Select(Declare)];
+
+        // The caller of the task has chosen these.
+        options.ResponseFormat = recorded.ResponseFormat ?? options.ResponseFormat;
+        options.ToolMode = recorded.ToolMode ?? options.ToolMode;
+
+        // Through these, the provider could run tools or change a conversation.
+        options.RawRepresentationFactory = null;
+        options.ConversationId = null;
+        return options;
+
+        bool MayUse(string name) => original.Only?.Names.Contains(name) != false;
+
+        static AITool Declare(AITool tool) => tool is AIFunctionDeclaration function
+            ? AIFunctionFactory.CreateDeclaration(function.Name, function.Description, function.JsonSchema)
+            : throw Recording.RefuseHosted(tool.Name);
+    }
+}

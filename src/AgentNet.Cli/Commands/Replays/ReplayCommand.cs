@@ -1,0 +1,119 @@
+using System.CommandLine;
+using AgentNet.Cli.Commands.Tasks;
+using AgentNet.Gateway.Replays;
+using AgentNet.Gateway.Tasks;
+using AgentNet.Replays;
+using Spectre.Console;
+
+namespace AgentNet.Cli.Commands.Replays;
+
+internal static class ReplayCommand
+{
+    private const string Model = "Model";
+    private const string Instructions = "Instructions";
+    private const string Build = "Build";
+
+    private static readonly string[] Changes = [Model, Instructions, Build];
+
+    public static CliCommand Create()
+    {
+        var id = new Argument<string>("id") { Arity = ArgumentArity.ZeroOrOne, Description = "An earlier replay, whose result is shown again" };
+        var capability = new Option<string?>("--capability") { HelpName = "NAME", Description = "The capability whose completed tasks are replayed" };
+        var since = new Option<string?>("--since") { HelpName = "TIME", Description = "The age of the oldest task. The default is 7d" };
+        var limit = new Option<int?>("--limit")
+        {
+            HelpName = "N", Description = "How many tasks to replay, the newest first. The default is 100", CustomParser = Number.Between(1, ReplayClient.MaxLimit),
+        };
+        var set = new Option<string[]>("--set")
+        {
+            HelpName = "NAME=VALUE", Description = "What to change: Model=NAME, Instructions=TEXT or @FILE, Build=current; may be repeated",
+        };
+        var budget = BudgetOption.Create("");
+        budget.Description = "The limit of the whole replay: tokens=500000 or cost=2, and also minutes=10; may be repeated";
+        var html = new Option<string?>("--html") { HelpName = "FILE", Description = "Writes a page with the differences" };
+        var command = new CliCommand(
+            "replay",
+            "Asks another model, or with other instructions, what stored tasks have asked, and compares the answers. No tool runs",
+            "agentnet replay --capability support --since 7d --set Model=small --budget cost=2")
+        {
+            id, capability, since, limit, set, budget, html,
+        };
+        command.SetAction(async context =>
+        {
+            var changes = ReadChanges(context.Get(set) ?? []);
+            if (context.Get(id) is not null)
+            {
+                if (((Option[])[capability, since, limit, set, budget]).FirstOrDefault(option => context.Typed.GetResult(option) is not null) is { } extra)
+                    throw Invalid($"{extra.Name} is for a new replay. Leave out either that or the id.");
+                return await ShowAsync(context, context.GetId(id), context.Get(html));
+            }
+
+            var name = context.Get(capability) ?? throw Invalid("Name the tasks to replay, as in: --capability support");
+            var body = new ReplayBody(name, BudgetOption.Read(context.Get(budget)), context.Get(since), context.Get(limit))
+            {
+                Model = changes.GetValueOrDefault(Model),
+                Instructions = changes.GetValueOrDefault(Instructions),
+                CurrentBuild = changes.ContainsKey(Build),
+            };
+            var started = await context.PostOnceAsync<ReplayReport>("/v1/replays", body);
+            if (!context.WantsJson) context.Tell($"Replaying {ReplayTable.CountOf(started.Tasks.Count)} as {started.Id}. No tool runs.");
+            return await ShowAsync(context, started.Id, context.Get(html));
+        });
+        return command;
+    }
+
+    private static AgentNetException Invalid(string message) => new("invalid-input", message);
+
+    private static Dictionary<string, string> ReadChanges(string[] typed)
+    {
+        var changes = new Dictionary<string, string>();
+        foreach (var change in typed)
+        {
+            if (change.Split('=', 2) is not [var key, { Length: > 0 } value]
+                || Changes.FirstOrDefault(known => known.Equals(key, StringComparison.OrdinalIgnoreCase)) is not { } name)
+            {
+                throw Invalid($"'{change}' is not a change. Write NAME=VALUE, with one of these names: {string.Join(", ", Changes)}.");
+            }
+
+            if (name == Build && value != "current") throw Invalid($"Build is '{value}'. Only the running build can answer: use Build=current.");
+            if (!changes.TryAdd(name, name == Instructions && value is ['@', .. var file] ? File.ReadAllText(file) : value))
+                throw Invalid($"{name} is set twice. Start one replay for each value.");
+        }
+
+        return changes;
+    }
+
+    private static async Task<int> ShowAsync(CommandContext context, string id, string? page)
+    {
+        var report = await context.GetAsync<ReplayReport>($"/v1/replays/{id}");
+        if (!report.HasEnded)
+        {
+            await (context.IsWatched ? context.Error.Status().StartAsync("Replaying", status => WaitAsync(context, id, status)) : WaitAsync(context, id, null));
+            report = await context.GetAsync<ReplayReport>($"/v1/replays/{id}");
+        }
+
+        if (report.Problem is { } problem && report.Tasks.All(task => task.Outcome == ReplayOutcome.NotRun))
+            throw new CommandException(ExitCode.Refused, problem.Code, problem.Message);
+
+        context.Print(report, () => ReplayTable.Print(context, report));
+        if (page is not null) await File.WriteAllTextAsync(page, ReplayPage.Write(report), context.CancellationToken);
+        else if (!context.WantsJson && report.Tasks.Any(IsDifferent)) context.Tell($"Read the differences with: agentnet replay {report.Id} --html replay.html");
+        return report.Tasks.Any(IsDifferent) ? ExitCode.Failed : report.Tasks.All(task => task.Outcome == ReplayOutcome.Same) ? ExitCode.Done : ExitCode.Partial;
+
+        static bool IsDifferent(ReplayedTask task) => task.Outcome is ReplayOutcome.Changed or ReplayOutcome.UnrecordedCall or ReplayOutcome.Failed;
+    }
+
+    private static async Task WaitAsync(CommandContext context, string id, StatusContext? status)
+    {
+        try
+        {
+            while (await context.GetAsync<TaskResource>($"/v1/tasks/{id}?wait=1") is { FinishedAt: null } open)
+                status?.Status(Markup.Escape($"Replaying: {open.Progress?.Message ?? "waiting to start"}"));
+        }
+        catch (OperationCanceledException)
+        {
+            throw new CommandException(
+                ExitCode.Interrupted, "interrupted", $"The replay continues. See it with `agentnet replay {id}`, or stop it with `agentnet task {id} --cancel`.");
+        }
+    }
+}

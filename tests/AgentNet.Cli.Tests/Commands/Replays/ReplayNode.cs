@@ -1,0 +1,41 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace AgentNet.Cli.Tests.Commands.Replays;
+
+/// <summary>A node whose agent "support" answers with its instructions and the question.</summary>
+public sealed class ReplayNode : NodeFixture
+{
+    internal Task<Outcome> RunAsync(params string[] command) => Outcome.OfAsync([.. command, "--data", DataFolder]);
+
+    protected override IHost Build()
+    {
+        var builder = TestHost.CreateWebBuilder(DataFolder, ("Agents:support:Instructions", "Be kind."));
+        builder.Services.AddSingleton<IChatClient, EchoModel>();
+        builder.AddAgentNet(net => net.AddConfiguredAgents().AddAgent("counter", "count", (string text) => text.Length)
+            .AddScore("support", "kind", (_, answer) => answer.Contains("kind") ? 1 : 0));
+        var app = builder.Build();
+        app.MapAgentNet();
+        return app;
+    }
+
+    private sealed class EchoModel : IChatClient
+    {
+        public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken) =>
+            Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, $"{options?.Instructions} {messages.Last().Text}")));
+
+        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
+            IEnumerable<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
+        {
+            foreach (var update in (await GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
+        }
+
+        public object? GetService(Type serviceType, object? serviceKey) => null;
+
+        public void Dispose()
+        {
+        }
+    }
+}
