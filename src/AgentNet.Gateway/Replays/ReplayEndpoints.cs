@@ -18,6 +18,24 @@ internal static class ReplayEndpoints
         api.MapGet("/replays/{id}", GetAsync).Requires(Permission.Operate).AuditReads()
             .WithSummary("Returns the results of a replay so far, beside the original answers.")
             .ProducesProblem(StatusCodes.Status404NotFound);
+        api.MapGet("/balancing/simulation", SimulateAsync).Requires(Permission.Operate).ForNetwork()
+            .WithQuery(
+                ApiParameter.Text("capability", "The capability whose completed tasks arrive again."),
+                ApiParameter.Text("strategy", "The balancing strategy to compare with the present one."),
+                ApiParameter.Text("since", "The age of the oldest task. The default is 7d."),
+                ApiParameter.Number("limit", $"The number of tasks, the newest first. The default and the maximum is {BalancingComparer.MaxTasks}."))
+            .WithSummary("Simulates a balancing strategy over recorded arrivals and run times. No task runs.")
+            .ProducesProblem(StatusCodes.Status409Conflict);
+    }
+
+    private static Task<BalancingComparison> SimulateAsync(HttpContext http, BalancingComparer comparer)
+    {
+        var query = Query.Of(http);
+        var (capability, strategy) = (query.Text("capability"), query.Text("strategy"));
+        if (capability == "" || strategy == "") throw Query.Invalid("Name both, as in ?capability=translate&strategy=round-robin.");
+
+        var limit = (int)query.Number("limit", BalancingComparer.MaxTasks, min: 1, max: BalancingComparer.MaxTasks);
+        return comparer.CompareAsync(capability, strategy, query.Duration("since") ?? ReplayClient.UsualSince, limit, http.RequestAborted);
     }
 
     private static async Task<IResult> StartAsync(HttpContext http, ReplayClient replays)

@@ -12,8 +12,9 @@ internal static class ReplayCommand
     private const string Model = "Model";
     private const string Instructions = "Instructions";
     private const string Build = "Build";
+    private const string Strategy = "Strategy";
 
-    private static readonly string[] Changes = [Model, Instructions, Build];
+    private static readonly string[] Changes = [Model, Instructions, Build, Strategy];
 
     public static CliCommand Create()
     {
@@ -22,11 +23,14 @@ internal static class ReplayCommand
         var since = new Option<string?>("--since") { HelpName = "TIME", Description = "The age of the oldest task. The default is 7d" };
         var limit = new Option<int?>("--limit")
         {
-            HelpName = "N", Description = "How many tasks to replay, the newest first. The default is 100", CustomParser = Number.Between(1, ReplayClient.MaxLimit),
+            HelpName = "N",
+            Description = "How many tasks, the newest first. The default is 100, and 10000 for a strategy",
+            CustomParser = Number.Between(1, BalancingComparer.MaxTasks),
         };
         var set = new Option<string[]>("--set")
         {
-            HelpName = "NAME=VALUE", Description = "What to change: Model=NAME, Instructions=TEXT or @FILE, Build=current; may be repeated",
+            HelpName = "NAME=VALUE",
+            Description = "What to change: Model=NAME, Instructions=TEXT or @FILE, Build=current; may be repeated. Strategy=NAME simulates balancing",
         };
         var budget = BudgetOption.Create("");
         budget.Description = "The limit of the whole replay: tokens=500000 or cost=2, and also minutes=10; may be repeated";
@@ -49,6 +53,17 @@ internal static class ReplayCommand
             }
 
             var name = context.Get(capability) ?? throw Invalid("Name the tasks to replay, as in: --capability support");
+            if (changes.TryGetValue(Strategy, out var strategy))
+            {
+                if (changes.Count > 1 || context.Get(budget) is [_, ..] || context.Get(html) is not null)
+                    throw Invalid("A strategy is only simulated, without a model. Leave out other changes, --budget and --html.");
+
+                var comparison = await context.GetAsync<BalancingComparison>(
+                    "/v1/balancing/simulation", ("capability", name), ("strategy", strategy), ("since", context.Get(since)), ("limit", context.Get(limit)?.ToString()));
+                context.Print(comparison, () => BalancingTable.Print(context, comparison));
+                return ExitCode.Done;
+            }
+
             var body = new ReplayBody(name, BudgetOption.Read(context.Get(budget)), context.Get(since), context.Get(limit))
             {
                 Model = changes.GetValueOrDefault(Model),

@@ -28,7 +28,19 @@ public sealed class ReplayCommandTests(ReplayNode node) : IClassFixture<ReplayNo
         (await node.RunAsync("replay", "--capability", "support", "--budget", "cost=1")).Error.ShouldContain("price-missing");
     }
 
+    [Fact]
+    public async Task A_strategy_is_compared_in_a_simulation_that_says_so()
+    {
+        for (var count = 0; count < 4; count++) await node.RunAsync("ask", "count", "some text");
+
+        var outcome = await node.RunAsync("replay", "--capability", "count", "--set", "Strategy=round-robin");
+
+        outcome.Output.ShouldMatch(@"^4 tasks\. This is a simulation.*\n.*\nrecorded .*\nsimulated, as now: least-loaded .*\nsimulated: round-robin ", outcome.Error);
+    }
+
     [Theory]
+    [InlineData("--capability count --set Strategy=fastest", 4, "Known are least-loaded")]
+    [InlineData("--capability count --set Strategy=round-robin --set Model=small", 2, "only simulated")]
     [InlineData("", 2, "Name the tasks")]
     [InlineData("some-id --limit 3", 2, "--limit is for a new replay")]
     [InlineData("--capability support --set Colour=red", 2, "Model, Instructions, Build")]
