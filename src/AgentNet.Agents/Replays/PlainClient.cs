@@ -20,8 +20,10 @@ internal static class PlainClient
         while (IsOfFramework(plain) || plain.GetService<FunctionInvokingChatClient>() is not null)
         {
             // Another layer may do what the request must not go without, such as removing personal data.
-            plain = plain is DelegatingChatClient layer && (IsOfFramework(layer) || IsDispensable(layer)) ? GetInnerClient(layer) : throw new NotReplayableException(
-                $"The client of its model has {plain.GetType().Name} around a layer that runs functions. Put UseFunctionInvocation first, or remove it.");
+            plain = plain is DelegatingChatClient layer && (IsOfFramework(layer) || IsDispensable(layer))
+                ? GetInnerClient(layer)
+                : throw new NotReplayableException(
+                    $"The client of the model has {plain.GetType().Name} around a layer that runs functions. Put UseFunctionInvocation first, or remove it.");
         }
 
         if (client.GetService<ModelOptions>() is { } settings && plain.GetService<ModelOptions>() is null)

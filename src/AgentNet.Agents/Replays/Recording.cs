@@ -1,5 +1,6 @@
 using System.Text.Json;
 using AgentNet.Definitions;
+using AgentNet.ReadyAgents.Models;
 using AgentNet.Replays;
 using AgentNet.Steps;
 using Microsoft.Extensions.AI;
@@ -31,7 +32,7 @@ internal sealed record Recording(
 
         var messages = steps[0].Prompt!.Messages.Select(Read<ChatMessage>).ToList();
         var answers = steps.ConvertAll(step => Read<ChatResponse>(step.Result!.Value));
-        if (ContentsOf(messages).Any(content => content is HostedFileContent or DataContent)) throw new NotReplayableException("Its prompt has files.");
+        if (ContentsOf(messages).Any(ModelFiles.IsRecordedFile)) throw new NotReplayableException("Its prompt has files.");
         if (answers.Exists(answer => ContentsOf(answer.Messages).Any(content => content is FunctionResultContent)))
             throw new NotReplayableException("The client of its model has run a function itself.");
 
@@ -48,7 +49,17 @@ internal sealed record Recording(
 
     private static IEnumerable<AIContent> ContentsOf(IEnumerable<ChatMessage> messages) => messages.SelectMany(message => message.Contents);
 
-    private static T Read<T>(JsonElement json) => json.Deserialize<T>(ChatInput.Json)!;
+    private static T Read<T>(JsonElement json)
+    {
+        try
+        {
+            return json.Deserialize<T>(ChatInput.Json)!;
+        }
+        catch (JsonException)
+        {
+            throw new NotReplayableException("Its record has content that cannot be read back.");
+        }
+    }
 
     private static ChatOptions ReadOptions(StepPrompt prompt)
     {

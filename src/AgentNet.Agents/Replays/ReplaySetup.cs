@@ -47,14 +47,15 @@ internal sealed class ReplaySetup(ReplayPlan plan, ReplayableAgent source, IServ
     private async Task<ChatOptions> ReadBuildAsync(ChatOptions recorded, TaskRequest original, CancellationToken cancellationToken)
     {
         if (Agent.GetService<ChatClientAgent>() is not { AIContextProviders: null or [] } agent)
-            throw new NotReplayableException("Its agent makes its prompts with code, such as context providers, which is not run. Set Instructions instead of Build.");
+            throw new NotReplayableException("Code such as context providers makes its prompt, and is not run. Set Instructions instead of Build.");
 
         var options = agent.GetService<ChatOptions>()?.Clone() ?? new ChatOptions();
+        var agents = services.GetRequiredService<AgentClient>();
         List<AITool> tools = [];
         foreach (var name in source.Tools.Distinct().Where(name => original.May?.Names.Contains(name) != false && MayUse(name)))
         {
             var offered = name == Question.Capability ? Question.Offer
-                : (await services.GetRequiredService<AgentClient>().DescribeAsync(name, cancellationToken))?.Capabilities.FirstOrDefault(one => one.Name == name)
+                : (await agents.DescribeAsync(name, cancellationToken))?.Capabilities.FirstOrDefault(one => one.Name == name)
                 ?? throw new NotReplayableException($"No agent offers its tool '{name}'.");
 
             // Only its name and schema are read, so it needs no context.

@@ -12,4 +12,5 @@ namespace AgentNet.Gateway.Replays;
 /// <param name="CurrentBuild">Whether to use the instructions, tools and options that the agent has now, instead of the recorded ones.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReplayBody(
-    string? Capability, BudgetBody? Budget, string? Since = null, int? Limit = null, string? Model = null, string? Instructions = null, bool CurrentBuild = false);
+    string? Capability, BudgetBody? Budget, string? Since = null, int? Limit = null,
+    string? Model = null, string? Instructions = null, bool CurrentBuild = false);

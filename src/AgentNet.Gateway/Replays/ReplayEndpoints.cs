@@ -45,7 +45,8 @@ internal static class ReplayEndpoints
         if (body.Capability is not { Length: > 0 } capability) throw new AgentNetException("invalid-request", "Name the capability whose tasks to replay.");
 
         var since = ReplayClient.UsualSince;
-        if (body.Since is { } text && !Duration.TryParse(text, out since)) throw new AgentNetException("invalid-request", $"since is '{text}'. {Duration.Advice}");
+        if (body.Since is { } text && !Duration.TryParse(text, out since))
+            throw new AgentNetException("invalid-request", $"since is '{text}'. {Duration.Advice}");
 
         http.User.RequireCapability(capability);
         var plan = new ReplayPlan(capability) { Model = body.Model, Instructions = body.Instructions, UsesCurrentBuild = body.CurrentBuild };
@@ -54,5 +55,6 @@ internal static class ReplayEndpoints
         return GatewayJson.Answer(await GetAsync(id, http, replays), StatusCodes.Status201Created);
     }
 
-    private static Task<ReplayReport> GetAsync(string id, HttpContext http, ReplayClient replays) => replays.GetAsync(id, http.User.MayUse, http.RequestAborted);
+    private static Task<ReplayReport> GetAsync(string id, HttpContext http, ReplayClient replays) =>
+        replays.GetAsync(id, http.User.MayUse, http.RequestAborted);
 }

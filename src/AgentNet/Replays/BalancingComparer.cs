@@ -12,23 +12,21 @@ internal sealed class BalancingComparer(TaskClient tasks, AgentRegistry registry
 
     public async Task<BalancingComparison> CompareAsync(string capability, string strategy, TimeSpan since, int limit, CancellationToken cancellationToken)
     {
-        var other = CreateStrategies(Random.Shared) is var known && known.Find(strategy) is { } found ? found.Name
-            : throw new AgentNetException("invalid-request", $"There is no strategy '{strategy}'. Known are {known.Names}.");
+        var known = CreateStrategies(Random.Shared);
+        var other = known.Find(strategy)?.Name ?? throw new AgentNetException("invalid-request", $"There is no strategy '{strategy}'. Known are {known.Names}.");
         var offering = registry.View.Offering(capability).ToList();
         if (offering.Count == 0) throw ReplayClient.Unknown(capability, registry.View);
 
         var completed = await tasks.FindAsync(ReplayClient.CompletedTasks(capability, since, limit, clock), cancellationToken);
         var recorded = completed.Reverse().Where(IsBalanced).Select(ToRun).ToList();
         if (recorded.Count == 0)
-        {
-            throw new AgentNetException(
-                "not-replayable", $"No task for '{capability}' was completed in that time whose agent a strategy could choose. Choose a longer one with --since.");
-        }
+            throw new AgentNetException("not-replayable", $"No completed task for '{capability}' was balanced in that time. Choose a longer one with --since.");
 
         var active = offering.FindAll(agent => registry.StatusOf(agent) == AgentStatus.Active);
         var simulation = new BalancingSimulation(capability, active, options.Tasks);
-        return new BalancingComparison(
-            capability, recorded.Count, completed.Count - recorded.Count, BalancingTimes.Of(null, recorded), Simulate(known.For(capability).Name), Simulate(other));
+        var leftOut = completed.Count - recorded.Count;
+        var present = Simulate(known.For(capability).Name);
+        return new BalancingComparison(capability, recorded.Count, leftOut, BalancingTimes.Of(null, recorded), present, Simulate(other));
 
         // The same request gives the same result.
         BalancingTimes Simulate(string name)

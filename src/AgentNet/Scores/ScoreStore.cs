@@ -14,9 +14,10 @@ internal sealed class ScoreStore(Database database)
     public Task SaveAsync(string taskId, TaskInfo task, TaskScore score, CancellationToken cancellationToken)
     {
         var version = task.Attempts.LastOrDefault()?.Version ?? "";
+        var value = (long)Math.Round(score.Value * Million);
         Statement save = $"""
             INSERT INTO scores(task_id, name, source, value, capability, version, ended_at)
-            VALUES ({taskId}, {score.Name}, {(long)score.Source}, {(long)Math.Round(score.Value * Million)}, {task.Request.Capability}, {version}, {task.EndedAt})
+            VALUES ({taskId}, {score.Name}, {(long)score.Source}, {value}, {task.Request.Capability}, {version}, {task.EndedAt})
             ON CONFLICT (task_id, name) DO UPDATE SET
                 source = excluded.source, value = excluded.value, capability = excluded.capability, version = excluded.version, ended_at = excluded.ended_at
             """;

@@ -30,7 +30,8 @@ public sealed class BalancingSimulationTests
 
     private static BalancingTimes Simulate(List<TaskRun> recorded, string strategy, int concurrency, params string[] ids)
     {
-        var agents = ids.Select(id => new RegisteredAgent { Id = id, Node = "n1", Status = AgentStatus.Active, MaxConcurrency = concurrency, Capabilities = { "work" } });
+        var agents = ids
+            .Select(id => new RegisteredAgent { Id = id, Node = "n1", Status = AgentStatus.Active, MaxConcurrency = concurrency, Capabilities = { "work" } });
         var simulation = new BalancingSimulation("work", [.. agents], new TaskOptions());
         return BalancingTimes.Of(strategy, simulation.Run(recorded, new StrategyChoice(new BalancingOptions(), []), strategy, new Random(1)));
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AgentNet.Messages;
 using AgentNet.Replays;
+using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -17,6 +18,8 @@ internal sealed class Shop : IAsyncDisposable
 
     public List<AITool> MoreTools { get; } = [];
 
+    public List<AIContextProvider> Providers { get; } = [];
+
     public TestNetwork Network { get; private set; } = null!;
 
     public ReplayClient Replays => Network.Services.GetRequiredService<ReplayClient>();
@@ -26,21 +29,25 @@ internal sealed class Shop : IAsyncDisposable
         var shop = new Shop();
         var options = new TestNetworkOptions
         {
-            Settings = { ["Models:default:InputPrice"] = "10", ["Models:default:OutputPrice"] = "10", ["Models:small:InputPrice"] = "1", ["Models:small:OutputPrice"] = "1" },
+            Settings =
+            {
+                ["Models:default:InputPrice"] = "10",
+                ["Models:default:OutputPrice"] = "10",
+                ["Models:small:InputPrice"] = "1",
+                ["Models:small:OutputPrice"] = "1",
+            },
         };
         shop.Network = await TestNetwork.StartAsync(
             net =>
             {
                 net.Services.AddSingleton<IChatClient>(shop.Large).AddKeyedSingleton("small", small ?? shop.Large);
                 net.AddAgent("mailer", "mail", (string text) => shop.Do("mailed"));
-                net.AddAgent("support", services => services.GetRequiredService<IChatClient>().AsAIAgent(shop.Instructions, tools: [shop.Refund, .. shop.MoreTools]), "", "mail");
+                net.AddAgent("support", shop.CreateAgent, "", "mail");
                 configure?.Invoke(net);
             },
             options);
         return shop;
     }
-
-    public AIFunction Refund => AIFunctionFactory.Create((string order, int amount) => Do("refunded"), "refund");
 
     public async Task AskAsync(string id, string conversation = "") =>
         await (await Network.SubmitAsync<string>("support", id, task => (task.Id, task.Agent) = (id, conversation))).ResultAsync();
@@ -53,6 +60,15 @@ internal sealed class Shop : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => Network.DisposeAsync();
+
+    private ChatClientAgent CreateAgent(IServiceProvider services) => services.GetRequiredService<IChatClient>().AsAIAgent(new ChatClientAgentOptions
+    {
+        ChatOptions = new ChatOptions
+        {
+            Instructions = Instructions, Tools = [AIFunctionFactory.Create((string order, int amount) => Do("refunded"), "refund"), .. MoreTools],
+        },
+        AIContextProviders = Providers,
+    });
 
     private string Do(string effect)
     {

@@ -8,6 +8,8 @@ namespace AgentNet.Testing.Tests.Replays;
 /// <summary>Makes the calls that a function chooses for a question, one at a time. Its answer depends on all that it was sent.</summary>
 internal sealed class ShopModel(Func<string, (string Name, object Arguments)[]> plan) : IChatClient
 {
+    public Func<string, (string Name, object Arguments)[]> Plan { get; set; } = plan;
+
     public ConcurrentQueue<ChatOptions?> Requests { get; } = [];
 
     /// <summary>Runs before each answer, with the number of the request.</summary>
@@ -26,7 +28,7 @@ internal sealed class ShopModel(Func<string, (string Name, object Arguments)[]> 
         var results = all.Skip(asked).SelectMany(message => message.Contents).OfType<FunctionResultContent>().Select(result => $"{result.Result}").ToList();
         var questions = all.Where(message => message.Role == ChatRole.User).Select(message => message.Text);
         var tools = options?.Tools?.Select(tool => tool.Name) ?? [];
-        AIContent content = plan(all[asked].Text).ElementAtOrDefault(results.Count) is ({ } name, var arguments)
+        AIContent content = Plan(all[asked].Text).ElementAtOrDefault(results.Count) is ({ } name, var arguments)
             ? new FunctionCallContent($"{Guid.NewGuid()}", name, JsonSerializer.SerializeToElement(arguments).Deserialize<Dictionary<string, object?>>())
             : new TextContent($"{options?.Instructions} {string.Join('+', tools)} {string.Join('+', questions)} {string.Join('+', results)}");
         yield return new ChatResponseUpdate(ChatRole.Assistant, [content, new UsageContent(new() { InputTokenCount = 900, OutputTokenCount = 100 })]);

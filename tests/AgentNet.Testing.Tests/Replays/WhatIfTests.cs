@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AgentNet.Costs;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
@@ -6,6 +7,7 @@ using AgentNet.Scores;
 using AgentNet.Storage;
 using AgentNet.Tenants;
 using AgentNet.Testing.Tests.Scores;
+using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -77,7 +79,23 @@ public sealed class WhatIfTests
         (await shop.ReplayAsync()).Tasks[0].Outcome.ShouldBe(ReplayOutcome.Same);
         (await shop.ReplayAsync(Unchanged with { Instructions = "Be brief." })).Tasks[0].Replay!.Text.ShouldStartWith("Be brief. ");
         (await shop.ReplayAsync(Unchanged with { UsesCurrentBuild = true })).Tasks[0].Replay!.Text.ShouldMatch(@"^Be kind\. \S*close");
+
+        shop.Providers.Add(new Memory(shop.Effects));
+        (await shop.ReplayAsync()).Tasks[0].Outcome.ShouldBe(ReplayOutcome.Same);
+        (await shop.ReplayAsync(Unchanged with { UsesCurrentBuild = true })).Tasks[0].Reason!.ShouldContain("context providers");
         shop.Effects.Count.ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task A_function_of_the_agent_that_the_record_lacks_never_runs()
+    {
+        await using var shop = await Shop.StartAsync();
+        await shop.AskAsync("a");
+        shop.MoreTools.Add(AIFunctionFactory.Create(() => shop.Effects.Enqueue("closed"), "close"));
+        shop.Large.Plan = _ => [("close", new { })];
+
+        (await shop.ReplayAsync()).Tasks[0].Outcome.ShouldBe(ReplayOutcome.UnrecordedCall);
+        shop.Effects.ShouldBe(["refunded", "mailed"]);
     }
 
     [Theory]
@@ -132,7 +150,8 @@ public sealed class WhatIfTests
     public async Task A_tenant_replays_only_its_tasks_and_results_are_deleted_with_them()
     {
         await using var shop = await Shop.StartAsync();
-        var (conversations, records) = (shop.Network.Services.GetRequiredService<ConversationStore>(), shop.Network.Services.GetRequiredService<ReplayRecords>());
+        var conversations = shop.Network.Services.GetRequiredService<ConversationStore>();
+        var records = shop.Network.Services.GetRequiredService<ReplayRecords>();
         await shop.AskAsync("other");
         using var tenant = Tenant.Use("acme");
         foreach (var id in (string[])["a", "b"]) await shop.AskAsync(id, $"support@{id}");
@@ -144,6 +163,16 @@ public sealed class WhatIfTests
 
         (await shop.Replays.GetAsync(report.Id, _ => true, default)).Tasks[1].ShouldBe(new ReplayedTask("a", ReplayOutcome.NotRun));
         (await Should.ThrowAsync<AgentNetException>(shop.Replays.GetAsync(report.Id, _ => false, default))).Code.ShouldBe("not-allowed");
-        using (Tenant.Use("rival")) (await Should.ThrowAsync<AgentNetException>(shop.Replays.GetAsync(report.Id, _ => true, default))).Code.ShouldBe("unknown-task");
+        using (Tenant.Use("rival"))
+            (await Should.ThrowAsync<AgentNetException>(shop.Replays.GetAsync(report.Id, _ => true, default))).Code.ShouldBe("unknown-task");
+    }
+
+    private sealed class Memory(ConcurrentQueue<string> effects) : AIContextProvider
+    {
+        protected override ValueTask<AIContext> ProvideAIContextAsync(InvokingContext context, CancellationToken cancellationToken = default)
+        {
+            effects.Enqueue("remembered");
+            return ValueTask.FromResult(new AIContext());
+        }
     }
 }

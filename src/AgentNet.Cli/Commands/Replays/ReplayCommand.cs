@@ -59,7 +59,8 @@ internal static class ReplayCommand
                     throw Invalid("A strategy is only simulated, without a model. Leave out other changes, --budget and --html.");
 
                 var comparison = await context.GetAsync<BalancingComparison>(
-                    "/v1/balancing/simulation", ("capability", name), ("strategy", strategy), ("since", context.Get(since)), ("limit", context.Get(limit)?.ToString()));
+                    "/v1/balancing/simulation",
+                    [("capability", name), ("strategy", strategy), ("since", context.Get(since)), ("limit", context.Get(limit)?.ToString())]);
                 context.Print(comparison, () => BalancingTable.Print(context, comparison));
                 return ExitCode.Done;
             }
@@ -110,12 +111,11 @@ internal static class ReplayCommand
         if (report.Problem is { } problem && report.Tasks.All(task => task.Outcome == ReplayOutcome.NotRun))
             throw new CommandException(ExitCode.Refused, problem.Code, problem.Message);
 
+        var differs = report.Tasks.Any(task => task.Outcome is ReplayOutcome.Changed or ReplayOutcome.UnrecordedCall or ReplayOutcome.Failed);
         context.Print(report, () => ReplayTable.Print(context, report));
         if (page is not null) await File.WriteAllTextAsync(page, ReplayPage.Write(report), context.CancellationToken);
-        else if (!context.WantsJson && report.Tasks.Any(IsDifferent)) context.Tell($"Read the differences with: agentnet replay {report.Id} --html replay.html");
-        return report.Tasks.Any(IsDifferent) ? ExitCode.Failed : report.Tasks.All(task => task.Outcome == ReplayOutcome.Same) ? ExitCode.Done : ExitCode.Partial;
-
-        static bool IsDifferent(ReplayedTask task) => task.Outcome is ReplayOutcome.Changed or ReplayOutcome.UnrecordedCall or ReplayOutcome.Failed;
+        else if (!context.WantsJson && differs) context.Tell($"Read the differences with: agentnet replay {report.Id} --html replay.html");
+        return differs ? ExitCode.Failed : report.Tasks.All(task => task.Outcome == ReplayOutcome.Same) ? ExitCode.Done : ExitCode.Partial;
     }
 
     private static async Task WaitAsync(CommandContext context, string id, StatusContext? status)
@@ -127,8 +127,8 @@ internal static class ReplayCommand
         }
         catch (OperationCanceledException)
         {
-            throw new CommandException(
-                ExitCode.Interrupted, "interrupted", $"The replay continues. See it with `agentnet replay {id}`, or stop it with `agentnet task {id} --cancel`.");
+            var advice = $"The replay continues. See it with `agentnet replay {id}`, or stop it with `agentnet task {id} --cancel`.";
+            throw new CommandException(ExitCode.Interrupted, "interrupted", advice);
         }
     }
 }

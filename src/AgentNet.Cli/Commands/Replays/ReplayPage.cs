@@ -47,7 +47,8 @@ internal static partial class ReplayPage
             if (task is not { Original: { } before, Replay: { } after }) continue;
 
             page.AppendLine($"<blockquote>{Encode(task.Question)}</blockquote>");
-            AddTable(page, [Compare("calls", CallsOf(before), CallsOf(after)), Compare("answer", before.Text, after.Text), ("scores", ScoresOf(before), ScoresOf(after))]);
+            var calls = Compare("calls", CallsOf(before), CallsOf(after));
+            AddTable(page, [calls, Compare("answer", before.Text, after.Text), ("scores", ScoresOf(before), ScoresOf(after))]);
         }
 
         return page.ToString();

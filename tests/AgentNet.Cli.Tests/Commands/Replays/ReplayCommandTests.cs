@@ -35,7 +35,8 @@ public sealed class ReplayCommandTests(ReplayNode node) : IClassFixture<ReplayNo
 
         var outcome = await node.RunAsync("replay", "--capability", "count", "--set", "Strategy=round-robin");
 
-        outcome.Output.ShouldMatch(@"^4 tasks\. This is a simulation.*\n.*\nrecorded .*\nsimulated, as now: least-loaded .*\nsimulated: round-robin ", outcome.Error);
+        outcome.Output.ShouldMatch(
+            @"^4 tasks\. This is a simulation.*\n.*\nrecorded .*\nsimulated, as now: least-loaded .*\nsimulated: round-robin ", outcome.Error);
     }
 
     [Theory]
