@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using AgentNet.Definitions;
 using AgentNet.History;
 using AgentNet.Messages;
@@ -18,6 +17,9 @@ internal sealed class PromptRecorder(IChatClient model, TaskContext context, Mod
     private const int HashBytes = 4;
 
     private readonly PromptWriter? _writer = context.TaskHistory.Services.Options.RecordSteps ? new PromptWriter(store, context.TaskHistory) : null;
+
+    // The requests of an attempt repeat the same objects, which are written only once.
+    private readonly Dictionary<object, PromptWriter.Part> _parts = new(ReferenceEqualityComparer.Instance);
     private TaskStep _step = new();
 
     /// <summary>Names the step of the following requests, and gives it the hash of the agent's own instructions.</summary>
@@ -73,10 +75,11 @@ internal sealed class PromptRecorder(IChatClient model, TaskContext context, Mod
 
     private static byte[] WriteSettings(ChatOptions? options)
     {
-        var others = JsonSerializer.SerializeToNode(options, ChatInput.Json) as JsonObject;
-        others?.Remove("instructions");
+        var others = options?.Clone();
+        others?.Instructions = null;
+        var json = JsonSerializer.SerializeToElement(others, ChatInput.Json);
         var tools = options?.Tools?.Select(tool => new Tool(tool.Name, tool.Description, (tool as AIFunctionDeclaration)?.JsonSchema)).ToList();
-        return Write(new Settings(tools is [] ? null : tools, others is { Count: 0 } ? null : others));
+        return Write(new Settings(tools is [] ? null : tools, others is null || json.GetPropertyCount() == 0 ? null : json));
     }
 
     private async ValueTask RecordAsync(IEnumerable<ChatMessage> messages, ChatOptions? options)
@@ -89,18 +92,24 @@ internal sealed class PromptRecorder(IChatClient model, TaskContext context, Mod
             Attempt = context.Attempt,
             At = context.Clock.GetUtcNow().ToUnixTimeMilliseconds(),
         };
-        if (_writer is not null && TryWrite(messages, options) is var (settings, parts))
-            await _writer.AddAsync(request, settings, Write(options?.Instructions), parts);
+        if (_writer is not null && TryWrite(messages, options) is var (settings, instructions, parts))
+            await _writer.AddAsync(request, settings, instructions, parts);
         else
             context.TaskHistory.AddDetails(new HistoryEntry { Request = request });
     }
 
-    private (byte[] Settings, List<byte[]> Messages)? TryWrite(IEnumerable<ChatMessage> messages, ChatOptions? options)
+    private PromptWriter.Part GetPart<T>(T source, Func<T, byte[]> write)
+        where T : class => _parts.TryGetValue(source, out var part) ? part : _parts[source] = _writer!.CreatePart(write(source));
+
+    // Ids and times are not sent to the model, and would make a message differ from one turn to the next.
+    private byte[] WriteMessage(ChatMessage message) => Write(new Message(message.Role, message.AuthorName, [.. message.Contents.Select(files.ToReference)]));
+
+    private (PromptWriter.Part, PromptWriter.Part, List<PromptWriter.Part>)? TryWrite(IEnumerable<ChatMessage> messages, ChatOptions? options)
     {
         try
         {
-            // Ids and times are not sent to the model, and would make a message differ from one turn to the next.
-            return (WriteSettings(options), [.. messages.Select(one => Write(new Message(one.Role, one.AuthorName, one.Contents.Select(files.ToReference))))]);
+            var instructions = options?.Instructions is { } text ? GetPart(text, Write) : _writer!.CreatePart([.. "null"u8]);
+            return (_writer!.CreatePart(WriteSettings(options)), instructions, [.. messages.Select(message => GetPart(message, WriteMessage))]);
         }
         catch (Exception)
         {
@@ -109,9 +118,9 @@ internal sealed class PromptRecorder(IChatClient model, TaskContext context, Mod
         }
     }
 
-    private sealed record Message(ChatRole Role, string? AuthorName, IEnumerable<AIContent> Contents);
+    private sealed record Message(ChatRole Role, string? AuthorName, AIContent[] Contents);
 
     private sealed record Tool(string Name, string Description, JsonElement? Parameters);
 
-    private sealed record Settings(List<Tool>? Tools, JsonObject? Options);
+    private sealed record Settings(List<Tool>? Tools, JsonElement? Options);
 }

@@ -17,13 +17,15 @@ internal sealed class PromptWriter(PromptStore store, TaskHistory history)
     private readonly HashSet<string> _stored = history.FindPromptParts();
     private long _periodEnd;
 
-    /// <summary>Takes each part as JSON. A message must be an object.</summary>
-    public async ValueTask AddAsync(ModelRequest request, byte[] settings, byte[] instructions, IEnumerable<byte[]> messages)
+    /// <param name="json">Anything but an array, which is a run.</param>
+    public Part CreatePart(byte[] json) => new(store.IdOf(json), json, Members: null);
+
+    public async ValueTask AddAsync(ModelRequest request, Part settings, Part instructions, List<Part> messages)
     {
-        var roots = Group([.. messages.Select(json => CreatePart(json))]);
-        List<Part> parts = [CreatePart(settings), CreatePart(instructions), .. roots];
-        request.Settings = parts[0].Id;
-        request.Instructions = parts[1].Id;
+        var roots = Group(messages);
+        List<Part> parts = [settings, instructions, .. roots];
+        request.Settings = settings.Id;
+        request.Instructions = instructions.Id;
         request.Messages.Add(roots.Select(part => part.Id));
 
         List<NamedValue> shared = [];
@@ -65,14 +67,12 @@ internal sealed class PromptWriter(PromptStore store, TaskHistory history)
             open.Add(part);
             if (open.Count < LongestRun && (open.Count == 1 || !EndsRun(part))) continue;
 
-            runs.Add(CreatePart(JsonSerializer.SerializeToUtf8Bytes(open.ConvertAll(member => member.Id)), open));
+            runs.Add(CreatePart(JsonSerializer.SerializeToUtf8Bytes(open.ConvertAll(member => member.Id))) with { Members = open });
             open = [];
         }
 
         return runs.Count == 0 ? open : [.. Group(runs), .. open];
     }
 
-    private Part CreatePart(byte[] json, List<Part>? members = null) => new(store.IdOf(json), json, members);
-
-    private sealed record Part(string Id, byte[] Json, List<Part>? Members);
+    internal sealed record Part(string Id, byte[] Json, List<Part>? Members);
 }

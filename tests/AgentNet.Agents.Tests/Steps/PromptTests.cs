@@ -58,7 +58,8 @@ public sealed class PromptTests : IClassFixture<StepNode>
     {
         _model.Answer("Nice.");
         var text = new DataContent("the contract"u8.ToArray(), "text/plain") { Name = "terms.txt" };
-        var request = await Get<ExchangeClient>().CreateRequestAsync("support", "files", [new(ChatRole.User, [ConversationNode.Picture(), text])], null, default);
+        var message = new ChatMessage(ChatRole.User, [ConversationNode.Picture(), text]);
+        var request = await Get<ExchangeClient>().CreateRequestAsync("support", "files", [message], null, default);
         var id = (await Get<ExchangeClient>().SendAsync(request, default)).Id;
         await _node.Tasks.WaitAsync(id);
 

@@ -31,7 +31,8 @@ public sealed class StepTests : IClassFixture<StepNode>
         var page = await _node.ListAsync(id);
 
         page.Attempts.Single().Version.ShouldBe("2.3.4");
-        page.Steps.Select(step => $"{step.Name} {step.State}").ShouldBe(["model 1 completed", "function 0.0 completed", "shout completed", "model 2 completed"]);
+        page.Steps.Select(step => $"{step.Name} {step.State}")
+            .ShouldBe(["model 1 completed", "function 0.0 completed", "shout completed", "model 2 completed"]);
         var first = page.Steps[0].Prompt!;
         first.Instructions.ShouldBe("Be brief.");
         first.Tools!.Value.EnumerateArray().Single(tool => tool.TextOf("name") == "stock").TextOf("parameters")!.ShouldContain("input");

@@ -23,7 +23,7 @@ internal static class TaskCommand
         var start = new Option<bool>("--start") { Description = "Start it now, although it was to start later" };
         var timeline = new Option<bool>("--timeline") { Description = "Show everything that happened to the task: when, where and why" };
         var history = new Option<bool>("--history") { Description = "List its calls, steps and waits, or its stages, with their numbers" };
-        var steps = new Option<bool>("--steps") { Description = "Show its prompts, answers, arguments, results and stack traces; long texts are cut" };
+        var steps = new Option<bool>("--steps") { Description = "Show its prompts, answers, arguments, results and stack traces; --step N shows all of one" };
         var step = new Option<string?>("--step") { HelpName = "NUMBER", Description = "Show all of one step, by its number or name" };
         var input = new Option<bool>("--input") { Description = "Print only its input, of any size" };
         var export = new Option<bool>("--export") { Description = "Print its history with all content, as a file for tests that replay it" };
@@ -35,7 +35,8 @@ internal static class TaskCommand
         {
             Option[] actions = [wait, cancel, priority, start, timeline, history, steps, step, input, export];
             var given = actions.Where(option => typed.GetResult(option) is { Implicit: false }).ToList();
-            if (given is [var other, .., var last] && actions.IndexOf(last) >= actions.IndexOf(history)) typed.AddError($"Use {last.Name} without {other.Name}.");
+            if (given is [var other, .., var last] && actions.IndexOf(last) >= actions.IndexOf(history))
+                typed.AddError($"Use {last.Name} without {other.Name}.");
         });
         command.SetAction(RunAsync);
         return command;
