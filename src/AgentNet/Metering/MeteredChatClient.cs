@@ -40,6 +40,10 @@ internal sealed class MeteredChatClient(IChatClient client, ModelPrices prices, 
         ? StreamAsync(context, messages as IReadOnlyList<ChatMessage> ?? [.. messages], options, cancellationToken)
         : base.GetStreamingResponseAsync(messages, options, cancellationToken);
 
+    // A program that looks for its own class finds it, although that class may not offer itself as a service.
+    public override object? GetService(Type serviceType, object? serviceKey = null) =>
+        base.GetService(serviceType, serviceKey) ?? (serviceKey is null && serviceType.IsInstanceOfType(InnerClient) ? InnerClient : null);
+
     protected override void Dispose(bool disposing) => base.Dispose(disposing && ownsClient);
 
     /// <summary>Returns the options with the limit that the budget allows.</summary>

@@ -41,7 +41,8 @@ public sealed class PromptTests : IClassFixture<StepNode>
             if (turn % 50 == 0) sizes.Add(await MeasureAsync(conversation, ids));
         }
 
-        sizes[1].ShouldBeLessThan((long)(sizes[0] * 2.2));
+        // Repeating the messages would take four times the space. How runs are cut depends on hashes, whose key differs for each sealed store.
+        sizes[1].ShouldBeLessThan((long)(sizes[0] * 2.6));
         var sent = _model.Requests.Select(request => request.Messages).ToList();
         sent[^1][0].Text.StartsWith("Question 1 ").ShouldBe(contextTokens > 6000);
         await Wait.UntilAsync(() => Get<ConversationStore>().FindTasksAsync(Tenant.Current.EnterAgent(conversation), default), found => found.Count == 100);
