@@ -99,7 +99,9 @@ internal sealed class PlainTextSearch(IServiceProvider services) : IHostedServic
     private void ReadTable(DataConnection db, string table)
     {
         using var rows = db.ExecuteReader($"SELECT * FROM {table}");
-        for (var row = rows.Reader!; row.Read();)
+        var row = rows.Reader!;
+        _open.AddRange(Enumerable.Range(0, row.FieldCount).Select(row.GetName));
+        while (row.Read())
         {
             for (var column = 0; column < row.FieldCount; column++) Add($"{table}.{row.GetName(column)}", row.GetValue(column));
 
