@@ -8,7 +8,7 @@ internal sealed partial class Terminal : IAsyncDisposable
 {
     private const string End = "exit code ";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("agentnet-commands-");
     private readonly Process _shell;
