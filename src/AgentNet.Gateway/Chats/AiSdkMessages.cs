@@ -5,7 +5,7 @@ namespace AgentNet.Gateway.Chats;
 /// <summary>Writes exchanges as UI messages of Vercel's AI SDK. The message of the assistant has the id of its exchange.</summary>
 internal static class AiSdkMessages
 {
-    public const string NoResult = "The answer has ended before this call.";
+    public const string NoResult = "The answer ended before this call had a result.";
 
     public static IEnumerable<object> Of(ExchangeView exchange)
     {

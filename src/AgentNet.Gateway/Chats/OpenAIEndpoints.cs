@@ -18,7 +18,7 @@ internal static class OpenAIEndpoints
     private static IResult Refuse(HttpContext http, Problem problem, int status)
     {
         // The official clients repeat a request after most errors. Without an id, each repetition would be a new message.
-        if (status != StatusCodes.Status429TooManyRequests) http.Response.Headers["x-should-retry"] = "false";
+        if (status != StatusCodes.Status429TooManyRequests || problem.Code == Problem.CapReached) http.Response.Headers["x-should-retry"] = "false";
         return GatewayJson.Answer(OpenAIEncoder.ErrorOf(problem, status), status);
     }
 
@@ -83,6 +83,7 @@ internal static class OpenAIEndpoints
         });
         return last switch
         {
+            ExchangeUpdate.Ended { Problem: { Code: Problem.CapReached } reached } => Refuse(request.Http, reached, StatusCodes.Status429TooManyRequests),
             ExchangeUpdate.Ended { State: ExchangeState.Failed } failed => Refuse(request.Http, AnswerRun.ProblemOf(failed), StatusCodes.Status502BadGateway),
             ExchangeUpdate.Ended or ExchangeUpdate.Paused => GatewayJson.Answer(encoder.Complete(run.KnownSteps, last)),
             _ => throw new AgentNetException("stream-interrupted", "The node stops. The answer continues on another one."),

@@ -14,8 +14,10 @@ internal static class PeopleRoutes
     {
         if (app.ServiceProvider.GetService<GatewayOptions>() is null) throw new InvalidOperationException("Call builder.AddAgentNet() first.");
 
+        // A script would follow a redirect to the login page, and take that for an empty answer.
+        var group = new ApiRoutes(app).MapGroup(prefix).DisableCookieRedirect().WithMetadata(new SkipStatusCodePagesAttribute()).ForTenants().ForPeople();
+
         // Each of these wraps the ones before it.
-        var group = new ApiRoutes(app).MapGroup(prefix).WithMetadata(new SkipStatusCodePagesAttribute()).ForTenants().ForPeople();
         group.AddEndpointFilter<ProblemFilter>().WithDecodedPathValues().WithPerson().WithTenant();
         ((IEndpointConventionBuilder)group).Finally(endpoint =>
         {

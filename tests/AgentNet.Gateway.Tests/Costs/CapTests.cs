@@ -56,6 +56,8 @@ public sealed class CapTests : IDisposable
         await SpendAsync(19_985);
         foreach (var (number, protocol) in Protocols.Index())
             (await page.SayAsync("Again", $"again-{number}", protocol)).Body.ShouldContain("for the use of language models is reached. Try again after ");
+        var whole = new { messages = new[] { new { role = "user", content = "Again" } } };
+        (await page.PostAsync(ChatPage.OpenAI, whole)).Refusal.ShouldBe("429 cap-reached");
         (await PageOf(app, "bob").SayAsync("Hello")).Text.ShouldBe("Message 1: Hello");
 
         await app.Services.GetRequiredService<ConversationClient>().ForgetPersonAsync("alice");

@@ -39,6 +39,19 @@ public sealed class PeopleRoutesTests(PeopleRoutesTests.Shop shop) : IClassFixtu
     }
 
     [Theory]
+    [InlineData("ag-ui")]
+    [InlineData("ai-sdk")]
+    [InlineData("openai/v1/chat/completions")]
+    public async Task A_chat_without_its_cookie_gets_401_instead_of_the_login_page(string protocol)
+    {
+        using var http = await SignInAsync(claims: null);
+
+        using var response = await http.PostAsync($"/desk/{protocol}", null);
+
+        ((int)response.StatusCode).ShouldBe(401);
+    }
+
+    [Theory]
     [InlineData("Sec-Fetch-Site", "cross-site", false)]
     [InlineData("Sec-Fetch-Site", "same-site", false)]
     [InlineData("Origin", Page, false)]
@@ -164,6 +177,7 @@ public sealed class PeopleRoutesTests(PeopleRoutesTests.Shop shop) : IClassFixtu
                 return $"{Tenant.Current.Name} {http.User.May(Permission.Read)} {await tasks.ReadAsync<string>(ended.Result)}";
             });
             app.MapForPeople("/staff").RequireAuthorization(policy => policy.RequireRole("staff")).MapPost("", () => CurrentPerson.Id);
+            app.MapAgentChat("/desk", "desk").RequireAuthorization();
             app.MapGet("/login", (HttpRequest request) => Results.SignIn(new ClaimsPrincipal(new ClaimsIdentity(
                 request.Query.Select(claim => new Claim(claim.Key == "id" ? ClaimTypes.NameIdentifier : claim.Key, $"{claim.Value}")),
                 "Cookies", "name", "role"))));
