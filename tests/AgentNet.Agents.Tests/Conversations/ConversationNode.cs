@@ -106,6 +106,7 @@ public sealed class ConversationNode : NodeFixture
         AIFunctionFactory.Create((string input, TaskContext context) => $"{input} of {context.Person}", "order"),
         AIFunctionFactory.Create((string input) => input, "quote").ApprovedBy(Addressee.Person),
         AIFunctionFactory.Create((string input, int days = 3) => input, "lend").ApprovedBy(Addressee.Person, $"{Verb} the {{input}} for {{days}} days?"),
+        AIFunctionFactory.Create((int input) => input, "renew").ApprovedBy(Addressee.Person),
         AIFunctionFactory.Create(string () => throw new PermanentTaskException("sold-out", "It is sold out."), "buy"),
         AIFunctionFactory.Create(WaitAsync, "wait"),
         AIFunctionFactory.Create(WaitAsync, "approved-wait").ApprovedBy(Addressee.Person),

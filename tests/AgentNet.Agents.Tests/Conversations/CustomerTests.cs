@@ -74,6 +74,24 @@ public sealed class CustomerTests(ConversationNode node) : IClassFixture<Convers
     }
 
     [Theory]
+    [InlineData(null, "result Error: nothing was done, since the argument 'input' is missing")]
+    [InlineData("abc", "result Error: nothing was done, since the argument 'input' is missing")]
+    [InlineData("17", "paused at renew")]
+    [InlineData(18, "paused at renew")]
+    public async Task Nobody_is_asked_to_approve_a_call_that_cannot_run(object? input, string expected)
+    {
+        using var hal = CurrentPerson.Use("hal");
+        _model.Answer(_model.Call("renew", input)).Answer("Which loan?");
+        var task = await node.SendAsync($"support@renew-{input}", "Renew it.");
+
+        var updates = await node.ReadAsync(task, until: "paused");
+        foreach (var question in await node.Inbox.GetAsync()) await node.Inbox.AnswerAsync(question.Id, "no");
+        await node.Tasks.WaitAsync(task);
+
+        updates.ShouldContain(update => update.StartsWith(expected, StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("own-address", "Approve own-address?")]
     [InlineData("quote", "Approve quote (input: \"Bär {days}\")?")]
     [InlineData("lend", "Borrow the Bär {days} for 3 days?")]
