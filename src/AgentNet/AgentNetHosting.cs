@@ -49,6 +49,9 @@ public static class AgentNetHosting
     /// <summary>Reads the section "AgentNet" of the configuration, and adds the node and its agents to the host.</summary>
     public static IHostApplicationBuilder AddAgentNet(this IHostApplicationBuilder builder, Action<AgentNetBuilder>? configure = null)
     {
+        if (builder.Services.Any(service => service.ServiceType == typeof(AgentCatalog)))
+            throw new InvalidOperationException("AddAgentNet was called twice, and a program is one node. Add all agents in one call.");
+
         var options = AgentNetOptions.Read(builder.Configuration);
         _ = Task.Run(() => Database.WarmUp(options));
         var catalog = new AgentCatalog();
@@ -97,7 +100,7 @@ public static class AgentNetHosting
             .AddMembership()
             .AddTelemetry()
             .AddLogs(builder.Configuration, options)
-            .AddDiagnosis();
+            .AddDiagnosis(builder.Configuration);
         return builder;
     }
 

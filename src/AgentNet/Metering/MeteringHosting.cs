@@ -21,11 +21,13 @@ internal static class MeteringHosting
         var wrapped = services.Where(service => service.ServiceType == typeof(IChatClient)).ToHashSet();
         return services.AddSingleton(prices).AddStartCheck(provider =>
         {
-            if (services.All(service => service.ServiceType != typeof(IChatClient) || wrapped.Contains(service))) return;
-
-            provider.GetRequiredService<ILogger<MeteredChatClient>>().LogWarning(
-                "An IChatClient was added after AddAgentNet. If a class agent calls it, costs, budgets and caps miss those requests. "
-                + "Add it before AddAgentNet.");
+            foreach (var late in services.Where(service => service.ServiceType == typeof(IChatClient) && !wrapped.Contains(service)))
+            {
+                provider.GetRequiredService<ILogger<MeteredChatClient>>().LogWarning(
+                    "The IChatClient '{Key}' was added after AddAgentNet. If a class agent calls it, costs, budgets and caps miss those requests. "
+                    + "Add it before AddAgentNet.",
+                    late.ServiceKey ?? ModelPrices.Default);
+            }
         });
     }
 
