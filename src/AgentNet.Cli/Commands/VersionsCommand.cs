@@ -9,7 +9,12 @@ internal static class VersionsCommand
 {
     public static CliCommand Create()
     {
-        var percent = new Argument<int>("PERCENT") { Description = "From 0 to 100. With 100 the version gets all work, and is no longer compared" };
+        var percent = new Argument<int?>("PERCENT")
+        {
+            Arity = ArgumentArity.ExactlyOne,
+            Description = "From 0 to 100. With 100 the version gets all work, and is no longer compared",
+            CustomParser = Number.Between(0, 100),
+        };
         var command = new CliCommand("versions", "Lists the versions of programs, with their statistics for each capability", "agentnet versions")
         {
             CreateChange("share", "Gives a version a share of new work, and withdraws it if it is clearly worse", "shop 1.1.0 10", percent),
@@ -20,7 +25,7 @@ internal static class VersionsCommand
         return command;
     }
 
-    private static CliCommand CreateChange(string verb, string description, string example, Argument<int>? percent = null)
+    private static CliCommand CreateChange(string verb, string description, string example, Argument<int?>? percent = null)
     {
         var service = new Argument<string>("SERVICE") { Description = "The program, as `agentnet cluster` names it" };
         var version = new Argument<string>("VERSION") { Description = "Its version, which need not be running" };
@@ -37,9 +42,8 @@ internal static class VersionsCommand
         if (found.Capabilities.Count > 0)
         {
             context.Out.WriteLine();
-            context.PrintTable(
-                ["CAPABILITY", "VERSION", "COMPLETED", "FAILED", "RETRIED", Column.Optional("MEAN TIME"), Column.Optional("MEAN TOKENS"), "MEAN COST"],
-                found.Capabilities.Select(ToRow));
+            Column[] means = [Column.Optional("MEAN TIME"), Column.Optional("MEAN TOKENS"), "MEAN COST", "SCORES"];
+            context.PrintTable(["CAPABILITY", "VERSION", "COMPLETED", "FAILED", "RETRIED", .. means], found.Capabilities.Select(ToRow));
         }
 
         PrintNotes(context, [.. found.Versions.Select(one => one.Note).OfType<string>()]);
@@ -58,5 +62,6 @@ internal static class VersionsCommand
     [
         work.Capability, work.Version, $"{work.Completed:N0}", $"{work.Failed:N0}", $"{work.Retried:N0}", Format.Duration(work.MeanTime),
         work.MeanTokens > 0 ? $"{work.MeanTokens:N0}" : "", work.MeanCost is > 0 and var cost ? CostNotes.FormatCost(cost) : "",
+        string.Join(", ", work.Scores.Select(score => $"{score.Name} {score.Mean:0.00} (n={score.Count})")),
     ];
 }

@@ -1,4 +1,5 @@
 using AgentNet.Gateway.Access;
+using AgentNet.Scores;
 using AgentNet.Versions;
 
 namespace AgentNet.Gateway.Versions;
@@ -9,7 +10,8 @@ internal static class VersionEndpoints
     public static void MapVersions(this IEndpointRouteBuilder routes)
     {
         var api = routes.MapTopic("cluster", Permission.Operate);
-        api.MapGet("/versions", async (VersionClient versions, CancellationToken stop) => VersionList.Of(await versions.ReadAsync(stop)))
+        api.MapGet("/versions", async (VersionClient versions, ScoreStore scores, CancellationToken stop) =>
+                VersionList.Of(await versions.ReadAsync(stop), await scores.SumAsync(DateTimeOffset.UnixEpoch, stop)))
             .WithSummary("Lists the versions of programs, whether they are still needed, and their statistics for each capability.");
         api.MapPost("/versions/{service}/{version}/share", ShareAsync)
             .WithSummary("Gives a version a share of new work, and withdraws it if it is clearly worse. 100 percent ends the rollout.")
@@ -30,7 +32,7 @@ internal static class VersionEndpoints
     }
 
     private static async Task<VersionList> ChangeAsync(VersionClient versions, ChangeRollout change, CancellationToken cancellationToken) =>
-        VersionList.Of(await versions.ChangeAsync(change, cancellationToken));
+        VersionList.Of(await versions.ChangeAsync(change, cancellationToken), []);
 }
 
 /// <summary>The share of new work that a version gets, from 0 to 100.</summary>

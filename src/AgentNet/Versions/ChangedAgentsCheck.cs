@@ -26,13 +26,14 @@ internal sealed class ChangedAgentsCheck(AgentCatalog catalog, AgentNetOptions o
     private async Task CompareAsync()
     {
         // The agent for workflows changes with the library, and not with the program.
-        var agents = catalog.Agents.Where(agent => agent.Find(RunWorkflow.Capability) is null).ToDictionary(agent => agent.Name, HashOf);
+        var agents = catalog.Agents.Where(agent => agent.Find(RunWorkflow.Capability) is null).ToDictionary(agent => agent.Name, FingerprintOf);
         var version = new ProgramVersion(options.Service, options.Version);
         var known = await store.FindAgentsAsync(version);
-        var changed = known is null
-            ? []
-            : agents.Except(known).Concat(known.Except(agents)).Select(agent => agent.Key).Distinct().Order(StringComparer.Ordinal).ToList();
-        if (known is null || changed.Count > 0) await store.SaveAgentsAsync(version, agents);
+        if (known is null || known.Count != agents.Count || known.Except(agents).Any()) await store.SaveAgentsAsync(version, agents);
+        if (known is null) return;
+
+        var changed = agents.Keys.Union(known.Keys).Where(name => !IsSame(agents.GetValueOrDefault(name), known.GetValueOrDefault(name)))
+            .Order(StringComparer.Ordinal).ToList();
         if (changed.Count == 0) return;
 
         logger.LogWarning(
@@ -42,11 +43,11 @@ internal sealed class ChangedAgentsCheck(AgentCatalog catalog, AgentNetOptions o
             string.Join(", ", changed));
     }
 
+    private static bool IsSame(AgentFingerprint? one, AgentFingerprint? other) =>
+        one is not null && one.Hash == other?.Hash && (one.Build is null || other.Build is null || one.Build == other.Build);
+
     /// <summary>Any change of an assembly would warn at almost every start during development. So code counts only where tasks rely on it.</summary>
-    private string HashOf(AgentDefinition agent)
-    {
-        var builds = options.Tasks.KeepVersion.Select(agent.Find).OfType<CapabilityMethod>().Select(capability => capability.BuildHash).Distinct().Order();
-        var text = $"{agent.DescriptorHash} {string.Join(' ', builds)} {agent.Instructions}";
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, HashBytes);
-    }
+    private AgentFingerprint FingerprintOf(AgentDefinition agent) => new(
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{agent.DescriptorHash} {agent.Instructions}")), 0, HashBytes),
+        options.Tasks.KeepVersion.Select(agent.Find).OfType<CapabilityMethod>().Max(capability => (uint?)capability.BuildHash));
 }

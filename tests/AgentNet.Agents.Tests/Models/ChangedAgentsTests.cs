@@ -17,12 +17,12 @@ public sealed class ChangedAgentsTests
 
         (await StartAsync("1.0.0", "Be brief.", "shout")).ShouldNotContain(Warning);
         (await StartAsync("1.0.0", "Be kind.", "yell")).ShouldMatch($@"{Warning} since the last start of \S+ 1\.0\.0: shouter, writer\.");
-        (await StartAsync("1.0.0", "Be kind.", "yell")).ShouldNotContain(Warning);
+        (await StartAsync("1.0.0", "Be kind.", "yell", kept: "count")).ShouldNotContain(Warning);
         (await StartAsync("1.1.0", "Be brief.", "shout")).ShouldNotContain(Warning);
 
-        async Task<string> StartAsync(string version, string instructions, string capability)
+        async Task<string> StartAsync(string version, string instructions, string capability, string kept = "")
         {
-            var (builder, log) = (TestHost.CreateBuilder(folder.Path, ("AgentNet:Version", version)), new LogLines());
+            var (builder, log) = (TestHost.CreateBuilder(folder.Path, ("AgentNet:Version", version), ("AgentNet:Tasks:KeepVersion", kept)), new LogLines());
             builder.Logging.AddProvider(log);
             builder.AddAgentNet(net => net
                 .AddAgent(new StagedModel().AsAIAgent(instructions, "writer"))

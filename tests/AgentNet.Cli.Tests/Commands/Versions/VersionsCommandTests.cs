@@ -81,6 +81,7 @@ public sealed class VersionsCommandTests
         }
 
         (await shop.RunUntilAsync("cluster", "is withdrawn")).ShouldMatch(@"'greet' has a mean 'vote' of 0\.00 in \d+ tasks, and on 1\.0\.0 of 1\.00 in");
+        (await shop.RunAsync("versions")).ShouldMatch(@"greet +1\.1\.0 .* vote 0\.00 \(n=\d+\)");
     }
 
     private static async Task OrderAsync(ShopVersions shop, string id)
