@@ -8,6 +8,7 @@ using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace AgentNet.ReadyAgents.Replays;
 
@@ -134,7 +135,10 @@ internal sealed class TaskReplay(ReplayPlan plan, ReplayableAgent source, IServi
         }
         catch (Exception error) when (error is not TaskPostponedException && !_stop.IsCancellationRequested)
         {
-            var cause = error is AgentNetException or PermanentTaskException or NotReplayableException ? error.Message : $"it threw {error.GetType().Name}.";
+            services.GetRequiredService<ILogger<TaskReplay>>().LogWarning(error, "A score of {Capability} has failed in a replay.", plan.Capability);
+            var cause = error is AgentNetException or PermanentTaskException or NotReplayableException
+                ? error.Message
+                : $"it threw {error.GetType().Name}. The log of the node says where.";
             return result with { Reason = $"A score has failed: {cause}" };
         }
     }

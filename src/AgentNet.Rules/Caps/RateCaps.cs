@@ -56,7 +56,8 @@ internal sealed class RateCaps(IReadOnlyDictionary<string, CapOptions> options)
     public string? Explain(TaskInfo task, long now) =>
         task is { AttemptCount: 0, AsleepSince: 0 } && task.RetryAt > now
         && Array.Find(_caps, cap => cap.Options.AtLimit == Cap.Wait && cap.FindKey(task.Request) is not null) is { } full
-            ? $"The cap '{full.Name}' allows {full.Options.Tasks} tasks each {full.Options.Per}. To allow more, raise AgentNet:Caps:{full.Name}:Tasks."
+            ? $"The cap '{full.Name}' allows {full.Options.Tasks} {(full.Options.Tasks == 1 ? "task" : "tasks")} each {full.Options.Per}. "
+                + $"To allow more, raise AgentNet:Caps:{full.Name}:Tasks."
             : null;
 
     public Rates ToSnapshot() => new() { Keys = { _ends.Select(entry => new RateOfKey { Cap = entry.Key.Cap, Key = entry.Key.Key, Ends = { entry.Value } }) } };

@@ -24,6 +24,8 @@ internal static class CostNotes
         if (total.UnpricedRequests > 0)
             yield return $"The cost lacks {Requests(total.UnpricedRequests)} to models without prices. Set Models:NAME:InputPrice and Models:NAME:OutputPrice.";
         if (total.EstimatedRequests > 0) yield return $"The tokens of {Requests(total.EstimatedRequests)} are estimated, since the model did not report them.";
+        if (report is { By: CostQuery.ByLabel, Rest: null, Rows.Count: > 0 } && report.Rows.Sum(row => row.Sums.Requests) != total.Requests)
+            yield return "The rows do not add up to the total, since a task can have no label or several.";
         if (report.Rest is null || report.HasMore) yield break;
 
         if (report.By == CostQuery.ByLabel) yield return "The rest are tasks without this label, and those of forgotten people.";

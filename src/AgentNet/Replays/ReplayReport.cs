@@ -5,6 +5,7 @@ namespace AgentNet.Replays;
 
 /// <summary>The result of a replay so far. See docs/replay.md.</summary>
 /// <param name="Id">The id of the task that does the replay.</param>
+/// <param name="Version">The version of the program that runs the replay.</param>
 /// <param name="Problem">Why the replay has ended early.</param>
 /// <param name="Spent">The cost of the whole replay, with stopped tasks and evaluators.</param>
 /// <param name="Original">The sums of the tasks that are the same or changed.</param>
@@ -12,6 +13,7 @@ namespace AgentNet.Replays;
 internal sealed record ReplayReport(
     string Id,
     string Capability,
+    string? Version,
     bool HasEnded,
     Problem? Problem,
     double Spent,
@@ -27,6 +29,7 @@ internal sealed record ReplayReport(
         return new ReplayReport(
             replay.Request.Id,
             capability,
+            replay.Attempts.LastOrDefault()?.Version,
             replay.EndedAt > 0,
             replay.EndedAt > 0 ? replay.Problem : null,
             replay.Usage?.Cost ?? 0,

@@ -30,6 +30,7 @@ internal static class ReplayTable
         [
             ["changed answers", "", $"{report.ChangedAnswers}"],
             ["changed calls", "", $"{report.ChangedCalls}"],
+            ["calls without a record", "", $"{report.Tasks.Count(task => task.Outcome == ReplayOutcome.UnrecordedCall)}"],
             Row("calls", side => $"{side.Calls:N0}"),
             Row("tokens", side => $"{side.Usage.Tokens:N0}"),
             Row("cost", side => side.Usage.Cost is { } cost ? CostNotes.FormatCost(cost) : "no price"),

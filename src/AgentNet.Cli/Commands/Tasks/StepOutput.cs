@@ -32,7 +32,8 @@ internal static class StepOutput
                 if (attempt.Failure is { } failure) PrintText(context, attempt.State == "paused" ? "reason" : "failure", StepText.Describe(failure));
             }
 
-            if (page.Steps.Count == 0) context.Tell(page.Attempts.Count == 0 ? "No agent has begun this task." : "The task has no steps.");
+            if (page.Attempts.Count == 0 && page.Steps.Count == 0) context.Tell("No agent has begun this task.");
+            else if (page.Steps.Count == 0) context.Tell("The task has no steps. If its code calls a model itself, --timeline lists those requests.");
         });
         if (!page.IsRecording) context.Tell(StepText.RecordingIsOff);
         return ExitCode.Done;
