@@ -8,12 +8,12 @@ namespace AgentNet.Costs;
 internal sealed partial class CostStore
 {
     // A sum of integers can overflow, and the two databases would return different types for it.
-    private static readonly Statement Sums = $"""
+    private static readonly SqlPart Sums = new("""
         SUM(CAST(requests AS DOUBLE PRECISION)), SUM(CAST(input_tokens AS DOUBLE PRECISION)) AS all_input, SUM(CAST(cached_tokens AS DOUBLE PRECISION)),
         SUM(CAST(output_tokens AS DOUBLE PRECISION)), SUM(CAST(reasoning_tokens AS DOUBLE PRECISION)), SUM(CAST(cost AS DOUBLE PRECISION)) AS all_cost,
         SUM(CAST(estimated_requests AS DOUBLE PRECISION)), SUM(CAST(unpriced_requests AS DOUBLE PRECISION)),
         SUM(CAST(unconfirmed_requests AS DOUBLE PRECISION)), SUM(CAST(unconfirmed_tokens AS DOUBLE PRECISION)), SUM(CAST(unconfirmed_cost AS DOUBLE PRECISION))
-        """;
+        """);
 
     public Task<CostReport> ReadAsync(CostQuery query, CancellationToken cancellationToken = default) =>
         database.ReadAsync(db => Task.Run(() => Read(db, query), cancellationToken));
@@ -61,10 +61,10 @@ internal sealed partial class CostStore
         return begin < end ? (begin, end) : (last + 1, last + 1);
     }
 
-    private static (Statement Columns, Statement Groups) GroupsOf(string dimension)
+    private static (SqlPart Columns, SqlPart Groups) GroupsOf(string dimension)
     {
-        if (dimension == CostQuery.ByTenant) return ($"tenant, ''", $"tenant");
-        if (dimension == CostQuery.ByPerson) return ($"person, tenant", $"person, tenant");
-        return ($"name, ''", $"name");
+        if (dimension == CostQuery.ByTenant) return (new("tenant, ''"), new("tenant"));
+        if (dimension == CostQuery.ByPerson) return (new("person, tenant"), new("person, tenant"));
+        return (new("name, ''"), new("name"));
     }
 }

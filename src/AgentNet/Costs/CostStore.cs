@@ -24,13 +24,13 @@ internal sealed partial class CostStore(Database database)
     // PostgreSQL limits the size of a key.
     private const int MaxNameLength = 200;
 
-    private static readonly Statement Columns = $"""
+    private static readonly SqlPart Columns = new("""
         costs(
             dimension, day, tenant, name, person, requests, input_tokens, cached_tokens, output_tokens, reasoning_tokens, cost,
             estimated_requests, unpriced_requests, unconfirmed_requests, unconfirmed_tokens, unconfirmed_cost)
-        """;
+        """);
 
-    private static readonly Statement OrAdd = $"""
+    private static readonly SqlPart OrAdd = new("""
         ON CONFLICT (dimension, day, tenant, name, person) DO UPDATE SET
             requests = costs.requests + excluded.requests,
             input_tokens = costs.input_tokens + excluded.input_tokens,
@@ -43,7 +43,7 @@ internal sealed partial class CostStore(Database database)
             unconfirmed_requests = costs.unconfirmed_requests + excluded.unconfirmed_requests,
             unconfirmed_tokens = costs.unconfirmed_tokens + excluded.unconfirmed_tokens,
             unconfirmed_cost = costs.unconfirmed_cost + excluded.unconfirmed_cost
-        """;
+        """);
 
     private readonly ConcurrentDictionary<(int Day, string Tenant), CountedLabels> _labels = [];
     private long _labelsTurn;

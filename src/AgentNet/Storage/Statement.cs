@@ -62,9 +62,7 @@ internal sealed class Statement(int literalLength, int valueCount)
 
     public void AppendFormatted(SqlName name) => _sql.Append(name.ToString());
 
-    /// <summary>Adds a part that several statements share. It cannot have parameters.</summary>
-    public void AppendFormatted(Statement part) =>
-        _sql.Append(part._parameters.Count == 0 ? part._sql : throw new ArgumentException("The part has parameters."));
+    public void AppendFormatted(SqlPart part) => _sql.Append(part.Sql);
 
     /// <summary>Adds a list: <c>id IN ({ids})</c>.</summary>
     public void AppendFormatted(IEnumerable<string> values) => AddAll(values, Add);

@@ -26,5 +26,8 @@ public sealed class StatementTests : IDisposable
     }
 
     [Fact]
+    public void A_text_that_is_interpolated_in_place_is_a_value() => ((Statement)$"SELECT {$"{6}-{1}"}").Sql.ShouldBe("SELECT '6-1'");
+
+    [Fact]
     public void A_name_cannot_end_its_quotes() => ((Statement)$"SELECT {new SqlName("a\"b")}").Sql.ShouldBe("SELECT \"a\"\"b\"");
 }
