@@ -302,10 +302,18 @@ public sealed class Database : IDisposable
         return new PostgresAccess(schema, options, new PostgresWriter(source, retry), PostgresSessions.CreateUnpooledSource(schema.ConnectionString));
     }
 
-    private void UpdateSchema()
+    private void UpdateSchema(int triesLeft = 3)
     {
-        using var db = Open();
-        _postgres = Postgres with { Schema = Schema.Update(db) };
+        try
+        {
+            using var db = Open();
+            _postgres = Postgres with { Schema = Schema.Update(db) };
+        }
+        catch (PostgresException slow) when (slow.SqlState == PostgresSessions.IdleTransactionEnded && triesLeft > 1)
+        {
+            // A process that starts on a busy machine can look frozen.
+            UpdateSchema(triesLeft - 1);
+        }
     }
 
     private static string ReadPostgres(string connectionString, out bool hasPoolSize)

@@ -10,6 +10,9 @@ namespace AgentNet.Storage;
 /// </summary>
 internal static class PostgresSessions
 {
+    /// <summary>The error code of a transaction that the server has ended since its client was silent.</summary>
+    public const string IdleTransactionEnded = "25P03";
+
     // A process that freezes during a write must not block its successor, and a machine that has lost power must not keep its locks for hours.
     // The Options of the connection string have the source 'client', and win.
     private const string Configure = """
