@@ -53,7 +53,7 @@ public sealed partial class TestNetwork
 
     private async Task<List<string>> FindReplayProblemsAsync(HistoryFile history, HistoryRow entries)
     {
-        var values = history.Values.Select(value => new NamedValue(value.Key, JsonSerializer.SerializeToUtf8Bytes(value.Value), MustBeNew: false));
+        var values = history.Values.Select(value => new NamedValue(value.Key, JsonSerializer.SerializeToUtf8Bytes(value.Value), MustBeNew: false)).ToList();
         await Services.GetRequiredService<HistoryStore>().AppendAsync(history.TaskId, number: 0, entries, values, CancellationToken.None);
         _node.Import(history.TaskId);
         var trace = _node.Trace = new RunTrace(crashAt: null, ignoresHolds: false);

@@ -15,6 +15,9 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
 
     private readonly PayloadStore _payloads = payloads.Patient;
 
+    // The other stores let all writes of a moment share a transaction themselves.
+    private readonly PayloadGroupWriter? _groups = database.IsPostgres ? new(database) : null;
+
     /// <summary>Reads the history and the named values of a task with one query. Large values are left in the store until they are needed.</summary>
     public async Task<StoredHistory> ReadAsync(string taskId, CancellationToken cancellationToken)
     {
@@ -41,9 +44,13 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
 
     /// <summary>Adds a row and values in one transaction, and waits while the database is unavailable.</summary>
     /// <returns>False if another attempt has written this row or one of the values first. Nothing is stored then.</returns>
-    public async Task<bool> AppendAsync(string taskId, int number, HistoryRow row, IEnumerable<NamedValue> values, CancellationToken cancellationToken)
+    public async Task<bool> AppendAsync(string taskId, int number, HistoryRow row, IReadOnlyList<NamedValue> values, CancellationToken cancellationToken)
     {
         var (name, content) = ($"{RowPrefix}{number:d10}", row.ToByteArray());
+        var beginsRound = row.Entries.Any(entry => entry.Round is not null);
+        if (_groups is not null && !beginsRound
+            && await _groups.TryAddAsync([.. values.Prepend(new NamedValue(name, content, MustBeNew: true)).Select(ToRow)], cancellationToken)) return true;
+
         List<Statement> statements = [_payloads.NoteWrite(taskId), Statement.MustChange(_payloads.Insert(taskId, name, content))];
         var owner = taskId;
         foreach (var value in values)
@@ -54,12 +61,14 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
         }
 
         // The marks of signals for all stay, or the next round would get these signals again.
-        if (row.Entries.Any(entry => entry.Round is not null))
-            statements.Add($"DELETE FROM payloads WHERE owner = {taskId} AND hash LIKE '% %' AND hash NOT LIKE 'signal %' AND hash <> {name}");
+        if (beginsRound) statements.Add($"DELETE FROM payloads WHERE owner = {taskId} AND hash LIKE '% %' AND hash NOT LIKE 'signal %' AND hash <> {name}");
 
         // A write whose answer was lost finds its own row when it is repeated.
         return await Retry.WhileUnavailableAsync(() => database.WriteAsync(statements, cancellationToken), cancellationToken) > 0
             || (await _payloads.FindAsync(taskId, name, cancellationToken)).AsSpan().SequenceEqual(content);
+
+        PayloadGroupWriter.Row ToRow(NamedValue value) =>
+            new(value.Owner ?? taskId, value.Name, _payloads.ToStored(value.Owner ?? taskId, value.Content), value.MustBeNew);
     }
 
     /// <summary>Records how a held task goes on: a changed call gets the earlier result from now on, or runs again once.</summary>

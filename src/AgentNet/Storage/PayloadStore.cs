@@ -147,11 +147,11 @@ public sealed class PayloadStore(Database database, PayloadSeal? seal)
     }
 
     /// <summary>Adds content in a transaction that also adds its owner, or in one of a running task.</summary>
-    internal Statement Insert(string owner, string name, byte[] content)
-    {
-        content = seal?.TrySeal(owner, content) ?? content;
-        return $"INSERT INTO payloads(owner, hash, content) VALUES ({owner}, {name}, {content}) ON CONFLICT DO NOTHING";
-    }
+    internal Statement Insert(string owner, string name, byte[] content) =>
+        $"INSERT INTO payloads(owner, hash, content) VALUES ({owner}, {name}, {ToStored(owner, content)}) ON CONFLICT DO NOTHING";
+
+    /// <summary>Encrypts the content of a row, if the network does so.</summary>
+    internal byte[] ToStored(string owner, byte[] content) => seal?.TrySeal(owner, content) ?? content;
 
     /// <summary>
     /// Comes first in each write of payloads. Their owner may be refused, or deleted at this moment: the PayloadCleaner checks later whether it exists.
