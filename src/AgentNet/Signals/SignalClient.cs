@@ -89,7 +89,13 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         while (true)
         {
             if (await store.FindOutcomeAsync(taskId, step, cancellationToken) is { } known) return JsonElement.Parse(known);
-            if (await TryTakeAsync(topics, taskId, step, since, cancellationToken)) continue;
+            if (await FindFirstAsync(topics, taskId, since, cancellationToken) is var (row, taken))
+            {
+                // Another attempt or task may be faster.
+                if (await store.TryTakeAsync(row, taskId, step, taken, cancellationToken)) return JsonElement.Parse(taken);
+                continue;
+            }
+
             if (clock.GetUtcNow() < until) return null;
 
             await store.GiveUpAsync(taskId, step, cancellationToken);
@@ -143,8 +149,9 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         return new SentSignal(id, wakes, stored.ForAll > 0 || wakes == 0 ? TimeOf(stored.KeptUntil) : null, existing, started.Count == 0 ? null : started);
     }
 
-    /// <summary>Takes the first of these signals that there is, unless another attempt or task is faster. Returns false if there is none.</summary>
-    private async Task<bool> TryTakeAsync(IReadOnlyList<string> topics, string taskId, string step, DateTimeOffset since, CancellationToken cancellationToken)
+    /// <summary>Returns the first of these signals that there is, and the JSON that the task gets for it.</summary>
+    private async Task<(SignalRow Row, byte[] Taken)?> FindFirstAsync(
+        IReadOnlyList<string> topics, string taskId, DateTimeOffset since, CancellationToken cancellationToken)
     {
         var tenant = Tenant.Current;
         foreach (var topic in topics)
@@ -154,11 +161,10 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
             if (await store.FindAsync(stored, taskId, since, cancellationToken) is not ({ } row, { } content)) continue;
 
             var signal = new Signal(tenant.Leave(row.Id), topic, TimeOf(row.SentAt), JsonElement.Parse(content));
-            await store.TryTakeAsync(row, taskId, step, JsonSerializer.SerializeToUtf8Bytes(signal, AgentJson.Options), cancellationToken);
-            return true;
+            return (row, JsonSerializer.SerializeToUtf8Bytes(signal, AgentJson.Options));
         }
 
-        return false;
+        return null;
     }
 
     /// <summary>Submits the tasks that a signal starts, all or none.</summary>

@@ -94,8 +94,8 @@ public sealed class SignalStore(Database database, PayloadStore payloads)
     }
 
     /// <summary>Returns the signal with this id, also if a task has taken it. Returns null if it was not sent, or is deleted.</summary>
-    internal Task<SignalRow?> FindSentAsync(string id, CancellationToken cancellationToken) =>
-        database.ReadAsync(db => db.GetTable<SignalRow>().FirstOrDefaultAsync(row => row.Id == id, cancellationToken));
+    internal async Task<SignalRow?> FindSentAsync(string id, CancellationToken cancellationToken) =>
+        (await database.ReadAsync(db => db.ReadListAsync<SignalRow>($"SELECT * FROM signals WHERE id = {id}", cancellationToken))).FirstOrDefault();
 
     /// <summary>Returns the kept signals of a tenant, or of all, in the order of their ids.</summary>
     internal Task<List<SignalRow>> ListAsync(string tenant, string afterId, int limit, DateTimeOffset now, CancellationToken cancellationToken)

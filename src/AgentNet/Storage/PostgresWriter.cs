@@ -12,15 +12,16 @@ internal sealed class PostgresWriter(NpgsqlDataSource source, ConnectionRetry re
         await retry.ExecuteAsync(connection.OpenAsync, cancellationToken);
         await using var transaction = statements.Count > 1 ? await connection.BeginTransactionAsync(cancellationToken) : null;
         var changed = 0;
-        foreach (var statement in statements)
+        for (var next = 0; next < statements.Count;)
         {
-            await using var command = ToCommand(statement);
-            command.Connection = connection;
+            // All statements up to the next condition share a round trip.
+            await using var batch = new NpgsqlBatch(connection);
+            do batch.BatchCommands.Add(ToCommand(statements[next++]));
+            while (next < statements.Count && !statements[next - 1].IsCondition);
 
             // Statements that lock or configure something return -1.
-            var rows = Math.Max(0, await command.ExecuteNonQueryAsync(cancellationToken));
-            if (rows == 0 && statement.IsCondition) return 0;
-            changed += rows;
+            changed += Math.Max(0, await batch.ExecuteNonQueryAsync(cancellationToken));
+            if (statements[next - 1].IsCondition && batch.BatchCommands[^1].RecordsAffected <= 0) return 0;
         }
 
         if (transaction is not null) await transaction.CommitAsync(cancellationToken);
@@ -28,17 +29,17 @@ internal sealed class PostgresWriter(NpgsqlDataSource source, ConnectionRetry re
     }
 
     /// <summary>Sends rows as one array for each column. As SQL text, they would take the database longer to parse than to insert.</summary>
-    private static NpgsqlCommand ToCommand(Statement statement)
+    private static NpgsqlBatchCommand ToCommand(Statement statement)
     {
         if (statement.Rows is not [var first, ..])
         {
-            var plain = new NpgsqlCommand(statement.Sql);
+            var plain = new NpgsqlBatchCommand(statement.Sql);
             foreach (var (name, value) in statement.Parameters) plain.Parameters.AddWithValue(name, value);
             return plain;
         }
 
         var (isSingle, places) = (statement.Rows.Count == 1, string.Join(", ", first.Select((_, column) => $"${column + 1}")));
-        var insert = new NpgsqlCommand(isSingle ? $"{statement.Sql}({places})" : $"{statement.Sql[..^"VALUES ".Length]}SELECT * FROM unnest({places})");
+        var insert = new NpgsqlBatchCommand(isSingle ? $"{statement.Sql}({places})" : $"{statement.Sql[..^"VALUES ".Length]}SELECT * FROM unnest({places})");
         for (var column = 0; column < first.Length; column++) insert.Parameters.Add(new NpgsqlParameter { Value = isSingle ? first[column] : ToArray(statement.Rows, column) });
         return insert;
     }
