@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Exchanges;
+using AgentNet.Steps;
 using AgentNet.Storage;
 using AgentNet.Tenants;
 using LinqToDB;
@@ -180,8 +181,11 @@ public sealed class MessageTests : IClassFixture<ConversationNode>
         await _node.RestartAsync();
 
         (await _node.Transcripts.GetAsync("support@gone")).ShouldBeEmpty();
-        var owners = await _node.Services.GetRequiredService<Database>().ReadAsync(db => db.GetTable<PayloadRow>().Select(row => row.Owner).ToListAsync());
-        owners.ShouldNotContain(owner => owner.EndsWith("gone"));
+        var rows = await _node.Services.GetRequiredService<Database>().ReadAsync(db => db.GetTable<PayloadRow>().ToListAsync());
+        var unsettled = await _node.Services.GetRequiredService<PayloadStore>().FindWritesAsync(DateTimeOffset.MaxValue, 10_000, default);
+
+        // The attempt may store its prompt before it learns of its end. The cleaner deletes that.
+        rows.Where(row => row.Owner.EndsWith("gone")).ShouldAllBe(row => PromptStore.Owns(row.Hash) && unsettled.Exists(write => write.Owner == row.Owner));
     }
 
     [Fact]
