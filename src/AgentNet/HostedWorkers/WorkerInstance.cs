@@ -30,6 +30,7 @@ public sealed class WorkerInstance
     private readonly HostedInstance _report;
     private Task _run = Task.CompletedTask;
     private IInstanceProgram? _program;
+    private CancellationTokenSource _programEnd = new();
     private HashSet<string> _formerAgents = [];
     private long _idleSince = Stopwatch.GetTimestamp();
     private int _requests;
@@ -60,17 +61,18 @@ public sealed class WorkerInstance
         }
     }
 
-    /// <summary>Fetches a task for an agent of this instance. An instance that is to stop gets none.</summary>
+    /// <summary>Fetches a task for an agent of this instance. An instance that is to stop gets none, nor does a program that has ended.</summary>
     internal async Task<RunAttempt?> FetchAsync(string agentId, Func<CancellationToken, Task<RunAttempt?>> fetch, CancellationToken cancellationToken)
     {
-        if (IsStopping)
+        var programEnd = _programEnd.Token;
+        if (IsStopping || programEnd.IsCancellationRequested)
         {
             // Keeps the program from asking again at once.
             await Task.Delay(FirstPause, cancellationToken);
             return null;
         }
 
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token, programEnd);
         lock (_lock)
         {
             _requests++;
@@ -81,13 +83,21 @@ public sealed class WorkerInstance
         try
         {
             var run = await fetch(end.Token);
-            RemoveFormerAgents();
-            if (run is null) return null;
+            lock (_lock)
+            {
+                if (programEnd.IsCancellationRequested)
+                {
+                    if (run is not null) _host.GiveBack(run.Attempt, Worker, "The program had ended before it got the task", isCrash: false);
+                    return null;
+                }
 
-            lock (_lock) _attempts[run.Attempt] = new FetchedAttempt(run.Number, Stopwatch.GetTimestamp());
+                if (run is not null) _attempts[run.Attempt] = new FetchedAttempt(run.Number, Stopwatch.GetTimestamp());
+            }
+
+            RemoveFormerAgents();
             return run;
         }
-        catch (OperationCanceledException) when (IsStopping && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when ((IsStopping || programEnd.IsCancellationRequested) && !cancellationToken.IsCancellationRequested)
         {
             return null;
         }
@@ -162,7 +172,11 @@ public sealed class WorkerInstance
         while (!IsStopping)
         {
             var started = Stopwatch.GetTimestamp();
+            _programEnd = new();
             var reason = await RunProgramAsync();
+
+            // The server may not know yet that the program's connections are closed, and its waiting request would get the same task again.
+            await _programEnd.CancelAsync();
             GiveBackTasks(ProgramEnd.RemoveDetails(reason));
             if (IsStopping) return;
 
