@@ -10,7 +10,6 @@ namespace AgentNet.Gateway.Replays;
 /// <param name="Model">The name of another model of the agent's program.</param>
 /// <param name="Instructions">Other instructions.</param>
 /// <param name="CurrentBuild">Whether to use the instructions, tools and options that the agent has now, instead of the recorded ones.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReplayBody(
+internal sealed record ReplayBody(
     string? Capability, BudgetBody? Budget, string? Since = null, int? Limit = null,
     string? Model = null, string? Instructions = null, bool CurrentBuild = false);

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using AgentNet.Cli.Commands.Tasks;
-using AgentNet.Gateway.Replays;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Replays;
 using Spectre.Console;
@@ -65,8 +64,12 @@ internal static class ReplayCommand
                 return ExitCode.Done;
             }
 
-            var body = new ReplayBody(name, BudgetOption.Read(context.Get(budget)), context.Get(since), context.Get(limit))
+            var body = new
             {
+                Capability = name,
+                Budget = BudgetOption.Read(context.Get(budget)),
+                Since = context.Get(since),
+                Limit = context.Get(limit),
                 Model = changes.GetValueOrDefault(Model),
                 Instructions = changes.GetValueOrDefault(Instructions),
                 CurrentBuild = changes.ContainsKey(Build),
