@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using AgentNet.Telemetry;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
@@ -5,10 +6,13 @@ using OpenTelemetry.Metrics;
 namespace AgentNet.Gateway.Telemetry;
 
 /// <summary>Serves the metrics of this node to Prometheus, even if the program exports them elsewhere too.</summary>
-internal sealed class MetricsEndpoint : IDisposable
+internal sealed class MetricsEndpoint(IMeterFactory meters) : IDisposable
 {
     private readonly MeterProvider _metrics = Sdk.CreateMeterProviderBuilder()
         .AddMeter(AgentNetMetrics.Meters)
+
+        // Another host in this process has instruments of the same names. They would add to this node's values, and end them when that host stops.
+        .AddView(instrument => instrument.Meter.Scope is null || instrument.Meter.Scope == meters ? null : MetricStreamConfiguration.Drop)
         .AddPrometheusExporter(prometheus => prometheus.ScopeInfoEnabled = prometheus.TargetInfoEnabled = false)
         .Build();
 

@@ -1,7 +1,8 @@
-using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using AgentNet.Telemetry;
 using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Gateway.Tests.Telemetry;
 
@@ -9,24 +10,44 @@ namespace AgentNet.Gateway.Tests.Telemetry;
 [Collection(nameof(GatewayNode))]
 public sealed partial class ObservabilityTests(GatewayNode node)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-
     [Fact]
     public async Task Every_metric_of_the_dashboard_and_the_alerts_exists()
     {
         var used = Directory.GetFiles(FindDocs("observability")).SelectMany(file => MetricName().Matches(File.ReadAllText(file))).Select(name => name.Value).ToHashSet();
         await node.PostAsync("/v1/tasks?wait=true", new { capability = "greet", input = new { name = "Ada" } });
 
-        // As the models of agents are set up.
-        using var model = new Parrot().AsBuilder().UseOpenTelemetry(sourceName: AgentNetMetrics.Name).Build();
-        await model.GetResponseAsync("Hello.");
-
         // A task is counted just after its client has the answer.
-        var started = Stopwatch.GetTimestamp();
-        var exported = await ReadMetricsAsync();
-        while (!used.IsSubsetOf(exported) && Stopwatch.GetElapsedTime(started) < Patience) exported = await ReadMetricsAsync();
-        used.Except(exported).ShouldBeEmpty();
+        await Wait.UntilAsync(FindMissingAsync, missing => missing.Count == 0);
         used.Count.ShouldBeGreaterThan(10);
+
+        async Task<List<string>> FindMissingAsync()
+        {
+            // As the models of agents are set up.
+            using var model = new Parrot().AsBuilder().UseOpenTelemetry(sourceName: AgentNetMetrics.Name).Build();
+            await model.GetResponseAsync("Hello.");
+            return [.. used.Except(await ReadMetricsAsync())];
+        }
+    }
+
+    [Fact]
+    public async Task Another_node_in_the_process_neither_adds_nor_ends_metrics()
+    {
+        using (var other = new ServiceCollection().AddMetrics().BuildServiceProvider())
+        {
+            var meter = other.GetRequiredService<IMeterFactory>().Create(AgentNetMetrics.Name);
+            meter.CreateCounter<long>("agentnet.foreign").Add(1);
+            meter.CreateCounter<long>("agentnet.dead_letters", "{message}", "Messages that no agent accepted.").Add(1);
+        }
+
+        // An ended metric is exported once more, and answers are cached for a moment. So two new values must pass.
+        var own = node.Services.GetRequiredService<IMeterFactory>().Create(AgentNetMetrics.Name);
+        foreach (var name in (string[])["first", "second"])
+        {
+            own.CreateCounter<long>(name).Add(1);
+            (await Wait.UntilAsync(ReadMetricsAsync, names => names.Contains($"{name}_total"))).ShouldNotContain("agentnet_foreign_total");
+        }
+
+        (await ReadMetricsAsync()).ShouldContain("agentnet_dead_letters_total");
     }
 
     [Fact]
