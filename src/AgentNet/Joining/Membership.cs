@@ -9,14 +9,17 @@ namespace AgentNet.Joining;
 /// <see cref="DownedExitCode"/>, so that systemd or Kubernetes restarts it.
 /// </summary>
 internal sealed class Membership(
-    ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, DiscoveryStatus discovery, ILogger<Membership> logger)
-    : BackgroundService
+    ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, ProcessLock processLock, DiscoveryStatus discovery,
+    ILogger<Membership> logger) : BackgroundService
 {
     public const int DownedExitCode = 75;
 
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan JoinInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    // The others wait only for "down-removal-margin" after they have removed this node.
+    private static readonly TimeSpan CheckIntervalWhileUnreachable = TimeSpan.FromMilliseconds(200);
 
     // The seeds need time to answer: a node that uses the wrong store by mistake sees no network there, and must not form a second one.
     // After a restart of the database, running nodes need a second to take their lock on the store again.
@@ -29,12 +32,14 @@ internal sealed class Membership(
     private IReadOnlyList<Address> _contacts = [];
     private bool _isAdded;
 
+    private TimeSpan Interval => !_isAdded ? JoinInterval : _cluster.State.Unreachable.IsEmpty ? CheckInterval : CheckIntervalWhileUnreachable;
+
     private string AdviceForSeeds => "If this happens again, compare AgentNet:Seeds and AgentNet:Certificate with those of the other nodes"
         + (_contacts.Count == 0 ? "." : $" at {string.Join(", ", _contacts.Select(contact => contact.HostPort()))}.");
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        for (var status = MemberStatus.Removed; !_cluster.IsTerminated; await Task.Delay(_isAdded ? CheckInterval : JoinInterval, stoppingToken))
+        for (var status = MemberStatus.Removed; !_cluster.IsTerminated; await Task.Delay(Interval, stoppingToken))
         {
             if (_cluster.SelfMember.Status != status) _sinceStatus.Restart();
             status = _cluster.SelfMember.Status;
@@ -84,6 +89,7 @@ internal sealed class Membership(
         {
             if (!storeLock.IsTaken && !storeLock.TryTake(formsNetwork: false)) return;
             await nodes.AddAsync(_self, cancellationToken);
+            processLock.Take(_cluster.SelfUniqueAddress);
             _isAdded = true;
         }
 

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using AgentNet.Storage;
 using Akka.Cluster.SBR;
+using Akka.DependencyInjection;
 
 namespace AgentNet.Joining;
 
@@ -11,6 +12,7 @@ namespace AgentNet.Joining;
 internal sealed class NodeRemover : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan IntervalWhileUnreachable = TimeSpan.FromMilliseconds(100);
 
     // A minority without the database is most likely cut off from everything, and its tasks already run elsewhere.
     private static readonly TimeSpan MinorityTimeout = TimeSpan.FromSeconds(30);
@@ -19,15 +21,19 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
 
     private readonly Cluster _cluster;
     private readonly SplitBrainResolverSettings _settings;
+    private readonly TimeSpan _margin;
     private readonly UnreachableNodes _unreachable;
     private readonly NodeStore _nodes;
     private readonly ILogger<NodeRemover> _logger;
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly Stopwatch _undecided = new();
 
-    public NodeRemover(Cluster cluster, SplitBrainResolverSettings settings, UnreachableNodes unreachable, NodeStore nodes, ILogger<NodeRemover> logger)
+    /// <param name="margin">How long the removed nodes have to end, before their agents and singletons start on the others.</param>
+    public NodeRemover(
+        Cluster cluster, SplitBrainResolverSettings settings, TimeSpan margin, UnreachableNodes unreachable, NodeStore nodes, ILogger<NodeRemover> logger)
     {
-        (_cluster, _settings, _unreachable, _nodes, _logger) = (cluster, settings, unreachable, nodes, logger);
+        (_cluster, _settings, _margin, _unreachable, _nodes, _logger) = (cluster, settings, margin, unreachable, nodes, logger);
+        Receive<ClusterEvent.UnreachableMember>(_ => Timers.StartSingleTimer("check", new Check(), TimeSpan.Zero));
         ReceiveAsync<Check>(async _ =>
         {
             await CheckAsync();
@@ -37,9 +43,16 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => StartTimer();
+    protected override void PreStart()
+    {
+        Context.ActorOf(DependencyResolver.For(Context.System).Props<CrashWatcher>(), "crashes");
+        Context.System.EventStream.Subscribe(Self, typeof(ClusterEvent.UnreachableMember));
+        StartTimer();
+    }
 
-    private void StartTimer() => Timers.StartSingleTimer("check", new Check(), Interval);
+    // Once the store has been asked, a shorter interval would only repeat its errors.
+    private void StartTimer() =>
+        Timers.StartSingleTimer("check", new Check(), _cluster.State.Unreachable.IsEmpty || _undecided.IsRunning ? Interval : IntervalWhileUnreachable);
 
     private async Task CheckAsync()
     {
@@ -72,20 +85,29 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
         {
             // Nodes of the earliest version always let the majority continue. Until all are updated, every node must follow the same rule.
             var isMajority = reachable * 2 > voters.Count || (reachable * 2 == voters.Count && !lost.Contains(voters[0]));
-            Down(isMajority ? lost : members.Except(lost));
+            if (isMajority) await DownAfterMarginAsync(lost);
+            else Down(members.Except(lost));
             return;
         }
 
         try
         {
             // If the other side was faster, it has removed this node, which then ends by itself.
-            if (await _nodes.TryRemoveAsync(IdOf(_cluster.SelfMember), lost.Select(IdOf))) Down(lost);
+            if (await _nodes.TryRemoveAsync(IdOf(_cluster.SelfMember), lost.Select(IdOf))) await DownAfterMarginAsync(lost);
         }
         catch (DbException away)
         {
             _logger.LogWarning("{Count} nodes cannot be reached, and the database, which decides which nodes continue, does not answer: {Reason}", lost.Count, away.Message);
             if (reachable * 2 < voters.Count && _undecided.Elapsed > MinorityTimeout) Down(members.Except(lost));
         }
+    }
+
+    private async Task DownAfterMarginAsync(List<Member> lost)
+    {
+        await Task.Delay(_margin);
+
+        // Meanwhile a new process may have replaced one at its address.
+        Down(lost.Where(_cluster.State.Members.Contains));
     }
 
     // This node itself comes last, since it may end at once.

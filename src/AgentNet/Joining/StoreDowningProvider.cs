@@ -13,19 +13,23 @@ public sealed class StoreDowningProvider(ActorSystem system, Cluster cluster) : 
     private const string Strategy = "akka.cluster.split-brain-resolver.lease-majority";
 
     private readonly SplitBrainResolverProvider _resolver = new(system, cluster);
+    private readonly SplitBrainResolverSettings _settings = new(system.Settings.Config);
 
-    public TimeSpan DownRemovalMargin => _resolver.DownRemovalMargin;
+    /// <summary>Zero if the store decides: the <see cref="NodeRemover"/> waits before it removes a node, unless its process has ended.</summary>
+    public TimeSpan DownRemovalMargin => StoreDecides ? TimeSpan.Zero : _resolver.DownRemovalMargin;
 
     public Props DowningActorProps
     {
         get
         {
-            var (settings, strategy) = (new SplitBrainResolverSettings(system.Settings.Config), system.Settings.Config.GetConfig(Strategy));
-            if (settings.DowningStrategy != SplitBrainResolverSettings.LeaseMajorityName || strategy.GetString("lease-implementation") is { Length: > 0 })
-                return _resolver.DowningActorProps;
+            if (!StoreDecides) return _resolver.DowningActorProps;
 
-            var unreachable = new UnreachableNodes(settings.DowningStableAfter, headStart: strategy.GetTimeSpan("acquire-lease-delay-for-minority"));
-            return DependencyResolver.For(system).Props<NodeRemover>(cluster, settings, unreachable);
+            var headStart = system.Settings.Config.GetTimeSpan($"{Strategy}.acquire-lease-delay-for-minority");
+            var unreachable = new UnreachableNodes(_settings.DowningStableAfter, headStart);
+            return DependencyResolver.For(system).Props<NodeRemover>(cluster, _settings, _resolver.DownRemovalMargin, unreachable);
         }
     }
+
+    private bool StoreDecides => _settings.DowningStrategy == SplitBrainResolverSettings.LeaseMajorityName
+        && string.IsNullOrEmpty(system.Settings.Config.GetString($"{Strategy}.lease-implementation"));
 }

@@ -6,11 +6,16 @@ namespace AgentNet.Storage;
 /// <summary>The <see cref="StoreLock"/> in PostgreSQL. It lasts as long as this process, even if the database is restarted.</summary>
 internal sealed class PostgresLock : IDisposable
 {
-    private const int Store = 0x41474e45;
+    public const int Store = 0x41474e45;
 
     private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1));
+    private volatile long[] _keys;
 
-    private PostgresLock(NpgsqlConnection session, long key) => _ = KeepAsync(session, key);
+    private PostgresLock(NpgsqlConnection session, long key)
+    {
+        _keys = [key];
+        _ = KeepAsync(session);
+    }
 
     /// <param name="database">The database with the store.</param>
     /// <param name="formsNetwork">Whether to take the lock only if no other node holds it.</param>
@@ -32,6 +37,9 @@ internal sealed class PostgresLock : IDisposable
         return null;
     }
 
+    /// <summary>Holds another shared lock too, within a second.</summary>
+    public void Add(long key) => _keys = [.. _keys, key];
+
     public void Dispose() => _timer.Dispose();
 
     private static bool Ask(NpgsqlConnection session, string function, long key)
@@ -40,24 +48,26 @@ internal sealed class PostgresLock : IDisposable
         return (bool)command.ExecuteScalar()!;
     }
 
-    private async Task KeepAsync(NpgsqlConnection session, long key)
+    private async Task KeepAsync(NpgsqlConnection session)
     {
         await using var _ = session;
-        var isHeld = true;
+        var held = 1;
         while (await _timer.WaitForNextTickAsync())
         {
             try
             {
-                if (!isHeld) await session.OpenAsync();
-                await using var command = new NpgsqlCommand(isHeld ? "SELECT true" : $"SELECT pg_try_advisory_lock_shared({key})", session);
-                isHeld = (bool)(await command.ExecuteScalarAsync())!;
+                if (held == 0) await session.OpenAsync();
+                var keys = _keys;
+                var missing = keys.Skip(held).Select(key => $" AND pg_try_advisory_lock_shared({key})");
+                await using var command = new NpgsqlCommand($"SELECT true{string.Concat(missing)}", session);
+                held = (bool)(await command.ExecuteScalarAsync())! ? keys.Length : 0;
             }
             catch (DbException)
             {
-                isHeld = false;
+                held = 0;
             }
 
-            if (!isHeld) await session.CloseAsync();
+            if (held == 0) await session.CloseAsync();
         }
     }
 }

@@ -9,6 +9,7 @@ internal static class StorageHosting
         .AddSingleton<Database>()
         .AddSingleton(CreateReplicas)
         .AddSingleton<StoreLock>()
+        .AddSingleton<ProcessLock>()
         .AddSingleton<NodeStore>()
         .AddSingleton<StoreFormat>()
         .AddSingleton<SealKeyStore>()

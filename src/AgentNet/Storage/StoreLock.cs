@@ -10,6 +10,9 @@ public sealed class StoreLock(Database database) : IDisposable
 
     internal bool IsTaken => _lock is not null;
 
+    /// <summary>The connection that holds the lock in PostgreSQL.</summary>
+    internal PostgresLock? Session => _lock as PostgresLock;
+
     public void Take(bool formsNetwork)
     {
         if (TryTake(formsNetwork)) return;

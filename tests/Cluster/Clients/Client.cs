@@ -33,10 +33,12 @@ internal sealed class Client(TestCluster cluster, History history) : IDisposable
         _acceptances.Where(acceptance => acceptance.Began >= moment).Min(acceptance => (DateTime?)(acceptance.Began + acceptance.Took)) - moment;
 
     /// <summary>Returns when a node has confirmed the task.</summary>
-    public async Task SubmitAsync(TestTask task)
+    public Task SubmitAsync(TestTask task) => SubmitAsync(task, only: null);
+
+    public async Task SubmitAsync(TestTask task, NodeProcess? only)
     {
         var (began, clock) = (DateTime.UtcNow, Stopwatch.StartNew());
-        var (_, answer) = await RepeatAsync<Submitted>(TimeSpan.FromSeconds(5), (http, stop) => http.PostAsJsonAsync("/v1/tasks", BodyOf(task), stop));
+        var (_, answer) = await RepeatAsync<Submitted>(TimeSpan.FromSeconds(5), (http, stop) => http.PostAsJsonAsync("/v1/tasks", BodyOf(task), stop), only);
         _acceptances.Enqueue((began, clock.Elapsed));
         history.Acceptances.Enqueue(new Acceptance(
             task.Id, task.Expected, IsRepeated: !_accepted.TryAdd(task.Id, task), answer.Existing));

@@ -16,6 +16,7 @@ internal sealed class NodeNetwork : IDisposable
 
     private readonly List<TcpListener> _listeners = [];
     private volatile string[] _cutOff = [];
+    private volatile string? _refused;
     private volatile SlowLink? _slow;
 
     /// <summary>Opens two public ports of a node, and forwards them to those on which the node and its replica of the store listen. Returns the first one.</summary>
@@ -36,12 +37,16 @@ internal sealed class NodeNetwork : IDisposable
     /// <summary>Stops all traffic of some nodes. Connections stay open, as when a cable is pulled.</summary>
     public void CutOff(params string[] hosts) => _cutOff = hosts;
 
+    /// <summary>Closes all connections to a node, as a firewall or a proxy that restarts does.</summary>
+    public void Refuse(string host) => _refused = host;
+
     /// <summary>Limits the traffic of a node, over all its connections together.</summary>
     public void SlowDown(string host, int bytesPerSecond) => _slow = new SlowLink(host, bytesPerSecond);
 
     public void Heal()
     {
         _cutOff = [];
+        _refused = null;
         _slow = null;
     }
 
@@ -66,12 +71,14 @@ internal sealed class NodeNetwork : IDisposable
         {
             using (caller)
             {
+                // As with Docker's proxy, the caller's connection is closed at once if the node's port is.
+                await PassAsync(host, host);
+                await node.ConnectAsync(host, port);
                 var buffer = new byte[64 << 10];
                 var read = await caller.GetStream().ReadAsync(buffer);
                 var callerHost = Encoding.Latin1.GetString(buffer, 0, read) is var text && text.IndexOf("127.0.0.", StringComparison.Ordinal) is >= 0 and var at
                     ? text.Substring(at, "127.0.0.1".Length)
                     : ((IPEndPoint)caller.Client.RemoteEndPoint!).Address.ToString();
-                await node.ConnectAsync(host, port);
                 caller.NoDelay = node.NoDelay = true;
                 await PassAsync(callerHost, host);
                 await node.GetStream().WriteAsync(buffer.AsMemory(0, read));
@@ -105,6 +112,7 @@ internal sealed class NodeNetwork : IDisposable
     private async Task PassAsync(string caller, string called)
     {
         while (_cutOff is var cutOff && (cutOff.Contains(caller) || cutOff.Contains(called))) await Task.Delay(LookAgainAfter);
+        if (called == _refused) throw new IOException("Refused.");
     }
 
     private sealed class SlowLink(string host, int bytesPerSecond)

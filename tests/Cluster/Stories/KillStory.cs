@@ -17,7 +17,7 @@ internal static class KillStory
     public static async Task KillCoordinatorAsync(Stage stage)
     {
         var ranAgainAfter = await KillAsync(stage, await stage.Cluster.FindCoordinatorAsync());
-        stage.Time("its tasks ran again after", ranAgainAfter, promisedSeconds: 15);
+        stage.Time("its tasks ran again after", ranAgainAfter, promisedSeconds: 8);
     }
 
     /// <summary>Returns how long it took until the last of its tasks ran on another node.</summary>
@@ -37,7 +37,10 @@ internal static class KillStory
 
         var again = ended.Where(task => task.Attempts.Count > 1).ToList();
         stage.Tell($"{victim.Name} killed with {again.Count} long tasks");
-        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(killedAt), promisedSeconds: 15);
+
+        // Replicas must elect a leader first.
+        var isReplicated = stage.Cluster.Store.Database == TestCluster.Replicated;
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(killedAt), promisedSeconds: isReplicated ? 8 : 3);
         stage.Tell($"slowest acceptance {stage.Client.SlowestAcceptance.TotalSeconds:0.0} s");
         return again.Select(task => task.Attempts[^1].StartedAt!.Value.UtcDateTime).DefaultIfEmpty(killedAt).Max() - killedAt;
     }

@@ -4,8 +4,8 @@ using ClusterTests.Nodes;
 namespace ClusterTests.Stories;
 
 /// <summary>
-/// A node dies, and then the one that has reported it. Before both are removed, a new node joins, which has reported neither. Then the last of the
-/// old nodes dies too, and the new one must continue alone.
+/// A node falls silent, and then the one that has reported it. Before both are removed, a new node joins, which has reported neither. Then the
+/// last of the old nodes dies too, and the new one must continue alone.
 /// </summary>
 internal static class SurvivorStory
 {
@@ -25,18 +25,18 @@ internal static class SurvivorStory
         await TestCluster.UntilAsync($"{survivor.Name} runs", Limit, async () => (await survivor.Http.GetAsync("/health/live")).IsSuccessStatusCode);
 
         var traffic = stage.StartTraffic();
-        first.Kill();
+        first.Freeze();
         await TestCluster.UntilAsync($"{second.Name} reports {first.Name}", Limit, async () =>
             (await TestCluster.GetMembersAsync(second)).Any(member => member.Name == first.Name && !member.IsReachable));
         await Task.Delay(TimeSpan.FromSeconds(1));
-        second.Kill();
+        second.Freeze();
         cluster.Network.Heal();
         var names = new List<string>();
         await TestCluster.UntilAsync($"{survivor.Name} joins", Limit, async () =>
             (names = (await TestCluster.GetMembersAsync(third)).ConvertAll(member => member.Name)).Contains(survivor.Name));
         stage.Expect(names.Contains(first.Name) && names.Contains(second.Name), $"{survivor.Name} joined too late, after a dead node was removed");
         await TestCluster.UntilAsync($"{third.Name} and {survivor.Name} continue", Limit, async () => (await TestCluster.GetMembersAsync(third)).Count == 2);
-        third.Kill();
+        foreach (var node in nodes) node.Kill();
         await TestCluster.UntilAsync($"{survivor.Name} is ready", Limit, survivor.CheckReadyAsync);
 
         var task = TestTask.Sleep(stage.NextId(), 1000);

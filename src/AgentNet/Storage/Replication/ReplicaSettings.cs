@@ -36,6 +36,9 @@ internal sealed record ReplicaSettings(string Folder, string Self, IReadOnlyList
 
     public static int PortOf(AgentNetOptions options) => options.Port + 1;
 
+    /// <summary>Returns the address of the replica of a node.</summary>
+    public static string AddressOf(Address node) => Next($"{node.Host}:{node.Port}");
+
     private static string Next(string address)
     {
         var port = address.LastIndexOf(':') + 1;

@@ -1,3 +1,4 @@
+using AgentNet.Messages;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
@@ -156,6 +157,9 @@ internal sealed class ReplicatedStore(ReplicaSettings settings, ILogger log) : I
     /// <summary>Asks all other replicas whether their <see cref="IsInNetwork"/> is true. Those that do not answer count as no.</summary>
     public async Task<bool> AreOthersInNetworkAsync(CancellationToken cancellationToken) =>
         (await _peers!.AskAllAsync(cancellationToken)).Any(other => other.Reply is { IsInNetwork: true });
+
+    public async Task<bool> AnswersAsync(string address, CancellationToken cancellationToken) =>
+        await _peers!.AskAsync(address, new ReplicaRequest(), ReplicaPeers.TimeToAnswer, cancellationToken) is not null;
 
     public async ValueTask DisposeAsync()
     {
