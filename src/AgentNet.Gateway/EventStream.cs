@@ -25,13 +25,17 @@ internal static class EventStream
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
         await using var reader = events.GetAsyncEnumerator(end.Token);
         Task<bool>? next = null;
+
+        // One timer serves many events, since an answer has one for each token.
+        var sentAt = time.GetTimestamp();
+        var silence = Task.Delay(KeepAliveInterval, time, end.Token);
         try
         {
             await SendAsync(Comment);
             while (true)
             {
                 next = reader.MoveNextAsync().AsTask();
-                while (!next.IsCompleted && !await IsDoneSoonAsync(next)) await SendAsync(Comment);
+                while (!next.IsCompleted && await Task.WhenAny(next, silence) == silence) await KeepAliveAsync();
                 if (!await next) return;
                 await SendAsync(Encoding.UTF8.GetBytes(Format(reader.Current)));
             }
@@ -47,16 +51,17 @@ internal static class EventStream
             if (next is not null) await next.ContinueWith(_ => { }, TaskScheduler.Default);
         }
 
-        async Task<bool> IsDoneSoonAsync(Task task)
+        async Task KeepAliveAsync()
         {
-            using var silence = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            var first = await Task.WhenAny(task, Task.Delay(KeepAliveInterval, time, silence.Token));
-            await silence.CancelAsync();
-            return first == task || stop.IsCancellationRequested;
+            await silence;
+            var left = KeepAliveInterval - time.GetElapsedTime(sentAt);
+            silence = Task.Delay(left > TimeSpan.Zero ? left : KeepAliveInterval, time, end.Token);
+            if (left <= TimeSpan.Zero) await SendAsync(Comment);
         }
 
         async Task SendAsync(byte[] bytes)
         {
+            sentAt = time.GetTimestamp();
             await output.WriteAsync(bytes, stop);
             await output.FlushAsync(stop);
         }

@@ -89,6 +89,7 @@ internal static class BenchmarkNode
 
         var app = builder.Build();
         app.MapAgentNet();
+        if (builder.Configuration["AgentNet:Service"] == TokenStreams.ChatService) TokenStreams.MapChat(app);
         await app.StartAsync();
         return app;
     }

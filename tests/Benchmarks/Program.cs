@@ -12,6 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks -- network CONNECTION|replicated
 //   dotnet run -c Release --project tests/Benchmarks -- cost
 //   dotnet run -c Release --project tests/Benchmarks -- durable [--postgres CONNECTION]
+//   dotnet run -c Release --project tests/Benchmarks -- streams ANSWERS TOKENS_PER_SECOND
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
 //   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER
 //   dotnet run -c Release --project tests/Benchmarks -- start PROGRAM... | idle PROGRAM
@@ -27,6 +28,8 @@ return args switch
     ["sleepers", var count] => await GrowAsync(SleepingTasks.MeasureAsync, count),
     ["sleepers", var count, "--signals"] => await GrowAsync(SleepingTasks.MeasureSignalsAsync, count),
     ["reports", var count] => await GrowAsync(CostReports.MeasureAsync, count),
+    ["streams", var count, var rate] =>
+        await GrowAsync((folder, answers) => TokenStreams.MeasureAsync(folder, answers, int.Parse(rate, CultureInfo.InvariantCulture)), count),
     ["nodes", var count] => await GrowAsync(ManyNodes.MeasureAsync, count),
     ["tenants", var count] => CompareTenants(count),
     ["start" or "idle", _, ..] when args[1..].FirstOrDefault(program => !File.Exists(program)) is { } missing => RefuseMissing(missing),
@@ -179,6 +182,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable [--postgres CONNECTION] | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER");
     return 2;
 }

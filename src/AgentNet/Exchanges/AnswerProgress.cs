@@ -12,6 +12,7 @@ internal sealed class AnswerProgress(string taskId)
     private readonly List<FunctionCallContent> _openCalls = [];
     private readonly Draft _draft = new();
     private readonly Draft _shown = new();
+    private long _writer;
     private bool _isStarted;
     private bool _isAgreed;
 
@@ -23,16 +24,23 @@ internal sealed class AnswerProgress(string taskId)
 
     public bool IsJoined { get; private set; }
 
-    /// <summary>The number of characters of the current draft.</summary>
-    public int Offset => _draft.Length;
-
     public List<ExchangeUpdate> Add(AnswerPart part)
     {
-        if (part.Index != Next) return [];
-        if (part.Offset == 0) BeginDraft();
+        if (part.Index != Next || part.Writer < _writer) return [];
+        if (part.Writer > _writer) BeginDraft();
+        _writer = part.Writer;
 
-        // After a gap, the message arrives whole with its entry.
-        return part.Offset == _draft.Length ? Append(part.Reasoning, part.Text, isWhole: false) : [];
+        // After a gap, the message continues with a part that covers the gap, or arrives whole with its entry.
+        var (reasoning, text) = _draft.FindNew(part);
+        return reasoning == "" && text == "" ? [] : Append(reasoning, text, isWhole: false);
+    }
+
+    /// <summary>Adds a part of an agent without a model. Such parts arrive once and in order.</summary>
+    /// <param name="isFirst">Whether an attempt begins with it.</param>
+    public List<ExchangeUpdate> AddText(string text, bool isFirst)
+    {
+        if (isFirst) BeginDraft();
+        return Append("", text, isWhole: false);
     }
 
     public List<ExchangeUpdate> Add(TranscriptEntry entry)

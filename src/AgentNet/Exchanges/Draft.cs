@@ -10,6 +10,17 @@ internal sealed class Draft
 
     public int Length => _reasoning.Length + _text.Length;
 
+    public int ReasoningLength => _reasoning.Length;
+
+    public int TextLength => _text.Length;
+
+    /// <summary>Returns what a part adds to this draft: nothing if the draft has all of it, or lacks what came before it.</summary>
+    public (string Reasoning, string Text) FindNew(AnswerPart part)
+    {
+        var (reasoning, text) = (_reasoning.Length - part.ReasoningOffset, _text.Length - part.TextOffset);
+        return reasoning < 0 || text < 0 ? ("", "") : (part.Reasoning[Math.Min(reasoning, part.Reasoning.Length)..], part.Text[Math.Min(text, part.Text.Length)..]);
+    }
+
     public void Append(string reasoning, string text)
     {
         _reasoning.Append(reasoning);

@@ -8,6 +8,9 @@ internal static class ExchangeHosting
         .AddSingleton<AgentLookup>()
         .AddSingleton<TranscriptStore>()
         .AddSingleton<MessageFiles>()
+        .AddSingleton<LiveAnswers>()
+        .AddActor<AnswerSender>(AnswerSender.Name)
+        .AddActor<AnswerReceiver>(AnswerReceiver.Name)
         .AddSingleton<ExchangeServices>()
         .AddSingleton<ExchangeClient>()
         .AddSingleton(provider => new TranscriptClient(provider.GetRequiredService<ExchangeServices>()));

@@ -9,7 +9,7 @@ using static AgentNet.Exchanges.ExchangeUpdate;
 
 namespace AgentNet.Exchanges;
 
-/// <summary>Follows one answer. Finished messages come from the transcript, and the one that is being written from the events of the task.</summary>
+/// <summary>Follows one answer. Finished messages come from the transcript, and the one that is being written from its writer and the task's events.</summary>
 internal sealed class ExchangeReader(ExchangeServices exchanges, InboxClient inbox, string taskId)
 {
     private readonly TaskClient _tasks = exchanges.Tasks;
@@ -26,21 +26,21 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, InboxClient inb
         if (_task.EndedAt == 0)
         {
             var newest = _task.Attempts.LastOrDefault()?.Token;
-            var events = await FollowAsync(now, cancellationToken);
-            var tree = await _tasks.GetTreeAsync(taskId, cancellationToken);
+            var storedId = await _tasks.ResolveAsync(taskId, cancellationToken);
+            var events = await FollowAsync(storedId, now, cancellationToken);
             foreach (var update in await LookForPauseAsync(cancellationToken)) yield return update;
-            await foreach (var happened in events)
+            await foreach (var arrival in ChatInput.Is(_task.Request.Input) ? exchanges.Live.AddTo(events, _task.Number, cancellationToken) : events)
             {
-                if (!tree.Contains(happened)) continue;
+                if (arrival is TaskEvent { Ended: not null } end && end.TaskId == storedId) break;
 
-                var isOwn = happened.TaskId == taskId;
-                if (isOwn && happened.Ended is not null) break;
-
-                List<ExchangeUpdate> updates = [];
-                if (isOwn && happened.Part is not null && newest?.IsNewerThan(happened.Token) != true)
-                    updates = await ReadPartAsync(happened, cancellationToken);
-                else if (MayChangePause(happened))
-                    updates = await LookForPauseAsync(cancellationToken);
+                var updates = arrival switch
+                {
+                    AnswerPart part => await AddAsync(part, cancellationToken),
+                    TaskEvent { Part: not null } happened when happened.TaskId == storedId && newest?.IsNewerThan(happened.Token) != true =>
+                        await ReadPartAsync(happened, cancellationToken),
+                    TaskEvent happened when MayChangePause(happened) => await LookForPauseAsync(cancellationToken),
+                    _ => [],
+                };
                 foreach (var update in updates) yield return update;
             }
 
@@ -70,16 +70,16 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, InboxClient inb
         _task = await Retry.WhileUnavailableAsync(() => _tasks.GetAsync(taskId, cancellationToken), cancellationToken);
 
     /// <summary>Follows the events from the beginning of the message that is being written, if they are still kept.</summary>
-    private async Task<IAsyncEnumerable<TaskEvent>> FollowAsync(long now, CancellationToken cancellationToken)
+    private async Task<IAsyncEnumerable<TaskEvent>> FollowAsync(string storedId, long now, CancellationToken cancellationToken)
     {
         var isWriting = _task is { State: TaskState.Assigned or TaskState.InProgress, PausedSince: 0 } && _afterTurn > 0;
         try
         {
-            return await _tasks.FollowAsync(EventId.EndOf(isWriting ? Math.Min(now, _afterTurn) : now), cancellationToken);
+            return await _tasks.FollowTreeAsync(storedId, EventId.EndOf(isWriting ? Math.Min(now, _afterTurn) : now), cancellationToken);
         }
         catch (AgentNetException expired) when (expired.Code == "events-expired")
         {
-            return await _tasks.FollowAsync(EventId.EndOf(now), cancellationToken);
+            return await _tasks.FollowTreeAsync(storedId, EventId.EndOf(now), cancellationToken);
         }
     }
 
@@ -97,17 +97,15 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, InboxClient inb
         if (!ChatInput.Is(_task.Request.Input) || happened.Part.BodyCase == Payload.BodyOneofCase.None) return [];
 
         var content = await exchanges.Payloads.Patient.ReadAsync(happened.Part, cancellationToken);
-        if (happened.Part.ContentType != AnswerPart.ContentType)
-        {
-            // An agent without a model publishes plain parts.
-            var offset = happened.PartNumber == 0 ? 0 : _answer.Offset;
-            return content.Span is [(byte)'"', ..] ? _answer.Add(new AnswerPart(_answer.Next, offset, Text: ChatInput.TextOf(content))) : [];
-        }
+        if (happened.Part.ContentType == AnswerPart.ContentType)
+            return await AddAsync(JsonSerializer.Deserialize<AnswerPart>(content.Span, AgentJson.Options)!, cancellationToken);
 
-        var part = JsonSerializer.Deserialize<AnswerPart>(content.Span, AgentJson.Options)!;
-        var stored = part.Index > _answer.Next ? await ReadEntriesAsync(_answer.Next, cancellationToken) : [];
-        return part is { Reasoning: "", Text: "" } ? stored : [.. stored, .. _answer.Add(part)];
+        // An agent without a model publishes plain parts.
+        return content.Span is [(byte)'"', ..] ? _answer.AddText(ChatInput.TextOf(content), isFirst: happened.PartNumber == 0) : [];
     }
+
+    private async ValueTask<List<ExchangeUpdate>> AddAsync(AnswerPart part, CancellationToken cancellationToken) =>
+        part.Index > _answer.Next ? [.. await ReadEntriesAsync(_answer.Next, cancellationToken), .. _answer.Add(part)] : _answer.Add(part);
 
     private async Task<List<ExchangeUpdate>> LookForPauseAsync(CancellationToken cancellationToken)
     {

@@ -8,7 +8,7 @@ using AgentNet.Tenants;
 namespace AgentNet.Exchanges;
 
 /// <summary>What readers and writers of exchanges share. An exchange is a task, and its entries in the transcript of its conversation.</summary>
-internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files, TaskClient tasks, TurnReader turns, PayloadStore payloads)
+internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files, TaskClient tasks, TurnReader turns, PayloadStore payloads, LiveAnswers live)
 {
     public TranscriptStore Store => store;
 
@@ -17,6 +17,8 @@ internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files
     public TaskClient Tasks => tasks;
 
     public PayloadStore Payloads => payloads;
+
+    public LiveAnswers Live => live;
 
     /// <summary>Returns what the entries and files of an exchange are stored with: its conversation, or else its task.</summary>
     public static string OwnerOf(TaskRequest task) =>

@@ -6,28 +6,23 @@ using Microsoft.Extensions.AI;
 
 namespace AgentNet.Exchanges;
 
-/// <summary>Writes the answer of one attempt: each finished message into the transcript, and the unfinished one as parts of the task's result.</summary>
+/// <summary>Writes the answer of one attempt: each finished message into the transcript, and the unfinished one to a <see cref="DraftPublisher"/>.</summary>
 internal sealed class ExchangeWriter : IAsyncDisposable
 {
-    // Parts are sent no more often than this, since each is an event that is stored.
-    private static readonly TimeSpan PartInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan TimeAfterStop = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _end = new();
     private readonly List<ChatResponseUpdate> _updates = [];
-    private readonly Draft _unsent = new();
     private readonly List<TranscriptEntry> _entries;
     private readonly HashSet<string> _stored;
-    private readonly Action<Payload>? _publish;
+    private readonly DraftPublisher? _drafts;
     private readonly CancellationToken _stop;
     private string? _messageId;
     private string? _stepId;
-    private int _sentLength;
-    private long _sentAt;
-    private Task? _delayedSend;
 
     private ExchangeWriter(
-        ExchangeServices exchanges, TaskInfo task, ChatInput input, List<TranscriptEntry> entries, Action<Payload>? publish, CancellationToken stop)
+        ExchangeServices exchanges, TaskInfo task, Token attempt, ChatInput input, List<TranscriptEntry> entries, Action<Payload>? publish,
+        CancellationToken stop)
     {
         Services = exchanges;
         Info = task;
@@ -35,8 +30,14 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         Owner = ExchangeServices.OwnerOf(task.Request);
         _entries = entries;
         _stored = [.. entries.Skip(1).SelectMany(entry => entry.Messages).Select(message => message.MessageId).OfType<string>()];
-        _publish = publish;
         _stop = stop;
+        if (publish is null) return;
+
+        var taskId = Tenant.Current.Enter(task.Request.Id);
+        _drafts = new DraftPublisher(exchanges.Live, task.Number, AnswerPart.WriterOf(attempt), StorePartAsync, Ended);
+
+        async Task StorePartAsync(AnswerPart part) =>
+            publish(await exchanges.Payloads.Patient.SaveAsync(taskId, JsonSerializer.SerializeToUtf8Bytes(part, AgentJson.Options), AnswerPart.ContentType, stop));
     }
 
     public ExchangeServices Services { get; }
@@ -49,7 +50,7 @@ internal sealed class ExchangeWriter : IAsyncDisposable
     public string Owner { get; }
 
     /// <summary>Whether readers get the parts of this writer. Callers that have sent a plain text expect plain parts instead.</summary>
-    public bool PublishesParts => _publish is not null;
+    public bool PublishesParts => _drafts is not null;
 
     /// <summary>The task whose exchange this message has steered, if any.</summary>
     public string? JoinedTo => _entries[^1].JoinedTo;
@@ -61,14 +62,14 @@ internal sealed class ExchangeWriter : IAsyncDisposable
     public (long Last, IReadOnlyList<long> Open)? Positions { get; set; }
 
     public static Task<ExchangeWriter> OpenAsync(
-        ExchangeServices exchanges, string taskId, ChatInput input, Action<Payload>? publish, CancellationToken stop) =>
+        ExchangeServices exchanges, string taskId, Token attempt, ChatInput input, Action<Payload>? publish, CancellationToken stop) =>
         Retry.WhileUnavailableAsync(
             async () =>
             {
                 var task = await exchanges.Tasks.GetAsync(taskId, stop);
                 var entries = await exchanges.Store.ReadAsync(ExchangeServices.OwnerOf(task.Request), task.Number, 0, stop);
                 if (entries.Count == 0) entries.Add(await exchanges.BeginAsync(task, input, await exchanges.GetLastTurnAsync(stop), stop));
-                return new ExchangeWriter(exchanges, task, input, entries, publish, stop);
+                return new ExchangeWriter(exchanges, task, attempt, input, entries, publish, stop);
             },
             stop);
 
@@ -84,19 +85,9 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         _updates.Add(new ChatResponseUpdate(role ?? ChatRole.Assistant, own));
 
         // A replay passes the messages that earlier attempts have stored.
-        if (role == ChatRole.User || (_messageId is not null && _stored.Contains(_messageId))) return;
+        if (_drafts is null || role == ChatRole.User || (_messageId is not null && _stored.Contains(_messageId))) return;
 
-        lock (_unsent)
-        {
-            _unsent.Append(string.Concat(own.OfType<TextReasoningContent>().Select(content => content.Text)), _updates[^1].Text);
-            if (_sentLength > 0 && TimeProvider.System.GetElapsedTime(_sentAt) < PartInterval)
-            {
-                _delayedSend ??= SendLaterAsync();
-                return;
-            }
-        }
-
-        await SendDraftAsync();
+        await _drafts.AddAsync(_entries.Count, string.Concat(own.OfType<TextReasoningContent>().Select(content => content.Text)), _updates[^1].Text);
     }
 
     /// <summary>Stores the call of a function that is about to run, so that the next exchange knows of every call that may have had an effect.</summary>
@@ -158,30 +149,14 @@ internal sealed class ExchangeWriter : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
-        if (_stop.IsCancellationRequested && TakeMessage() is { Text: not "" } draft)
-            await StoreAfterStopAsync(new ChatMessage(ChatRole.Assistant, draft.Text) { MessageId = draft.MessageId });
-    }
-
-    // The model may be silent for long after its last words, for example while it writes the arguments of a call.
-    private async Task SendLaterAsync()
-    {
-        await Task.Delay(PartInterval, Ended).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        lock (_unsent) _delayedSend = null;
-        await SendDraftAsync();
-    }
-
-    private Task SendDraftAsync()
-    {
-        lock (_unsent)
+        try
         {
-            if (_unsent.Length == 0) return Task.CompletedTask;
-
-            var (reasoning, text) = _unsent.After(new Draft());
-            var part = new AnswerPart(_entries.Count, _sentLength, reasoning, text);
-            _sentLength += _unsent.Length;
-            _sentAt = TimeProvider.System.GetTimestamp();
-            _unsent.Clear();
-            return PublishAsync(part);
+            if (_stop.IsCancellationRequested && TakeMessage() is { Text: not "" } draft)
+                await StoreAfterStopAsync(new ChatMessage(ChatRole.Assistant, draft.Text) { MessageId = draft.MessageId });
+        }
+        finally
+        {
+            _drafts?.Close();
         }
     }
 
@@ -201,12 +176,6 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         _stepId = _messageId ?? $"{_entries.Count}";
         _messageId = null;
         _updates.Clear();
-        lock (_unsent)
-        {
-            _sentLength = 0;
-            _unsent.Clear();
-        }
-
         return taken;
     }
 
@@ -225,7 +194,7 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         await Retry.WhileUnavailableAsync(() => Services.Store.AddAsync(Owner, Info.Number, _entries.Count, entry, stop), stop);
         _entries.Add(entry);
         if (entry.Messages is [{ MessageId: { } id }]) _stored.Add(id);
-        if (!entry.IsLast && !_stop.IsCancellationRequested) await PublishAsync(new AnswerPart(_entries.Count));
+        if (_drafts is not null && !entry.IsLast && !_stop.IsCancellationRequested) await _drafts.AnnounceAsync(_entries.Count);
     }
 
     private async Task StoreAfterStopAsync(ChatMessage message)
@@ -240,13 +209,5 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         {
             // The task was forgotten, or the node is stopping. The transcript then shows the call without its result.
         }
-    }
-
-    private async Task PublishAsync(AnswerPart part)
-    {
-        if (_publish is null) return;
-
-        var content = JsonSerializer.SerializeToUtf8Bytes(part, AgentJson.Options);
-        _publish(await Services.Payloads.Patient.SaveAsync(Tenant.Current.Enter(Info.Request.Id), content, AnswerPart.ContentType, _stop));
     }
 }

@@ -7,8 +7,8 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.Exchanges;
 
 /// <summary>
-/// Recovers the unfinished text of a stopped exchange from the events of its task. Its attempt stores that text too, but only when it learns of the
-/// stop, and the next turn may begin before that.
+/// Recovers the unfinished text of a stopped exchange from its writer, or else from the events of its task. Its attempt stores that text too, but only
+/// when it learns of the stop, and the next turn may begin before that.
 /// </summary>
 internal static class StoppedDraft
 {
@@ -19,32 +19,34 @@ internal static class StoppedDraft
     {
         var wasWriting = entries.Count == 1 || entries[^1].Messages is [var last] && last.Role != ChatRole.Assistant;
         if (!wasWriting || task is not { State: TaskState.Cancelled, AttemptCount: > 0 } || !ChatInput.Is(task.Request.Input)) return entries;
-        if (await ReadAsync(task.Request.Id, entries, exchanges, stop) is not { Length: > 0 } text) return entries;
 
+        var draft = await ReadPartsAsync(task.Request.Id, entries[^1].AfterTurn, exchanges, stop);
+        foreach (var part in await exchanges.Live.FindDraftsAsync(task.Number, stop)) draft.Add(part);
         var owner = ExchangeServices.OwnerOf(task.Request);
-        await exchanges.Store.AddAsync(owner, task.Number, entries.Count, new TranscriptEntry([new ChatMessage(ChatRole.Assistant, text)]), stop);
-        return await exchanges.Store.ReadAsync(owner, task.Number, 0, stop);
+        if (draft.Index == entries.Count && draft.ToPart().Text is { Length: > 0 } text)
+            await exchanges.Store.AddAsync(owner, task.Number, entries.Count, new TranscriptEntry([new ChatMessage(ChatRole.Assistant, text)]), stop);
+
+        // A writer without a draft may have stored it meanwhile.
+        return await exchanges.Store.ReadAsync(owner, task.Number, 0, stop) is { Count: > 0 } stored ? stored : entries;
     }
 
-    private static async Task<string> ReadAsync(string taskId, List<TranscriptEntry> entries, ExchangeServices exchanges, CancellationToken stop)
+    private static async Task<LatestDraft> ReadPartsAsync(string taskId, long afterTurn, ExchangeServices exchanges, CancellationToken stop)
     {
         // The events exist already, so a test network must not take this for a wait of the agent.
         WaitObserver.Current = null;
         using var time = CancellationTokenSource.CreateLinkedTokenSource(stop);
         time.CancelAfter(ReadTimeout);
-        var draft = new Draft();
+        var draft = new LatestDraft();
         try
         {
-            await foreach (var happened in await exchanges.Tasks.FollowAsync(EventId.EndOf(entries[^1].AfterTurn), time.Token))
+            await foreach (var happened in await exchanges.Tasks.FollowAsync(EventId.EndOf(afterTurn), time.Token))
             {
                 if (happened.TaskId != taskId) continue;
                 if (happened.Ended is not null) break;
                 if (happened.Part?.ContentType != AnswerPart.ContentType) continue;
 
                 var content = await exchanges.Payloads.Patient.ReadAsync(happened.Part, time.Token);
-                var part = JsonSerializer.Deserialize<AnswerPart>(content.Span, AgentJson.Options)!;
-                if (part.Offset == 0) draft.Clear();
-                if (part.Index == entries.Count && part.Offset == draft.Length) draft.Append(part.Reasoning, part.Text);
+                draft.Add(JsonSerializer.Deserialize<AnswerPart>(content.Span, AgentJson.Options)!);
             }
         }
         catch (Exception error) when (error is AgentNetException { Code: "events-expired" } or OperationCanceledException && !stop.IsCancellationRequested)
@@ -52,6 +54,6 @@ internal static class StoppedDraft
             // The turn can do without the rest of the text.
         }
 
-        return draft.After(new Draft()).Text;
+        return draft;
     }
 }

@@ -147,7 +147,7 @@ public sealed class AgentRunner(
         var input = taskHistory?.Round?.Input.Memory ?? await tasks.Inputs.ReadAsync(run.Task, cancellationToken);
         var sent = ChatInput.Is(run.Task.Input) && taskHistory?.Round is null ? ChatInput.Read(input) : null;
         if (sent is not null) input = sent.ToInput(capability.InputSchema.Text);
-        await using var exchange = context.Exchange = await OpenExchangeAsync(context, sent, input, reports);
+        await using var exchange = context.Exchange = await OpenExchangeAsync(context, run.Attempt.Token, sent, input, reports);
         if (taskHistory is { MayHaveRunBefore: true } && capability.FindInputProblem(input) is { } problem) await taskHistory.HoldIfBegunAsync(problem);
 
         byte[] output;
@@ -171,7 +171,8 @@ public sealed class AgentRunner(
         Task<byte[]> RunMethodAsync() => capability.InvokeAsync(scope.ServiceProvider, input, context, cancellationToken);
     }
 
-    private async ValueTask<ExchangeWriter?> OpenExchangeAsync(TaskContext context, ChatInput? sent, ReadOnlyMemory<byte> input, AttemptReports reports)
+    private async ValueTask<ExchangeWriter?> OpenExchangeAsync(
+        TaskContext context, Token attempt, ChatInput? sent, ReadOnlyMemory<byte> input, AttemptReports reports)
     {
         var isConversation = AgentId.IsConversation(context.AgentId);
         if (!ChatInput.Is(context.Request.Input) && !(isConversation && context.Method.Files is not null)) return null;
@@ -181,7 +182,8 @@ public sealed class AgentRunner(
             await context.Memory.SetAsync(BegunKey, true, context.CancellationToken);
 
         var publish = sent is null ? null : reports.Part;
-        return await ExchangeWriter.OpenAsync(Exchanges, context.TaskId, sent ?? ChatInput.Of(ChatInput.TextOf(input)), publish, context.CancellationToken);
+        return await ExchangeWriter.OpenAsync(
+            Exchanges, context.TaskId, attempt, sent ?? ChatInput.Of(ChatInput.TextOf(input)), publish, context.CancellationToken);
     }
 
     /// <summary>Adds the turn to the conversation's memory, on whatever node that is now, and returns the stored answer.</summary>

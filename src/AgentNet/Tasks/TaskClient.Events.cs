@@ -12,7 +12,7 @@ public sealed partial class TaskClient
     public async Task<IAsyncEnumerable<TaskEvent>> FollowAsync(EventId? after = null, CancellationToken cancellationToken = default)
     {
         if (after is { } known && !await turns.IsKeptAsync(known, cancellationToken)) throw TurnReader.EventsExpired(known.Turn);
-        var events = turns.ReadEventsAsync(after ?? await turns.GetLastEventIdAsync(cancellationToken), cancellationToken);
+        var events = turns.ReadEventsAsync(after ?? await turns.GetLastEventIdAsync(cancellationToken), only: null, cancellationToken);
         return Tenant.Current.Leave(events, await FindOwnIdsAsync(cancellationToken));
     }
 
@@ -26,6 +26,13 @@ public sealed partial class TaskClient
         return FollowToEndAsync(Tenant.Current, submitted.Id, begin, ended, cancellationToken);
     }
 
+    /// <summary>Returns the events of a task and its sub-tasks as they are stored, so they must not be passed on to a tenant or a person.</summary>
+    internal async Task<IAsyncEnumerable<TaskEvent>> FollowTreeAsync(string storedId, EventId after, CancellationToken cancellationToken)
+    {
+        if (!await turns.IsKeptAsync(after, cancellationToken)) throw TurnReader.EventsExpired(after.Turn);
+        return turns.ReadEventsAsync(after, new TaskTree(await FindTreeAsync(storedId, cancellationToken)), cancellationToken);
+    }
+
     private async IAsyncEnumerable<TaskEvent> FollowToEndAsync(
         Tenant tenant, string taskId, EventId after, TaskEnded? ended, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -35,7 +42,8 @@ public sealed partial class TaskClient
             yield break;
         }
 
-        await foreach (var happened in tenant.Leave(turns.ReadEventsAsync(after, cancellationToken), [tenant.Enter(taskId)]))
+        var storedId = tenant.Enter(taskId);
+        await foreach (var happened in tenant.Leave(turns.ReadEventsAsync(after, new TaskTree([storedId]), cancellationToken), [storedId]))
         {
             if (happened.TaskId != taskId) continue;
 
@@ -49,5 +57,5 @@ public sealed partial class TaskClient
     internal StoreFormat Format => format;
 
     /// <summary>Returns the turns of the coordinator, each with all events that were decided together.</summary>
-    internal IAsyncEnumerable<Turn> FollowTurnsAsync(long after, CancellationToken cancellationToken) => turns.FollowAsync(after, cancellationToken);
+    internal IAsyncEnumerable<Turn> FollowTurnsAsync(long after, CancellationToken cancellationToken) => turns.FollowAsync(after, only: null, cancellationToken);
 }

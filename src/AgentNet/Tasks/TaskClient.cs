@@ -162,9 +162,14 @@ public sealed partial class TaskClient(
             return new TaskTree([tenant.LeaveId(id), .. below.Select(task => task.Request.Id)]);
         }
 
-        var open = await FindOpenAsync(new FindTasks { BelowIds = { id }, Limit = int.MaxValue }, cancellationToken);
-        List<string> known = [id, .. open.Select(task => task.Request.Id)];
-        return new TaskTree([.. known.Concat(await store.FindIdsBelowAsync(known, cancellationToken)).Select(tenant.Leave)]);
+        return new TaskTree((await FindTreeAsync(id, cancellationToken)).Select(tenant.Leave));
+    }
+
+    private async Task<IEnumerable<string>> FindTreeAsync(string storedId, CancellationToken cancellationToken)
+    {
+        var open = await FindOpenAsync(new FindTasks { BelowIds = { storedId }, Limit = int.MaxValue }, cancellationToken);
+        List<string> known = [storedId, .. open.Select(task => task.Request.Id)];
+        return known.Concat(await store.FindIdsBelowAsync(known, cancellationToken));
     }
 
     /// <summary>Finds open tasks, with several requests if one answer would be too large.</summary>

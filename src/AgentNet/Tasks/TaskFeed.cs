@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using Akka.Event;
+using static AgentNet.Tasks.FeedWaiters;
 
 namespace AgentNet.Tasks;
 
@@ -8,6 +9,7 @@ namespace AgentNet.Tasks;
 public sealed class TaskFeed : ReceiveActor, IWithTimers
 {
     private readonly RecentTurns _turns = new();
+    private readonly FeedWaiters _waitingForTasks = new();
     private List<Waiter> _waiting = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly IActorRef _coordinator;
@@ -22,7 +24,8 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
 
         Receive<Turn>(ReadTurn);
         Receive<TurnsForgotten>(SkipTurns);
-        Receive<WaitForTurns>(wait => AnswerOrWait(new Waiter(Sender, Environment.TickCount64 + (long)wait.Timeout.TotalMilliseconds, wait.After)));
+        Receive<WaitForTurns>(wait =>
+            AnswerOrWait(new Waiter(Sender, Environment.TickCount64 + (long)wait.Timeout.TotalMilliseconds, wait.After, wait.TaskIds)));
         Receive<SignalSent>(signal => results.SignalListeners.Notify(signal.Topic));
         Receive<EraseTasks>(erase =>
         {
@@ -62,7 +65,9 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
         foreach (var happened in turn.Events)
             if (happened.Ended is { } ended) _results.Add(happened.TaskId, ended);
 
-        AnswerAgain(new TurnsRead([turn], IsWhole: true, _sequence));
+        var next = new TurnsRead([turn], IsWhole: true, _sequence);
+        foreach (var waiter in _waitingForTasks.Take(turn)) waiter.Recipient.Tell(next);
+        AnswerAgain(next);
     }
 
     private void SkipTurns(TurnsForgotten forgotten)
@@ -71,6 +76,7 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
 
         // A new node has not missed anything.
         if (_sequence > 0) _log.Warning("Missed turns {0} to {1}. Waiting requests read the store instead.", _sequence + 1, forgotten.Last);
+        _waiting.AddRange(_waitingForTasks.Take(_ => true).Select(waiter => waiter with { After = _sequence }));
         _sequence = forgotten.Last;
         _turns.Clear();
         _results.Miss();
@@ -80,9 +86,14 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
     /// <summary>A client may know newer turns from another node than this one, which has just started.</summary>
     private void AnswerOrWait(Waiter waiter)
     {
-        if (waiter.After >= _sequence || _sequence == 0)
+        if (waiter.After > _sequence || _sequence == 0)
         {
             _waiting.Add(waiter);
+        }
+        else if (waiter.After == _sequence)
+        {
+            if (waiter.TaskIds is null) _waiting.Add(waiter);
+            else _waitingForTasks.Add(waiter);
         }
         else if (waiter.After < 0)
         {
@@ -91,7 +102,9 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
         }
         else
         {
-            waiter.Recipient.Tell(new TurnsRead([.. _turns.After(waiter.After)], IsWhole: _turns.First <= waiter.After + 1, _sequence));
+            var read = new TurnsRead([.. _turns.After(waiter.After)], IsWhole: _turns.First <= waiter.After + 1, _sequence);
+            if (waiter.TaskIds is { } ids && read.IsWhole && !read.Turns.Any(turn => Concerns(turn, ids))) _waitingForTasks.Add(waiter);
+            else waiter.Recipient.Tell(read);
         }
     }
 
@@ -111,13 +124,17 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
         var now = Environment.TickCount64;
         foreach (var waiter in _waiting.Where(waiter => waiter.Until < now)) waiter.Recipient.Tell(new TurnsRead([], IsWhole: true, waiter.After));
         _waiting.RemoveAll(waiter => waiter.Until < now);
+        foreach (var waiter in _waitingForTasks.Take(waiter => waiter.Until < now)) waiter.Recipient.Tell(new TurnsRead([], IsWhole: true, _sequence));
     }
 
     /// <summary>Asks for the turns after this one. The answer is <see cref="TurnsRead"/>, which is empty after the timeout. -1 starts with the next turn.</summary>
-    public sealed record WaitForTurns(long After, TimeSpan Timeout);
+    public sealed record WaitForTurns(long After, TimeSpan Timeout)
+    {
+        /// <summary>If set, turns that concern none of these tasks may be skipped.</summary>
+        internal IReadOnlySet<string>? TaskIds { get; init; }
+    }
 
     /// <summary>The next turns up to the last one. If IsWhole is false, the first of them must be read from the journal.</summary>
     public sealed record TurnsRead(IReadOnlyList<Turn> Turns, bool IsWhole, long Last);
-    private sealed record Waiter(IActorRef Recipient, long Until, long After);
     private sealed record Follow;
 }

@@ -10,6 +10,8 @@ public sealed class TaskTree
 
     internal TaskTree(IEnumerable<string> ids) => _ids = [.. ids];
 
+    internal IReadOnlyCollection<string> Ids => _ids;
+
     public bool Contains(string taskId) => _ids.Contains(taskId);
 
     /// <summary>Whether an event belongs to one of these tasks. If it submits a new sub-task, that is added.</summary>

@@ -17,7 +17,7 @@ public sealed class ProtobufSerializer(ExtendedActorSystem system) : SerializerW
     private const string StateBucketManifest = "StateBucket";
 
     private static readonly Dictionary<string, MessageParser> Parsers =
-        AgentnetReflection.Descriptor.Dependencies.Append(CostsReflection.Descriptor).Append(VersionsReflection.Descriptor)
+        AgentnetReflection.Descriptor.Dependencies.Concat([AnswersReflection.Descriptor, CostsReflection.Descriptor, VersionsReflection.Descriptor])
             .SelectMany(file => file.MessageTypes).ToDictionary(type => type.Name, type => type.Parser);
 
     public override int Identifier => Id;

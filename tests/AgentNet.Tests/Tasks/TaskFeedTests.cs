@@ -74,6 +74,33 @@ public sealed class TaskFeedTests : IDisposable
     }
 
     [Fact]
+    public async Task A_reader_of_some_tasks_sleeps_through_the_turns_of_others()
+    {
+        Tell(1, "a");
+        Tell(2, "b");
+        var (own, below) = (TurnsAfter(1, "a", "c"), TurnsAfter(2, "parent"));
+        Tell(3, "b");
+        Tell(4, "c");
+        _feed.Tell(new Turn { Sequence = 5, Events = { new TaskEvent { TaskId = "child", Submitted = new TaskRequest { ParentId = "parent" } } } });
+
+        Numbers(await own).ShouldBe([4]);
+        Numbers(await below).ShouldBe([5]);
+        Numbers(await TurnsAfter(3, "c")).ShouldContain(4);
+    }
+
+    [Fact]
+    public async Task A_reader_of_some_tasks_learns_of_missed_turns_and_does_not_wait_for_ever()
+    {
+        Tell(1, "a");
+        var (missed, late) = (TurnsAfter(1, "c"), _feed.Ask<TurnsRead>(new WaitForTurns(1, TimeSpan.Zero) { TaskIds = new HashSet<string> { "c" } }, Patience));
+        (await late).Turns.ShouldBeEmpty();
+
+        _feed.Tell(new TurnsForgotten { Last = 8 });
+
+        (await missed).IsWhole.ShouldBeFalse();
+    }
+
+    [Fact]
     public async Task A_stream_goes_on_at_a_node_that_has_just_started()
     {
         var ahead = TurnsAfter(6);
@@ -110,6 +137,9 @@ public sealed class TaskFeedTests : IDisposable
     private Task<TaskEnded?> ResultOf(string id) => _results.WaitAsync(id, Patience, default);
 
     private Task<TurnsRead> TurnsAfter(long after) => _feed.Ask<TurnsRead>(new WaitForTurns(after, Patience), Patience);
+
+    private Task<TurnsRead> TurnsAfter(long after, params string[] taskIds) =>
+        _feed.Ask<TurnsRead>(new WaitForTurns(after, Patience) { TaskIds = taskIds.ToHashSet() }, Patience);
 
     private static IEnumerable<long> Numbers(TurnsRead read) => read.Turns.Select(turn => turn.Sequence);
 

@@ -1,0 +1,54 @@
+using AgentNet.Messages;
+
+namespace AgentNet.Tasks;
+
+/// <summary>Readers that wait for the events of certain tasks. With a thousand streams open, a turn then wakes only the few that it concerns.</summary>
+internal sealed class FeedWaiters
+{
+    private const int MaxKeptTurns = 64;
+
+    private readonly Dictionary<string, HashSet<Waiter>> _byTask = [];
+
+    // A reader returns a few turns after it was woken. RecentTurns would parse those again for each reader, unless their objects still exist.
+    private readonly Queue<Turn> _kept = [];
+
+    /// <summary>Whether a turn has an event of one of these tasks, or submits a sub-task of one.</summary>
+    public static bool Concerns(Turn turn, IReadOnlySet<string> taskIds) =>
+        turn.Events.Any(happened => taskIds.Contains(happened.TaskId) || (happened.Submitted is { } request && taskIds.Contains(request.ParentId)));
+
+    public void Add(Waiter waiter)
+    {
+        foreach (var id in waiter.TaskIds!)
+        {
+            if (!_byTask.TryGetValue(id, out var waiters)) _byTask[id] = waiters = [];
+            waiters.Add(waiter);
+        }
+    }
+
+    /// <summary>Removes and returns the readers that a turn concerns.</summary>
+    public List<Waiter> Take(Turn turn)
+    {
+        if (_byTask.Count == 0 || _kept.Count == MaxKeptTurns) _kept.TryDequeue(out _);
+        if (_byTask.Count == 0) return [];
+
+        _kept.Enqueue(turn);
+        return Remove(turn.Events.SelectMany(happened => Find(happened.TaskId).Concat(Find(happened.Submitted?.ParentId))));
+    }
+
+    public List<Waiter> Take(Func<Waiter, bool> isDue) => Remove(_byTask.Values.SelectMany(waiters => waiters).Where(isDue));
+
+    private IEnumerable<Waiter> Find(string? taskId) => taskId is not null && _byTask.TryGetValue(taskId, out var waiters) ? waiters : Array.Empty<Waiter>();
+
+    private List<Waiter> Remove(IEnumerable<Waiter> found)
+    {
+        var taken = found.Distinct().ToList();
+        foreach (var waiter in taken)
+            foreach (var id in waiter.TaskIds!)
+                if (_byTask[id].Remove(waiter) && _byTask[id].Count == 0) _byTask.Remove(id);
+        return taken;
+    }
+
+    /// <param name="Until">When it gets an empty answer, as <see cref="Environment.TickCount64"/>.</param>
+    /// <param name="TaskIds">Null if it waits for any turn.</param>
+    public sealed record Waiter(IActorRef Recipient, long Until, long After, IReadOnlySet<string>? TaskIds);
+}

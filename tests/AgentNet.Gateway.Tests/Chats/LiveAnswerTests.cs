@@ -1,0 +1,122 @@
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
+using AgentNet.Exchanges;
+using AgentNet.Messages;
+using AgentNet.Tasks;
+using Akka.Actor;
+using Microsoft.Agents.AI;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace AgentNet.Gateway.Tests.Chats;
+
+/// <summary>The model writes on one node, and the answer is read on another.</summary>
+[NotUnder(Profile.Replicated, "The replicas of a profile belong to one node.")]
+public sealed class LiveAnswerTests : IAsyncLifetime
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly TypedModel _model = new();
+    private readonly CancellationTokenSource _limit = new(TimeSpan.FromMinutes(3));
+    private WebApplication _writer = null!;
+    private WebApplication _reader = null!;
+
+    private ExchangeClient Exchanges => _reader.Services.GetRequiredService<ExchangeClient>();
+
+    private TaskClient Tasks => _reader.Services.GetRequiredService<TaskClient>();
+
+    public async Task InitializeAsync()
+    {
+        _writer = await GatewayNode.StartAsync(_folder.Path, net => net.AddAgent(new ChatClientAgent(_model, name: "talker")));
+        var seed = Akka.Cluster.Cluster.Get(_writer.Services.GetRequiredService<ActorSystem>()).SelfAddress;
+        _reader = await GatewayNode.StartAsync(
+            _folder.Path, _ => { }, ("AgentNet:Name", "n2"), ("AgentNet:Service", "chat"), ("AgentNet:Seeds:0", $"{seed.Host}:{seed.Port}"));
+        await Wait.UntilAsync(async () => await _reader.Services.GetRequiredService<AgentNet.Agents.AgentClient>().DescribeAsync("talker") is not null);
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var node in (WebApplication[])[_reader, _writer])
+        {
+            await node.StopAsync();
+            await node.DisposeAsync();
+        }
+
+        _limit.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task Each_token_reaches_its_readers_without_being_stored_and_counts_after_a_stop()
+    {
+        const int Tokens = 100;
+        var events = await Tasks.FollowAsync(cancellationToken: _limit.Token);
+        var id = await SendAsync("Count.");
+        await using var texts = FollowAsync(id).GetAsyncEnumerator();
+
+        // The model writes a token only when the reader has the one before.
+        for (var token = 0; token < Tokens; token++)
+        {
+            _model.Words.Writer.TryWrite($"{token} ");
+            (await texts.MoveNextAsync()).ShouldBeTrue();
+            texts.Current.ShouldBe($"{token} ");
+        }
+
+        var written = string.Concat(Enumerable.Range(0, Tokens).Select(token => $"{token} "));
+        await using var late = FollowAsync(id).GetAsyncEnumerator();
+        for (var read = ""; read != written; read += late.Current) (await late.MoveNextAsync()).ShouldBeTrue(read);
+
+        _model.Words.Writer.TryWrite("stop");
+        (await texts.MoveNextAsync()).ShouldBeTrue();
+        await Tasks.CancelAsync(new() { TaskId = id }, _limit.Token);
+        await SendAsync("Go on.");
+
+        (await Wait.UntilAsync(() => _model.LastRequest, request => request.Contains("Go on."))).ShouldContain(text => text.StartsWith($"{written}stop"));
+        (await CountPartsAsync(events, id)).ShouldBeLessThan(Tokens / 2);
+    }
+
+    private static async Task<int> CountPartsAsync(IAsyncEnumerable<TaskEvent> events, string id)
+    {
+        var count = 0;
+        await foreach (var happened in events)
+        {
+            if (happened.TaskId == id && happened.Ended is not null) break;
+            if (happened.TaskId == id && happened.Part is not null) count++;
+        }
+
+        return count;
+    }
+
+    private async Task<string> SendAsync(string text) =>
+        (await Exchanges.SendAsync(await Exchanges.CreateRequestAsync("talker", "thread", [new(ChatRole.User, text)], null, _limit.Token), _limit.Token)).Id;
+
+    private async IAsyncEnumerable<string> FollowAsync(string id)
+    {
+        await foreach (var update in Exchanges.FollowAsync(id, _limit.Token))
+            if (update is ExchangeUpdate.TextAdded added) yield return added.Text;
+    }
+
+    /// <summary>A model that answers with the words that the test types.</summary>
+    private sealed class TypedModel : IChatClient
+    {
+        public Channel<string> Words { get; } = Channel.CreateUnbounded<string>();
+
+        public List<string> LastRequest { get; private set; } = [];
+
+        public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
+            throw new NotSupportedException();
+
+        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
+            IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        {
+            LastRequest = [.. messages.Select(message => message.Text)];
+            await foreach (var word in Words.Reader.ReadAllAsync(cancellationToken)) yield return new ChatResponseUpdate(ChatRole.Assistant, word);
+        }
+
+        public object? GetService(Type serviceType, object? serviceKey = null) => null;
+
+        public void Dispose()
+        {
+        }
+    }
+}
