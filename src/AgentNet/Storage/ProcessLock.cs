@@ -15,16 +15,8 @@ internal sealed class ProcessLock(Database database, StoreLock storeLock) : IDis
     /// <summary>Takes the lock of this node, which has the <see cref="StoreLock"/> already. A replica needs none, since it answers the others itself.</summary>
     public void Take(UniqueAddress self)
     {
-        if (database.IsPostgres)
-        {
-            storeLock.Session!.Add(KeyOf(self));
-        }
-        else if (database.Replicas is null)
-        {
-            // A process that was killed leaves its file behind.
-            foreach (var left in Directory.CreateDirectory(Folder).GetFiles()) TryLock(left.FullName)?.Dispose();
-            _file ??= TryLock(PathOf(self));
-        }
+        if (database.IsPostgres) storeLock.Session!.Add(KeyOf(self));
+        else if (database.Replicas is null) TakeFile(self);
     }
 
     public async Task<bool> IsHeldAsync(UniqueAddress node, CancellationToken cancellationToken)
@@ -42,6 +34,20 @@ internal sealed class ProcessLock(Database database, StoreLock storeLock) : IDis
     }
 
     public void Dispose() => _file?.Dispose();
+
+    private void TakeFile(UniqueAddress self)
+    {
+        try
+        {
+            // A process that was killed leaves its file behind.
+            foreach (var left in Directory.CreateDirectory(Folder).GetFiles()) TryLock(left.FullName)?.Dispose();
+            _file = TryLock(PathOf(self));
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // The disk may be full. The node can work without the lock, and its open port still shows that it lives.
+        }
+    }
 
     private string PathOf(UniqueAddress node) => Path.Combine(Folder, $"{node.Uid}");
 

@@ -26,6 +26,7 @@ public sealed class ProcessLockTests : IDisposable
 
         await Wait.UntilAsync(() => other.IsHeldAsync(Node(id), CancellationToken.None));
         (await other.IsHeldAsync(Node(id + 1), CancellationToken.None)).ShouldBeFalse();
+        (await other.IsHeldAsync(Node(id), CancellationToken.None)).ShouldBeTrue("Asking must not release it.");
 
         own.Dispose();
         storeLock.Dispose();
