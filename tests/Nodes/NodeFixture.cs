@@ -1,6 +1,4 @@
-using AgentNet.Registry;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Support;
@@ -18,16 +16,12 @@ public abstract class NodeFixture : IAsyncLifetime
     /// <summary>The address of a node that serves HTTP.</summary>
     public string Url => ((WebApplication)_host!).Urls.First();
 
-    /// <summary>Returns when the node is ready, and all its agents are in the registry.</summary>
+    /// <summary>Returns when the node is ready.</summary>
     public virtual async Task InitializeAsync()
     {
         _host = Build();
         await _host.StartNodeAsync();
         await _host.UntilReadyAsync();
-
-        // A node is ready with one agent of each pool, but tests name the others too.
-        var registry = Services.GetRequiredService<AgentRegistry>();
-        await Wait.UntilAsync(() => registry.View, view => view.Agents.All(agent => view.GetPool(agent.Name).Count() >= view.SizeOf(agent.Name)));
     }
 
     /// <summary>Stops the node, and starts a new one on its data.</summary>

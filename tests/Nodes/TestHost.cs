@@ -1,3 +1,4 @@
+using AgentNet.Registry;
 using AgentNet.Tenants;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
@@ -27,11 +28,17 @@ internal static class TestHost
         using (Tenant.Use("")) await host.StartAsync();
     }
 
-    /// <summary>Waits until the node accepts tasks, and its agents are in the registry.</summary>
-    public static Task UntilReadyAsync(this IHost host)
+    /// <summary>Waits until the node accepts tasks, and all its agents are in the registry.</summary>
+    public static async Task UntilReadyAsync(this IHost host)
     {
         var health = host.Services.GetRequiredService<HealthCheckService>();
-        return Wait.UntilAsync(FindProblemsAsync, problems => problems.Count == 0);
+        await Wait.UntilAsync(FindProblemsAsync, problems => problems.Count == 0);
+
+        // A node is ready with one agent of each pool, but tests name the others too.
+        var registry = host.Services.GetRequiredService<AgentRegistry>();
+        await Wait.UntilAsync(
+            () => registry.View,
+            view => view.Agents.All(agent => view.SizeOf(agent.Name) is var size && (agent.IsWorker || size > 0) && view.GetPool(agent.Name).Count() >= size));
 
         async Task<List<string>> FindProblemsAsync()
         {

@@ -124,7 +124,10 @@ public sealed partial class ModelAgentTests(ModelNode node) : IClassFixture<Mode
         {
             ShouldListenTo = source => source.Name == AgentNetMetrics.Name,
             Sample = (ref options) => options.TraceId == trace ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
-            ActivityStopped = spans.Enqueue,
+            ActivityStopped = span =>
+            {
+                if (span.TraceId == trace) spans.Enqueue(span);
+            },
         };
         ActivitySource.AddActivityListener(listener);
         node.Model.Answer(ModelServer.Say("A fish."));
