@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
@@ -163,7 +164,7 @@ internal sealed class Pod(Kubernetes api, V1Pod description, int number, bool us
             using var answer = await http.GetAsync(UrlOf("http", PortOf(probe.HttpGet.Port.Value), probe.HttpGet.Path));
             return answer.StatusCode is >= HttpStatusCode.OK and < HttpStatusCode.BadRequest;
         }
-        catch (Exception silence) when (silence is HttpRequestException or OperationCanceledException)
+        catch (Exception silence) when (silence is HttpRequestException or SocketException or OperationCanceledException)
         {
             return false;
         }

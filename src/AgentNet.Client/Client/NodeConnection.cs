@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.ServerSentEvents;
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Text.Json;
@@ -210,6 +211,11 @@ internal sealed class NodeConnection(HttpClient http, AgentNetHttpClientOptions 
             {
                 throw new HttpRequestException(tooLate.GetBaseException().Message, tooLate);
             }
+            catch (SocketException closed)
+            {
+                // HttpClient lets this one through if the node dies just after it has accepted the connection.
+                throw new HttpRequestException(HttpRequestError.ConnectionError, closed.Message, closed);
+            }
         }
     }
 
@@ -223,7 +229,7 @@ internal sealed class NodeConnection(HttpClient http, AgentNetHttpClientOptions 
             using var response = await http.SendAsync(message, limit.Token);
             return true;
         }
-        catch (HttpRequestException)
+        catch (Exception lost) when (lost is HttpRequestException or SocketException)
         {
             return false;
         }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -132,7 +133,7 @@ internal sealed class UplinkClient : IDisposable
         {
             throw new HttpRequestException($"There is no secure connection to {_options.Url} ({reason.GetBaseException().Message.TrimEnd('.')}). If its certificate is not trusted, name the authority in AgentNet:Uplink:CertificateAuthority.", insecure);
         }
-        catch (Exception lost) when (lost is IOException or HttpRequestException { InnerException: not null })
+        catch (Exception lost) when (lost is IOException or SocketException or HttpRequestException { InnerException: not null })
         {
             throw new HttpRequestException($"{_options.Url} does not answer ({lost.GetBaseException().Message.TrimEnd('.')}).", lost);
         }

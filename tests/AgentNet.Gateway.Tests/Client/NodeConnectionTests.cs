@@ -32,6 +32,15 @@ public sealed class NodeConnectionTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_node_that_dies_just_after_it_has_accepted_the_connection_is_skipped()
+    {
+        using var http = new HttpClient(new FailsToConnectOnce());
+        using var client = new AgentNetHttpClient(http, new AgentNetHttpClientOptions { Nodes = { await StartAsync(AnswerAsync), await StartAsync(AnswerAsync) } });
+
+        (await client.GetTaskAsync("x")).Id.ShouldBe("x");
+    }
+
+    [Fact]
     public async Task A_request_that_must_not_be_done_twice_is_not_repeated()
     {
         using var client = new AgentNetHttpClient(new AgentNetHttpClientOptions { Nodes = { new Uri("http://127.0.0.1:1"), await StartAsync(DieAsync), await StartAsync(AnswerAsync) } });
@@ -160,5 +169,14 @@ public sealed class NodeConnectionTests : IAsyncDisposable
         await node.StartAsync();
         _nodes.Add(node);
         return new Uri(node.Urls.First());
+    }
+
+    /// <summary>Throws what SocketsHttpHandler does when it asks a closed socket for the address of its peer.</summary>
+    private sealed class FailsToConnectOnce() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        private int _requests;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            ++_requests == 1 ? throw new SocketException((int)SocketError.NotConnected) : await base.SendAsync(request, cancellationToken);
     }
 }

@@ -17,7 +17,7 @@ internal sealed class NodeProcess(string name, string host, string log, IReadOnl
     /// <summary>The address at which other nodes reach it.</summary>
     public string Host => host;
 
-    public HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false, ConnectTimeout = TimeSpan.FromSeconds(1) })
+    public HttpClient Http { get; } = new(new NodeHandler())
     {
         BaseAddress = new Uri($"http://127.0.0.1:{Ports.Take()}"),
         Timeout = Timeout.InfiniteTimeSpan,
