@@ -32,7 +32,7 @@ internal sealed class RateCaps(IReadOnlyDictionary<string, CapOptions> options)
         return null;
     }
 
-    /// <summary>Counts an accepted task. Returns the time from which it may start, or 0 for now.</summary>
+    /// <summary>Counts an accepted task. Returns the time from which it may start, or 0 if it may start at once.</summary>
     public long Count(TaskRequest task, long now)
     {
         if (_ends.Count >= _keysAtNextCleanup) RemoveIdle(now);

@@ -32,7 +32,8 @@ internal sealed class AnswerReceiver : ReceiveActor, IWithTimers
         });
         Receive<Leave>(leave =>
         {
-            if (_readers.TryGetValue(leave.TaskNumber, out var readers) && readers.Remove(leave.Reader) && readers.Count == 0) _readers.Remove(leave.TaskNumber);
+            if (_readers.TryGetValue(leave.TaskNumber, out var readers) && readers.Remove(leave.Reader) && readers.Count == 0)
+                _readers.Remove(leave.TaskNumber);
         });
         Receive<FollowNew>(_ =>
         {

@@ -18,7 +18,9 @@ internal sealed class Draft
     public (string Reasoning, string Text) FindNew(AnswerPart part)
     {
         var (reasoning, text) = (_reasoning.Length - part.ReasoningOffset, _text.Length - part.TextOffset);
-        return reasoning < 0 || text < 0 ? ("", "") : (part.Reasoning[Math.Min(reasoning, part.Reasoning.Length)..], part.Text[Math.Min(text, part.Text.Length)..]);
+        if (reasoning < 0 || text < 0) return ("", "");
+
+        return (part.Reasoning[Math.Min(reasoning, part.Reasoning.Length)..], part.Text[Math.Min(text, part.Text.Length)..]);
     }
 
     public void Append(string reasoning, string text)

@@ -37,7 +37,8 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         _drafts = new DraftPublisher(exchanges.Live, task.Number, AnswerPart.WriterOf(attempt), StorePartAsync, Ended);
 
         async Task StorePartAsync(AnswerPart part) =>
-            publish(await exchanges.Payloads.Patient.SaveAsync(taskId, JsonSerializer.SerializeToUtf8Bytes(part, AgentJson.Options), AnswerPart.ContentType, stop));
+            publish(await exchanges.Payloads.Patient.SaveAsync(
+                taskId, JsonSerializer.SerializeToUtf8Bytes(part, AgentJson.Options), AnswerPart.ContentType, stop));
     }
 
     public ExchangeServices Services { get; }

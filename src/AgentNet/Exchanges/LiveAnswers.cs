@@ -75,7 +75,8 @@ internal sealed class LiveAnswers(ActorSystem system)
     /// <summary>A reader that is behind catches up with fewer and longer pieces.</summary>
     private static AnswerPart JoinWaiting(AnswerPart part, ChannelReader<object> arrivals)
     {
-        while (arrivals.TryPeek(out var next) && next is AnswerPart following && part.TryJoin(following) is { } joined && arrivals.TryRead(out _)) part = joined;
+        while (arrivals.TryPeek(out var next) && next is AnswerPart following && part.TryJoin(following) is { } joined && arrivals.TryRead(out _))
+            part = joined;
         return part;
     }
 

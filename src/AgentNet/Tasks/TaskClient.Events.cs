@@ -57,5 +57,6 @@ public sealed partial class TaskClient
     internal StoreFormat Format => format;
 
     /// <summary>Returns the turns of the coordinator, each with all events that were decided together.</summary>
-    internal IAsyncEnumerable<Turn> FollowTurnsAsync(long after, CancellationToken cancellationToken) => turns.FollowAsync(after, only: null, cancellationToken);
+    internal IAsyncEnumerable<Turn> FollowTurnsAsync(long after, CancellationToken cancellationToken) =>
+        turns.FollowAsync(after, only: null, cancellationToken);
 }

@@ -26,7 +26,8 @@ public sealed partial class TaskClient
         var names = taskIds.Select(id => (Own: tenant.EnterNew(id), Given: TenantId.Add(tenant.Name, id))).ToList();
         var query = tenant.Enter(new FindTasks { Ids = { names.SelectMany(name => (string[])[name.Own, name.Given]).Distinct() }, Limit = int.MaxValue });
         var seen = (await FindOpenAsync(query, cancellationToken)).Select(task => task.Request.Id).ToHashSet();
-        if (!names.TrueForAll(name => seen.Contains(name.Own))) seen.UnionWith((await store.FindAsync(query, cancellationToken)).Select(task => task.Request.Id));
+        if (!names.TrueForAll(name => seen.Contains(name.Own)))
+            seen.UnionWith((await store.FindAsync(query, cancellationToken)).Select(task => task.Request.Id));
         return names.ConvertAll(name => !seen.Contains(name.Own) && seen.Contains(name.Given) ? name.Given : name.Own);
     }
 
