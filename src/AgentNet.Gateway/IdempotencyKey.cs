@@ -4,7 +4,8 @@ namespace AgentNet.Gateway;
 internal static class IdempotencyKey
 {
     public static ApiParameter Header { get; } = ApiParameter.Header(
-        "Idempotency-Key", "The id of the task, batch, run or signal, if the request names none. A repeated request with the same key is done only once.");
+        "Idempotency-Key",
+        "The id of the task, batch, run, signal or durable message, if the request names none. A repeated request with the same key is done only once.");
 
     /// <summary>Returns the key, or "" if there is none. The draft of the header requires quotes, as for strings of RFC 9651, but many clients omit them: both are the same key.</summary>
     public static string Of(HttpRequest request) => Read(request.Headers[Header.Name].ToString().Trim());

@@ -13,6 +13,8 @@ internal sealed class DurableCall(IInvocationOperation invocation, DurableKind k
         ["CallAsync"] = (DurableKind.Call, ["capability"]),
         ["ResultOfAsync"] = (DurableKind.Call, ["taskId"]),
         ["SignalAsync"] = (DurableKind.Call, ["name", "key", "content"]),
+        ["SendDurableAsync"] = (DurableKind.Call, ["agent", "type", "content"]),
+        ["BroadcastDurableAsync"] = (DurableKind.Call, ["type", "content", "tag"]),
         ["AskPersonAsync"] = (DurableKind.Question, ["question", "choices"]),
         ["ApproveAsync"] = (DurableKind.Question, ["what"]),
         ["OnceAsync"] = (DurableKind.Step, ["step"]),
@@ -51,7 +53,7 @@ internal sealed class DurableCall(IInvocationOperation invocation, DurableKind k
     public static DurableCall? From(IOperation? operation) =>
         operation is IInvocationOperation { TargetMethod: var method } invocation
         && Methods.TryGetValue(method.Name, out var known)
-        && (method.ContainingType.Is(ContextType) || method.ContainingType.Is("AgentNet.TaskSteps"))
+        && (method.ContainingType.Is(ContextType) || method.ContainingType.Is("AgentNet.TaskSteps") || invocation.Instance?.Type?.Is(ContextType) == true)
             ? new DurableCall(invocation, known.Kind, known.Identity)
             : null;
 

@@ -28,11 +28,19 @@ internal static class GroupEndpoints
         api.MapPost("/groups/{id}/end", async (string id, HttpContext http, GroupClient groups) =>
                 GroupResource.Of(await groups.EndAsync(id, await TaskEndpoints.ReasonAsync(http), http.RequestAborted)))
             .WithSummary("Ends a group. Its history can still be read.").AcceptsReason();
-        api.MapPost("/groups/{id}/messages", async (string id, HttpContext http, GroupClient groups) =>
-                (await groups.SendAsync(id, (await GatewayJson.ReadAsync<MessageBody>(http)).ToMessage(http), http.RequestAborted)).Select(MessageResource.Of))
-            .AuditOnlyRefusals()
+        api.MapPost("/groups/{id}/messages", SendAsync)
+            .WithHeader(IdempotencyKey.Header).AuditOnlyRefusals()
             .WithSummary("Sends a message to all members but the sender, and answers with the replies. A member whose reply has a problem has not received the message, or has failed to handle it.")
             .Accepts<MessageBody>("application/json");
+    }
+
+    private static async Task<IEnumerable<MessageResource>> SendAsync(string id, HttpContext http, GroupClient groups)
+    {
+        var body = await GatewayJson.ReadAsync<MessageBody>(http);
+        var message = body.ToMessage(http);
+        return body.Durable == true
+            ? (await groups.SendDurableAsync(id, message, http.RequestAborted)).Select(member => new MessageResource(message.Id, member))
+            : (await groups.SendAsync(id, message, http.RequestAborted)).Select(MessageResource.Of);
     }
 
     private static async Task<GroupResource> CreateAsync(HttpContext http, GroupClient groups)

@@ -12,9 +12,10 @@ internal static class MessageEndpoints
     {
         var api = routes.MapTopic("messages", Permission.Use).ForTenants();
         api.MapPost("/messages", SendAsync)
-            .AuditOnlyRefusals()
-            .WithSummary("Sends a message to an agent and answers with its reply. Without an agent, it goes to all agents or those with a tag. It arrives at most once.")
-            .Accepts<MessageBody>("application/json").Produces<MessageResource>();
+            .WithHeader(IdempotencyKey.Header).AuditOnlyRefusals()
+            .WithSummary("Sends a message to an agent and answers with its reply. Without an agent, it goes to all agents or those with a tag. "
+                + "It arrives at most once. A durable message is stored, answered with 202, and handled at least once.")
+            .Accepts<MessageBody>("application/json").Produces<MessageResource>().Produces<MessageResource>(StatusCodes.Status202Accepted);
         api.MapGet("/deadletters", GetDeadLettersAsync).ForNetwork()
             .WithSummary("Lists dead letters: messages that no agent took, and events of webhooks that were not sent as signals, the newest first.");
         api.MapPost("/deadletters/resend", async (DeadLetterClient letters, CancellationToken stop) => (await letters.ResendAllAsync(stop)).Select(MessageResource.Of))
@@ -37,13 +38,16 @@ internal static class MessageEndpoints
         var message = body.ToMessage(http);
         if (message.AgentId == "")
         {
-            var count = messages.Broadcast(message, body.Tag ?? "");
+            var count = body.Durable == true
+                ? await messages.BroadcastDurableAsync(message, body.Tag ?? "", except: message.Sender, limit: null, http.RequestAborted)
+                : messages.Broadcast(message, body.Tag ?? "");
             return GatewayJson.Answer(new MessageResource(message.Id, Recipients: count), StatusCodes.Status202Accepted);
         }
 
-        if (message.ReplyTo == "") return GatewayJson.Answer(MessageResource.Of(await messages.RequestAsync(message, http.RequestAborted)));
+        if (body.Durable == true) await messages.SendDurableAsync(message, http.RequestAborted);
+        else if (message.ReplyTo != "") await messages.SendAsync(message);
+        else return GatewayJson.Answer(MessageResource.Of(await messages.RequestAsync(message, http.RequestAborted)));
 
-        await messages.SendAsync(message);
         return GatewayJson.Answer(
             new MessageResource(message.Id, TenantId.RemoveFromAgent(Tenant.Current.Name, message.AgentId)), StatusCodes.Status202Accepted);
     }

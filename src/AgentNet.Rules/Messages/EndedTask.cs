@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using AgentNet.Messaging;
 using Google.Protobuf;
 
 namespace AgentNet.Messages;
@@ -19,6 +20,7 @@ public sealed partial class EndedTask
     /// <summary>Computes the same value for equal requests. The trace context, the client and its permissions, the time to start, the resources that it needs, and whether the input is encrypted do not count.</summary>
     public static ulong FingerprintOf(TaskRequest request)
     {
+        if (DurableMessage.Is(request)) request = DurableMessage.WithoutTimes(request);
         var isSealed = request.Input is { SealedFor: not "" };
         if (request.TraceParent != "" || request.Client != "" || request.May is not null || request.StartAt > 0 || request.Needs.Count > 0 || isSealed)
         {

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Balancing;
 using AgentNet.Messages;
+using AgentNet.Messaging;
 
 namespace AgentNet.Tasks;
 
@@ -217,7 +218,7 @@ public sealed partial class TaskQueue
     private void GiveBack(OpenTask task, Problem reason, bool crashed)
     {
         // A task that waits for its sub-tasks cannot have crashed the process. Tasks of the network itself may run for months, and see many nodes die.
-        crashed &= task.SubTasks.Count == 0 && !task.Request.Capability.StartsWith('.');
+        crashed &= task.SubTasks.Count == 0 && (!task.Request.Capability.StartsWith('.') || DurableMessage.Is(task.Request));
         if (!crashed || task.Info.Crashes + 1 < options.MaxCrashes)
             EndAttempt(task, new AttemptEnded { Problem = reason, Crashed = crashed });
         else
@@ -304,7 +305,8 @@ public sealed partial class TaskQueue
         Waiting.ServeFreed(TryAssign);
     }
 
-    private void ServePool(RegisteredAgent agent) => Waiting.ServePool(agent.Name, task => AgentBalancer.Fits(agent, task), task => TryAssign(task, agent));
+    private void ServePool(RegisteredAgent agent) =>
+        Waiting.ServePool(agent.Name, task => AgentBalancer.Fits(agent, task) || IsReceiver(agent, task), task => TryAssign(task, agent));
 
     private bool TryAssign(OpenTask task) => TryAssign(task, freed: null);
 
@@ -320,7 +322,7 @@ public sealed partial class TaskQueue
         var taken = task.IsSuspect
             ? _running.Where(other => other is { IsSuspect: true, SubTasks.Count: 0 }).Select(other => other.Attempt!.Node).ToHashSet()
             : null;
-        if (_agents.Choose(task, taken, freed) is not { } assigned || !Versions.TryRoute(task, assigned, taken)) return false;
+        if (ChooseAgent(task, taken, freed) is not { } assigned || !Versions.TryRoute(task, assigned, taken)) return false;
 
         var token = new Token { Epoch = _epoch, Number = _lastAttempt + 1 };
         assigned.Number = task.Info.AttemptCount + 1;

@@ -86,6 +86,7 @@ public sealed partial class TaskQueue
         SetAlarm(task, 0);
         Decide(task.Id, null, new TaskEvent { Slept = slept });
         LeaveCaps(task);
+        LeaveMessageLine(task);
         if (IsOpen(task)) Wait(task);
     }
 

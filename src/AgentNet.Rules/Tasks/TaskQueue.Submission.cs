@@ -43,6 +43,7 @@ public sealed partial class TaskQueue
 
         // If agents are free, the most urgent tasks of the batch get them.
         var tasks = sorted.ConvertAll(request => _open[request.Id]);
+        foreach (var task in tasks) EnterMessageLine(task);
         if (tasks.Count > 1) tasks.Sort(WaitingTasks.ByUrgency);
         foreach (var task in tasks)
             if (IsOpen(task) && task.Attempt is null) StartNew(task, ended);
@@ -86,7 +87,7 @@ public sealed partial class TaskQueue
         if (later > 0 && _limits.StoredSleeperCount + later > options.MaxSleeping)
             return new Problem("too-many-sleeping", $"{_limits.StoredSleeperCount} tasks sleep, and the limit is {options.MaxSleeping}. No task was accepted. Submit tasks that start soon, or raise AgentNet:Tasks:MaxSleeping.");
 
-        var isForOthers = added.Values.All(request => request.ParentId != "");
+        var isForOthers = added.Values.All(request => request.ParentId != "" || IsMessageOfAgent(request));
         var factor = isForOthers && !canWait ? 2L : 1;
         var max = factor * options.MaxOpen;
         return _open.Count + added.Count - later <= max || added.Count == later

@@ -66,6 +66,7 @@ public sealed partial class TaskQueue(
         // If the last event is in the future, this clock is behind.
         var clockSetBy = clockDifference ?? (_lastEventAt == 0 ? 0 : Math.Min(0, Now - _lastEventAt));
         BeginEpoch(_epoch + 1, Math.Abs(clockSetBy) > LargestClockError ? clockSetBy : 0, lastNumber > _lastNumber ? lastNumber : 0);
+        RestoreMessageLines();
         RestoreCaps();
         foreach (var task in _open.Values.Where(task => task.Attempt is null))
         {
@@ -135,9 +136,10 @@ public sealed partial class TaskQueue(
     public string? ExplainWait(string taskId) => _open.GetValueOrDefault(taskId) switch
     {
         null => null,
+        var task when ExplainOrder(task) is { } order => order,
         var task when ExplainCaps(task) is { } cap => cap,
         { Attempt: null, OpenDependencies: 0, IsQuestion: false } task when task.Info.RetryAt <= Now =>
-            ExplainVersion(task) ?? _agents.ExplainRequirements(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task),
+            ExplainVersion(task) ?? _agents.ExplainRequirements(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task) ?? ExplainReceiver(task),
         var task => ExplainRefusal(task),
     };
 
@@ -224,6 +226,7 @@ public sealed partial class TaskQueue(
         SetAlarm(task, 0);
         Decide(task.Id, attempt?.Token, new TaskEvent { Ended = ended });
         LeaveCaps(task);
+        LeaveMessageLine(task);
         if (task.Parent is { } waiting) WakeForSubTask(waiting);
     }
 

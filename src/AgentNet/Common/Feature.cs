@@ -27,6 +27,7 @@ public static class Feature
     internal const int Costs = 9;        // reservations of tasks without a budget
     internal const int DashboardKeys = 9;  // under an owner that no task can have
     internal const int DataBesideResults = 9;   // {"$from":"ada@example.com"} in an input that also refers to a result
+    internal const int DurableMessages = 9;   // earlier coordinators would neither deliver them nor keep their order
     internal const int Exchanges = 9;    // inputs that consist of messages
     public const int History = 9;        // tasks that are held, retried, start over, or sleep until a person answers
     public const int People = 9;         // earlier versions would neither pass the person on to sub-tasks, nor store it for searches

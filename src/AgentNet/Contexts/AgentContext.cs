@@ -5,8 +5,8 @@ using AgentNet.State;
 
 namespace AgentNet;
 
-/// <summary>What an agent can use of the network, in tasks and in messages. Messages arrive at most once; submit work that must not be lost as a task.</summary>
-public abstract class AgentContext
+/// <summary>What an agent can use of the network, in tasks and in messages. Messages arrive at most once, unless they are durable.</summary>
+public abstract partial class AgentContext
 {
     private readonly MessageClient _messages;
     private readonly SharedState _state;

@@ -1,6 +1,9 @@
+using System.Collections.Concurrent;
+using System.Text;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.State;
+using AgentNet.Tasks;
 
 namespace AgentNet;
 
@@ -8,13 +11,15 @@ namespace AgentNet;
 public sealed class MessageContext : AgentContext
 {
     private readonly AgentMessage _message;
+    private ConcurrentDictionary<string, int>? _sentCounts;
 
-    internal MessageContext(AgentMessage message, AgentMemory memory, SharedState state, MessageClient messages)
-        : base(message.AgentId, memory, state, messages, CancellationToken.None) => _message = message;
+    internal MessageContext(AgentMessage message, AgentMemory memory, SharedState state, MessageClient messages, CancellationToken cancellationToken)
+        : base(message.AgentId, memory, state, messages, cancellationToken) => _message = message;
 
+    /// <summary>The same each time a durable message is delivered, so that a handler can recognize a repetition.</summary>
     public string MessageId => _message.Id;
 
-    /// <summary>The agent that sent the message; empty for programs.</summary>
+    /// <summary>The agent that sent the message; empty for programs. Agents of a pool send durable messages under its name.</summary>
     public string Sender => _message.Sender;
 
     /// <summary>When it was sent, by the clock of the sender's node.</summary>
@@ -30,4 +35,28 @@ public sealed class MessageContext : AgentContext
     public string ReplyTo => _message.ReplyTo;
 
     public MessageKind Kind => _message.Kind;
+
+    /// <summary>The task of a durable message; null for other messages.</summary>
+    internal TaskRequest? Request { get; init; }
+
+    private ConcurrentDictionary<string, int> SentCounts => LazyInitializer.EnsureInitialized(ref _sentCounts);
+
+    private protected override Task<T> SendOnceAsync<T>(string call, byte[] content, Func<string, Task<T>> send)
+    {
+        if (Request is null) return send(NewTaskId.Create());
+
+        // The copies of a broadcast have the same id, and differ in their receiver.
+        var hash = TaskIds.Hash([.. Encoding.UTF8.GetBytes($"{Request.Agent} {call}"), 0, .. content]);
+        return send(TaskIds.OfCall(MessageId, hash, SentCounts.AddOrUpdate(hash, 1, (_, count) => count + 1)));
+    }
+
+    private protected override Task LimitMessageAsync(TaskRequest message)
+    {
+        message.Only = Request?.Only;
+        message.May = Request?.May ?? _message.May;
+        if (message.Capability == DurableMessage.Capability || CapabilityList.Intersect(message.Only, message.May)?.Names.Contains(message.Capability) != false)
+            return Task.CompletedTask;
+
+        throw new AgentNetException(Problem.NotAllowed, $"The sender of this message may not use '{message.Capability}', so its handler may not either.");
+    }
 }

@@ -18,7 +18,7 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
     private static readonly string[] AlwaysRemains =
     [
         "The ids and times of its tasks in events, and a hash of its name in the audit log.",
-        "Groups, schedules, signals and shared state that name it, and tasks that used its results.",
+        "Groups, schedules, signals, sent messages and shared state that name it, and tasks that used its results.",
         "Backups, logs, traces, and what agents sent to models, workers or other systems.",
     ];
 

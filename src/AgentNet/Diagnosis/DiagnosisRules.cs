@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Messaging;
 using AgentNet.People;
 using AgentNet.Storage.Replication;
 
@@ -70,7 +71,8 @@ internal static class DiagnosisRules
 
     private static IEnumerable<Finding> CheckQueues(NetworkHealth network)
     {
-        foreach (var work in (network.Statistics?.Capabilities ?? []).Where(work => work.Queued > 0))
+        // Durable messages need no agent that offers their capability.
+        foreach (var work in (network.Statistics?.Capabilities ?? []).Where(work => work.Queued > 0 && work.Name != DurableMessage.Capability))
         {
             if (work.Name == Question.Capability)
             {

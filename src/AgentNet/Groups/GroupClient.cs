@@ -60,23 +60,38 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
 
     public async Task<IReadOnlyList<AgentReply>> SendAsync(string id, AgentMessage message, CancellationToken cancellationToken = default)
     {
-        var group = await GetAsync(id, cancellationToken);
-        if (group.HasEnded) throw new AgentNetException("group-ended", $"The group '{id}' has ended and takes no messages. Create another one.");
-
-        var sender = Tenant.Current.LeaveAgent(message.Sender);
-        return await Task.WhenAll(group.Members.Where(member => member.AgentId != sender).Select(async member =>
+        var members = await FindReceiversAsync(id, message.Sender, cancellationToken);
+        return await Task.WhenAll(members.Select(async member =>
         {
             var copy = message.Clone();
-            (copy.AgentId, copy.IsCopy) = (member.AgentId, true);
+            (copy.AgentId, copy.IsCopy) = (member, true);
             try
             {
                 return await messages.AskAsync(copy, cancellationToken);
             }
             catch (AgentNetException missed)
             {
-                return new AgentReply { MessageId = message.Id, AgentId = member.AgentId, Problem = missed.Problem };
+                return new AgentReply { MessageId = message.Id, AgentId = member, Problem = missed.Problem };
             }
         }));
+    }
+
+    /// <summary>Stores a durable message for each member but the sender, and returns these members.</summary>
+    /// <param name="messageId">Makes the call safe to repeat: each member gets a message with the same id once.</param>
+    public Task<IReadOnlyList<string>> SendDurableAsync(
+        string id, string type, object? content = null, TimeSpan? timeToLive = null, string sender = "", string messageId = "",
+        CancellationToken cancellationToken = default) =>
+        SendDurableAsync(id, messages.NewDurableMessage("", type, content, timeToLive, sender, messageId), cancellationToken);
+
+    internal async Task<IReadOnlyList<string>> SendDurableAsync(string id, AgentMessage message, CancellationToken cancellationToken) =>
+        await messages.SendDurableCopiesAsync(message, await FindReceiversAsync(id, message.Sender, cancellationToken), limit: null, cancellationToken);
+
+    private async Task<List<string>> FindReceiversAsync(string id, string sender, CancellationToken cancellationToken)
+    {
+        var group = await GetAsync(id, cancellationToken);
+        if (group.HasEnded) throw new AgentNetException("group-ended", $"The group '{id}' has ended and takes no messages. Create another one.");
+
+        return [.. group.Members.Select(member => member.AgentId).Except([Tenant.Current.LeaveAgent(sender)])];
     }
 
     private async Task<Group> ChangeAsync(GroupEvent change, CancellationToken cancellationToken)

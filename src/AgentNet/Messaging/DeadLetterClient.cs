@@ -12,28 +12,28 @@ public sealed class DeadLetterClient(MessageClient messages, DeadLetterStore sto
 {
     internal ResendEvent? ResendEvent { get; init; }
 
-    /// <summary>The newest first. They are kept as long as ended tasks, 1000 at most.</summary>
+    internal DurableDeadLetters? Durable { get; init; }
+
+    /// <summary>The newest first: up to 1000 of durable messages, and 1000 others. They are kept as long as ended tasks.</summary>
     public async Task<DeadLettersFound> GetAsync(CancellationToken cancellationToken = default)
     {
-        var found = await messages.GetDeadLettersAsync(cancellationToken);
-        var stored = await store.ReadAsync(cancellationToken);
-
-        // Nodes remember some that are deleted by now. Earlier versions store none.
-        var letters = stored.Concat(found.Letters.Where(letter => !letter.IsStored)).OrderByDescending(letter => letter.At).ToList();
-        found.Letters.Clear();
-        found.Letters.Add(letters);
-        return found;
+        var found = await GetRecordedAsync(cancellationToken);
+        var durable = Durable is null ? [] : await Durable.GetAsync(cancellationToken);
+        return new DeadLettersFound { Letters = { found.Letters.Concat(durable).OrderByDescending(letter => letter.At) }, SilentNodes = { found.SilentNodes } };
     }
 
     /// <summary>Sends a message again, with a new time to live, and returns the reply. If no agent takes it this time either, the dead letter stays.</summary>
     public async Task<AgentReply> ResendAsync(string id, CancellationToken cancellationToken = default) =>
-        await ResendAsync(await FindAsync(id, cancellationToken), cancellationToken);
+        (Durable is null ? null : await Durable.TryResendAsync(id, cancellationToken))
+        ?? await ResendAsync(await FindAsync(id, cancellationToken), cancellationToken);
 
-    /// <summary>Sends all of them again, those with the highest priority first.</summary>
+    /// <summary>Sends all of them again: durable messages in their order, and of the others those with the highest priority first.</summary>
     public async Task<IReadOnlyList<AgentReply>> ResendAllAsync(CancellationToken cancellationToken = default)
     {
-        var letters = (await GetAsync(cancellationToken)).Letters.Where(letter => letter.Id != "").Reverse().OrderByDescending(letter => letter.Message.EffectivePriority);
-        return await Task.WhenAll(letters.Select(async letter =>
+        var durable = Durable is null ? [] : await Durable.ResendAllAsync(cancellationToken);
+        var letters = (await GetRecordedAsync(cancellationToken)).Letters.Where(letter => letter.Id != "")
+            .Reverse().OrderByDescending(letter => letter.Message.EffectivePriority);
+        var replies = await Task.WhenAll(letters.Select(async letter =>
         {
             try
             {
@@ -44,19 +44,35 @@ public sealed class DeadLetterClient(MessageClient messages, DeadLetterStore sto
                 return new AgentReply { MessageId = letter.Message.Id, AgentId = ReceiverOf(letter), Problem = refused.Problem };
             }
         }));
+        return [.. durable, .. replies];
     }
 
-    public async Task DeleteAsync(string id, CancellationToken cancellationToken = default) =>
-        await store.DeleteAsync([await FindAsync(id, cancellationToken)], cancellationToken);
+    public async Task DeleteAsync(string id, CancellationToken cancellationToken = default)
+    {
+        if (Durable is null || !await Durable.TryDeleteAsync(id, cancellationToken))
+            await store.DeleteAsync([await FindAsync(id, cancellationToken)], cancellationToken);
+    }
 
     /// <summary>Returns how many there were.</summary>
     public async Task<int> DeleteAllAsync(CancellationToken cancellationToken = default) =>
-        await store.DeleteAsync((await GetAsync(cancellationToken)).Letters, cancellationToken);
+        await store.DeleteAsync((await GetRecordedAsync(cancellationToken)).Letters, cancellationToken)
+        + (Durable is null ? 0 : await Durable.DeleteAllAsync(cancellationToken));
 
     internal static string ReceiverOf(DeadLetter letter) => letter.Webhook == "" ? letter.Message.AgentId : letter.Message.Sender;
 
+    /// <summary>Returns all but those of durable messages.</summary>
+    private async Task<DeadLettersFound> GetRecordedAsync(CancellationToken cancellationToken)
+    {
+        var found = await messages.GetDeadLettersAsync(cancellationToken);
+        var stored = await store.ReadAsync(cancellationToken);
+
+        // Nodes remember some that are deleted by now. Earlier versions store none.
+        var letters = stored.Concat(found.Letters.Where(letter => !letter.IsStored)).OrderByDescending(letter => letter.At);
+        return new DeadLettersFound { Letters = { letters }, SilentNodes = { found.SilentNodes } };
+    }
+
     private async Task<DeadLetter> FindAsync(string id, CancellationToken cancellationToken) =>
-        (await GetAsync(cancellationToken)).Letters.FirstOrDefault(letter => letter.Id == id && id != "")
+        (await GetRecordedAsync(cancellationToken)).Letters.FirstOrDefault(letter => letter.Id == id && id != "")
         ?? throw new AgentNetException("unknown-dead-letter", $"There is no dead letter '{id}'. It may have been sent again or deleted: see `agentnet deadletters`.");
 
     private async Task<AgentReply> ResendAsync(DeadLetter letter, CancellationToken cancellationToken)

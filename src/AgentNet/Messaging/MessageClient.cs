@@ -9,8 +9,8 @@ using AgentNet.Tenants;
 
 namespace AgentNet.Messaging;
 
-/// <summary>Sends messages to agents, from any program. A message arrives at most once: submit work that must not be lost as a task.</summary>
-public sealed class MessageClient(
+/// <summary>Sends messages to agents, from any program. A message arrives at most once, unless it is durable.</summary>
+public sealed partial class MessageClient(
     ActorSystem system, AgentRegistry registry, AgentCatalog catalog, AgentRegions regions, PayloadStore payloads, IRequiredActor<DeadLetters> deadLetters,
     TimeProvider clock)
 {
@@ -91,9 +91,7 @@ public sealed class MessageClient(
     public int Broadcast(AgentMessage message, string tag)
     {
         // Each agent gets its own copy, so that an agent that moves neither misses the message nor gets it twice.
-        var own = catalog.Agents.Where(agent => tag == "" || agent.Identity.Tags.Contains(tag)).SelectMany(IdsOf);
-        var agents = registry.View.Agents.Where(agent => tag == "" || agent.Tags.Contains(tag)).Select(agent => agent.Id)
-            .Union(own).Where(agent => agent != message.Sender).ToList();
+        var agents = FindReceivers(tag, except: message.Sender);
         message.IsForAll = tag == "";
         SendCopies(message, agents);
         return agents.Count;
@@ -173,6 +171,12 @@ public sealed class MessageClient(
         {
             // There is no reply to record.
         }
+    }
+
+    private List<string> FindReceivers(string tag, string except)
+    {
+        var own = catalog.Agents.Where(agent => tag == "" || agent.Identity.Tags.Contains(tag)).SelectMany(IdsOf);
+        return [.. registry.View.Agents.Where(agent => tag == "" || agent.Tags.Contains(tag)).Select(agent => agent.Id).Union(own).Where(id => id != except)];
     }
 
     private string SuggestAgent(string name) => NearestName.Suggest(name, registry.View.Agents.Select(agent => agent.Name).Distinct().ToList());

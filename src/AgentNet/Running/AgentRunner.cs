@@ -54,12 +54,15 @@ public sealed class AgentRunner(
 
     private ExchangeServices Exchanges => field ??= GetService<ExchangeServices>();
 
+    private MessageReceiver Receiver => field ??= GetService<MessageReceiver>();
+
     private FailureStore Failures => field ??= GetService<FailureStore>();
 
     /// <summary>The version of the program, which each attempt records.</summary>
     internal string Version => options.Version;
 
-    internal bool Offers(RunAttempt run) => catalog.Find(run.AgentId)?.Find(run.Task.Capability) is not null;
+    internal bool Offers(RunAttempt run) =>
+        catalog.Find(run.AgentId) is { } agent && (agent.Find(run.Task.Capability) is not null || DurableMessage.IsForHandler(run.Task));
 
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
@@ -75,12 +78,14 @@ public sealed class AgentRunner(
         metrics.AttemptStarted();
         try
         {
-            var capability = catalog.Find(run.AgentId)?.Find(run.Task.Capability)
+            var capability = DurableMessage.IsForHandler(run.Task) ? null : catalog.Find(run.AgentId)?.Find(run.Task.Capability)
                 ?? throw new PermanentTaskException("unknown-capability", $"{run.AgentId} does not offer '{run.Task.Capability}'.");
-            if (capability.TakesContext) taskHistory = await Histories.OpenAsync(run, capability.BuildHash, time.End);
+            if (capability is { TakesContext: true }) taskHistory = await Histories.OpenAsync(run, capability.BuildHash, time.End);
 
             // An agent that ignores the token goes on, but its attempt ends in time.
-            var output = InvokeAsync(run, capability, history, attempts, taskHistory, time.End);
+            var output = capability is null
+                ? new ValueTask<Payload>(Receiver.ReceiveDurableAsync(run, time.End))
+                : InvokeAsync(run, capability, history, attempts, taskHistory, time.End);
             result.Output = output.IsCompleted ? await output : await output.AsTask().WaitAsync(time.End);
             result.Outcome = TaskState.Completed;
         }

@@ -51,7 +51,7 @@ public sealed class MessageReceiver(
             else if ((agent is not null || worker is not null) && StandardHandlers.Definition.FindHandler(message.Type) is { } standard)
                 reply.Content = await HandleAsync(message, standard);
             else if (!message.IsForAll)
-                reply.Problem = Refuse(message, "unknown-message", $"{message.AgentId} handles no message '{message.Type}'. Give it a method [MessageHandler(\"{message.Type}\")].");
+                reply.Problem = Refuse(message, "unknown-message", DescribeUnknown(message));
         }
         catch (Exception error)
         {
@@ -63,6 +63,24 @@ public sealed class MessageReceiver(
         span.End(reply.Problem is null ? "handled" : "failed", reply.Problem);
         return reply;
     }
+
+    /// <summary>Makes one attempt at a durable message, and returns the result of its handler. The coordinator retries it after an exception.</summary>
+    internal async Task<Payload> ReceiveDurableAsync(RunAttempt run, CancellationToken cancellationToken)
+    {
+        var message = DurableMessage.Read(run.Task);
+        message.AgentId = run.AgentId;
+        if ((catalog.Find(run.AgentId)?.FindHandler(message.Type) ?? StandardHandlers.Definition.FindHandler(message.Type)) is not { } handler)
+            return message.IsForAll ? Payload.FromObject(null) : throw new PermanentTaskException("unknown-message", DescribeUnknown(message));
+
+        var store = payloads.Patient;
+        var context = new MessageContext(message, new AgentMemory(run.AgentId, regions, store), state, messages, cancellationToken) { Request = run.Task };
+        await using var scope = scopes.CreateAsyncScope();
+        var result = await handler.InvokeAsync(scope.ServiceProvider, await store.ReadAsync(message.Content, cancellationToken), context, cancellationToken);
+        return await store.SaveAsync(run.Task.Id, result, cancellationToken: cancellationToken);
+    }
+
+    private static string DescribeUnknown(AgentMessage message) =>
+        $"{message.AgentId} handles no message '{message.Type}'. Give it a method [MessageHandler(\"{message.Type}\")].";
 
     private void Send(AgentReply reply, AgentMessage message)
     {
@@ -88,7 +106,7 @@ public sealed class MessageReceiver(
 
     private async Task<Payload> HandleAsync(AgentMessage message, CapabilityMethod handler)
     {
-        var context = new MessageContext(message, new AgentMemory(message.AgentId, regions, payloads), state, messages);
+        var context = new MessageContext(message, new AgentMemory(message.AgentId, regions, payloads), state, messages, CancellationToken.None);
         await using var scope = scopes.CreateAsyncScope();
         var answer = await handler.InvokeAsync(scope.ServiceProvider, await payloads.ReadAsync(message.Content), context, context.CancellationToken);
         MessageClient.CheckSize(answer.Length);

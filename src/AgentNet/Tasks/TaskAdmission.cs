@@ -2,6 +2,7 @@ using System.Text.Json.Serialization.Metadata;
 using AgentNet.Agents;
 using AgentNet.Definitions;
 using AgentNet.Messages;
+using AgentNet.Messaging;
 using AgentNet.People;
 using AgentNet.Registry;
 using AgentNet.Resources;
@@ -39,6 +40,13 @@ public sealed class TaskAdmission(
             if (Questions.FindViolation(await payloads.ReadAsync(task.Input, cancellationToken), references) is { } wrong)
                 throw new AgentNetException("schema-violation", $"A question must have a text, and can have choices: {wrong}");
             return;
+        }
+
+        if (DurableMessage.Is(task))
+        {
+            Tenant.Current.RefusePerson("send messages to agents");
+            format.Require(Feature.DurableMessages);
+            if (task.Capability == DurableMessage.Capability) return;
         }
 
         var agents = registry.View.VersionsOffering(task.Capability);

@@ -20,6 +20,18 @@ public sealed class MessageCommandTests(TestNode node)
     }
 
     [Fact]
+    public async Task A_durable_message_says_how_to_follow_it()
+    {
+        (await node.RunAsync("send", "tester-1", "ping", "--durable", "--id", "ping-1"))
+            .ShouldBe(new Outcome(0, "Stored for tester-1. Follow it with: agentnet task ping-1\n", ""));
+        await Wait.UntilAsync(() => node.RunAsync("task", "ping-1"), task => task.Output.Contains("pong"));
+
+        (await node.RunAsync("send", "--tag", "greeters", "ping", "--durable", "--id", "ping-2"))
+            .ShouldBe(new Outcome(0, "Stored for 4 agents. Follow it with: agentnet tasks --label .message-id=ping-2\n", ""));
+        await Wait.UntilAsync(() => node.RunAsync("tasks", "--label", ".message-id=ping-2"), tasks => tasks.Output.Split("completed").Length > 4);
+    }
+
+    [Fact]
     public async Task Dead_letters_are_listed_with_the_reason()
     {
         (await node.RunAsync("send", "testor", "greet")).ShouldBe(new Outcome(4, "", "There is no agent 'testor'; did you mean 'tester'? (unknown-agent)\n"));

@@ -47,6 +47,12 @@ public sealed class MessageTests(GatewayNode node)
     [InlineData("""{ "agent": "tester", "type": "add", "kind": "order" }""", "400 invalid-json")]
     [InlineData("""{ "agent": "tester", "type": "add", "replyTo": "nobody" }""", "404 unknown-agent")]
     [InlineData("""{ "agent": "tester", "type": "add", "timeToLiveSeconds": 0 }""", "422 invalid-request")]
+    [InlineData("""{ "agent": "tester", "type": "add", "id": "a" }""", "422 invalid-request")]
+    [InlineData("""{ "agent": "nobody", "type": "add", "durable": true }""", "404 unknown-agent")]
+    [InlineData("""{ "agent": "tester", "type": "add", "durable": true, "id": "a b" }""", "422 invalid-id")]
+    [InlineData("""{ "agent": "tester", "type": "add", "durable": true, "replyTo": "tester" }""", "422 invalid-request")]
+    [InlineData("""{ "agent": "tester", "type": "add", "durable": true, "sender": "a\nb" }""", "422 invalid-request")]
+    [InlineData("""{ "agent": "tester", "type": "add", "durable": true, "timeToLiveSeconds": 1e300 }""", "422 invalid-request")]
     public async Task A_message_that_cannot_be_meant_is_refused(string body, string refusal)
     {
         var request = new HttpRequestMessage(HttpMethod.Post, "/v1/messages") { Content = new StringContent(body, new MediaTypeHeaderValue("application/json")) };

@@ -72,6 +72,7 @@ internal static class NodeProgram
         "chat" => StandInModel.Add(net),
         "shop" => Shop.Add(net),
         "order" => net.AddAgent<OrderAgent>(),
+        "ledger" => net.AddAgent<Ledger>(),
         "press" => net.AddAgent<Press>(),
         "draw" => net.AddAgent<Painter>(),
 

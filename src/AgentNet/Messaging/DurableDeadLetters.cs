@@ -1,0 +1,51 @@
+using AgentNet.Messages;
+
+namespace AgentNet.Messaging;
+
+/// <summary>The dead letters of durable messages. The id of each is that of its task.</summary>
+internal sealed class DurableDeadLetters(FailedMessageStore store, DurableSender sender)
+{
+    public async Task<List<DeadLetter>> GetAsync(CancellationToken cancellationToken) => (await store.ReadNewestAsync(cancellationToken)).ConvertAll(ToLetter);
+
+    /// <summary>Returns null if no durable message has this id.</summary>
+    public async Task<AgentReply?> TryResendAsync(string id, CancellationToken cancellationToken) =>
+        await store.FindAsync(id, cancellationToken) is { } failed ? await ResendAsync(failed.Request, cancellationToken) : null;
+
+    /// <summary>Sends them in their first order, and so stops at the first refusal. Those that fail again meanwhile are left.</summary>
+    public async Task<List<AgentReply>> ResendAllAsync(CancellationToken cancellationToken)
+    {
+        List<AgentReply> replies = [];
+        var last = (await store.ReadNewestAsync(cancellationToken)).FirstOrDefault()?.Number ?? 0;
+        for (var after = 0L; await store.ReadOldestAsync(after, last, cancellationToken) is { Count: > 0 } page; after = page[^1].Number)
+            foreach (var failed in page) replies.Add(await ResendAsync(failed.Request, cancellationToken));
+        return replies;
+    }
+
+    public async Task<bool> TryDeleteAsync(string id, CancellationToken cancellationToken)
+    {
+        if (await store.FindAsync(id, cancellationToken) is null) return false;
+
+        await store.DismissAsync(id, cancellationToken);
+        return true;
+    }
+
+    public Task<int> DeleteAllAsync(CancellationToken cancellationToken) => store.DismissAllAsync(cancellationToken);
+
+    private static DeadLetter ToLetter(TaskInfo task) => new()
+    {
+        Id = task.Request.Id,
+        At = task.EndedAt,
+        IsStored = true,
+        Message = DurableMessage.Read(task.Request),
+        Reason = task.Problem?.Code == "deadline-passed"
+            ? new Problem("message-expired", "The message was not handled within its time to live. Send it again when its receiver takes work.")
+            : task.Problem,
+    };
+
+    private async Task<AgentReply> ResendAsync(TaskRequest failed, CancellationToken cancellationToken)
+    {
+        var taskId = await sender.ResendAsync(failed, cancellationToken);
+        await store.DismissAsync(failed.Id, cancellationToken);
+        return new AgentReply { MessageId = DurableMessage.Read(failed).Id, AgentId = failed.Agent, Content = Payload.FromObject(new { taskId }) };
+    }
+}

@@ -1,0 +1,87 @@
+using System.Text;
+using AgentNet.Agents;
+using AgentNet.Messages;
+using AgentNet.Registry;
+using AgentNet.Tasks;
+using AgentNet.Tenants;
+
+namespace AgentNet.Messaging;
+
+/// <summary>Checks durable messages, and submits them as tasks.</summary>
+internal sealed class DurableSender(TaskClient tasks, AgentRegistry registry, AgentCatalog catalog, TimeProvider clock)
+{
+    private const int MaxFieldLength = 800;
+
+    // With the largest inline content, so many copies still fit into one submission.
+    private const int BatchSize = 100;
+
+    private static readonly TimeSpan DefaultTimeToLive = TimeSpan.FromDays(7);
+    private static readonly TimeSpan MaxTimeToLive = TimeSpan.FromDays(365);
+
+    public static long GetExpiry(double? timeToLiveSeconds, TimeProvider clock) =>
+        (timeToLiveSeconds ?? DefaultTimeToLive.TotalSeconds) is > 0 and var seconds && seconds <= MaxTimeToLive.TotalSeconds
+            ? clock.GetUtcNow().AddSeconds(seconds).ToUnixTimeMilliseconds()
+            : throw new AgentNetException("invalid-request", $"The time to live is {timeToLiveSeconds} s. Use more than 0 and up to {MaxTimeToLive.Days} days.");
+
+    /// <param name="limit">Applies the permissions of the sender to the task.</param>
+    public async Task SendAsync(AgentMessage message, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)
+    {
+        Check(message);
+        var task = CreateTask(message, message.AgentId) ?? throw new AgentNetException(
+            "unknown-message", $"{message.AgentId} is a worker without the capability '{message.Type}'. Send it one of its capabilities.");
+        await SubmitAsync([task], limit, cancellationToken);
+    }
+
+    /// <summary>Returns the receivers that get a copy: all but the workers that lack the capability.</summary>
+    public async Task<List<string>> SendCopiesAsync(
+        AgentMessage message, IEnumerable<string> receivers, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)
+    {
+        Check(message);
+        var copies = receivers.Select(receiver => CreateTask(message, receiver)).OfType<TaskRequest>().ToList();
+        foreach (var copy in copies) copy.Id = TaskIds.OfCall(message.Id, TaskIds.Hash(Encoding.UTF8.GetBytes(copy.Agent)), 1);
+        await SubmitAsync(copies, limit, cancellationToken);
+        return copies.ConvertAll(copy => copy.Agent);
+    }
+
+    /// <summary>Submits a message again that has failed or expired, and returns the id of its new task. A repeated call finds the same task.</summary>
+    public async Task<string> ResendAsync(TaskRequest failed, CancellationToken cancellationToken)
+    {
+        using var tenant = Tenant.UseFor(failed);
+        var again = new TaskRequest(failed) { Id = TaskIds.OfCall(failed.Id, "again", 1), Deadline = GetExpiry(null, clock) };
+        await tasks.SubmitAsync(again, cancellationToken);
+        return again.Id;
+    }
+
+    private static void Check(AgentMessage message)
+    {
+        if (!TaskRequestRules.IsValidId(message.Id))
+            throw new AgentNetException("invalid-id", $"The id of a message has 1 to {TaskRequestRules.MaxIdLength} letters, digits, '.', '_' and '-'.");
+        if (message.Type == "")
+            throw new AgentNetException("invalid-request", "The message has no type. Name one that the agent handles, or one of its capabilities.");
+        if (message.ReplyTo != "")
+            throw new AgentNetException("invalid-request", "A durable message has no reply. Leave out replyTo, and send a durable message from the handler.");
+        if (Array.Exists([message.Type, message.Sender, message.CorrelationId], text => text.Length > MaxFieldLength || text.Any(char.IsControl)))
+        {
+            throw new AgentNetException(
+                "invalid-request", $"The type, sender or correlation id is too long or has control characters. Use up to {MaxFieldLength} visible ones.");
+        }
+    }
+
+    private async Task SubmitAsync(List<TaskRequest> requests, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)
+    {
+        if (limit is not null)
+            foreach (var request in requests) await limit(request);
+        foreach (var batch in requests.Chunk(BatchSize)) await tasks.SubmitAsync(batch, cancellationToken);
+    }
+
+    /// <summary>Returns null for a worker that cannot take the message, since workers have no handlers.</summary>
+    private TaskRequest? CreateTask(AgentMessage message, string receiver)
+    {
+        var agent = registry.View.Find(receiver) ?? registry.View.FindPool(AgentId.IsConversation(receiver) ? AgentId.PoolOf(receiver) : receiver);
+
+        // Agents of this program may not be in the registry yet.
+        var isCapability = agent?.Capabilities.Contains(message.Type)
+            ?? (catalog.Agents.FirstOrDefault(own => own.Name == receiver) ?? catalog.Find(receiver))?.Find(message.Type) is not null;
+        return agent is { IsWorker: true } && !isCapability ? null : DurableMessage.ToTask(message, receiver, isCapability);
+    }
+}

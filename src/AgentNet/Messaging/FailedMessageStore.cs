@@ -1,0 +1,46 @@
+using AgentNet.Messages;
+using AgentNet.Storage;
+using AgentNet.Tasks;
+using LinqToDB.Data;
+
+namespace AgentNet.Messaging;
+
+/// <summary>
+/// Finds the tasks of durable messages that have failed or expired. Such a task is its own dead letter, so no crash can lose one between two writes.
+/// A payload of the task says that it was dismissed.
+/// </summary>
+internal sealed class FailedMessageStore(Database database)
+{
+    private const int PageSize = 1000;
+    private const string Dismissed = "dead letter dismissed";
+
+    // The first line repeats the condition of the index. States 5 and 6 are Failed and TimedOut.
+    private static readonly SqlPart Listed = new(
+        $"""
+        capability = '{DurableMessage.Capability}' AND state > 4 AND state < 7
+        AND NOT EXISTS (SELECT 1 FROM payloads WHERE owner = tasks.id AND hash = '{Dismissed}')
+        """);
+
+    private static readonly byte[] Mark = [1];
+
+    public Task<List<TaskInfo>> ReadNewestAsync(CancellationToken cancellationToken) =>
+        ReadAsync(db => db.ReadListAsync<TaskRow>($"SELECT info FROM tasks WHERE {Listed} ORDER BY number DESC LIMIT {PageSize}", cancellationToken));
+
+    /// <summary>Returns the first page of those in a range of task numbers.</summary>
+    public Task<List<TaskInfo>> ReadOldestAsync(long after, long last, CancellationToken cancellationToken) => ReadAsync(db => db.ReadListAsync<TaskRow>(
+        $"SELECT info FROM tasks WHERE {Listed} AND number > {after} AND number <= {last} ORDER BY number LIMIT {PageSize}", cancellationToken));
+
+    public async Task<TaskInfo?> FindAsync(string id, CancellationToken cancellationToken) => TaskRequestRules.IsValidId(id)
+        ? (await ReadAsync(db => db.ReadListAsync<TaskRow>($"SELECT info FROM tasks WHERE id = {id} AND {Listed}", cancellationToken))).FirstOrDefault()
+        : null;
+
+    public Task DismissAsync(string id, CancellationToken cancellationToken) => database.WriteAsync(
+        [$"INSERT INTO payloads(owner, hash, content) SELECT id, {Dismissed}, {Mark} FROM tasks WHERE id = {id} ON CONFLICT DO NOTHING"], cancellationToken);
+
+    /// <summary>Returns how many there were.</summary>
+    public Task<int> DismissAllAsync(CancellationToken cancellationToken) => database.WriteAsync(
+        [$"INSERT INTO payloads(owner, hash, content) SELECT id, {Dismissed}, {Mark} FROM tasks WHERE {Listed} ON CONFLICT DO NOTHING"], cancellationToken);
+
+    private async Task<List<TaskInfo>> ReadAsync(Func<DataConnection, Task<List<TaskRow>>> query) =>
+        (await database.ReadAsync(query)).ConvertAll(row => TaskInfo.Parser.ParseFrom(row.Info));
+}
