@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks [-- --postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- network CONNECTION|replicated
 //   dotnet run -c Release --project tests/Benchmarks -- cost
-//   dotnet run -c Release --project tests/Benchmarks -- durable [--postgres CONNECTION]
+//   dotnet run -c Release --project tests/Benchmarks -- durable|rounds [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- streams ANSWERS TOKENS_PER_SECOND
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
 //   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER
@@ -37,6 +37,8 @@ return args switch
     ["idle", var program] => await InFolderAsync(folder => NodeProcesses.MeasureIdleAsync(folder, program)),
     ["durable"] => await InFolderAsync(folder => DurableWork.MeasureAsync(folder, postgres: null)),
     ["durable", "--postgres", var connection] => await InFolderAsync(folder => DurableWork.MeasureAsync(folder, connection)),
+    ["rounds"] => await InFolderAsync(folder => DurableWork.MeasureRoundsAsync(folder, postgres: null)),
+    ["rounds", "--postgres", var connection] => await InFolderAsync(folder => DurableWork.MeasureRoundsAsync(folder, connection)),
     ["cost"] => await MeasureCostAsync(),
     ["network", var connection] => await InFolderAsync(folder => MeasureNetworkAsync(folder, connection)),
     ["--postgres", var connection] => await MeasureAsync(connection),
@@ -182,6 +184,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER");
     return 2;
 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using AgentNet.Messages;
 using AgentNet.Storage;
-using LinqToDB.Mapping;
 
 namespace AgentNet.History;
 
@@ -14,21 +13,13 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
     private const string RowPrefix = "history ";
 
     private readonly PayloadStore _payloads = payloads.Patient;
-
-    // The other stores let all writes of a moment share a transaction themselves.
-    private readonly PayloadGroupWriter? _groups = database.IsPostgres ? new(database) : null;
+    private readonly Batcher<string, IEnumerable<NamedRow>> _reads = new(taskIds => ReadRowsAsync(database, taskIds));
+    private readonly PayloadGroupWriter _groups = new(database);
 
     /// <summary>Reads the history and the named values of a task with one query. Large values are left in the store until they are needed.</summary>
     public async Task<StoredHistory> ReadAsync(string taskId, CancellationToken cancellationToken)
     {
-        // Inputs and results are named by their hashes, which have no space.
-        var found = await database.ReadAsync(db => db.ReadListAsync<NamedRow>(
-            $"""
-            SELECT hash, CASE WHEN length(content) <= {PayloadStore.MaxInlineSize} OR hash LIKE 'history %' THEN content END AS content
-            FROM payloads WHERE owner = {taskId} AND hash LIKE '% %'
-            """,
-            cancellationToken));
-
+        var found = await _reads.SendAsync(taskId, cancellationToken);
         var (rows, values) = (new SortedList<int, HistoryRow>(), new Dictionary<string, byte[]?>());
         foreach (var row in found)
         {
@@ -48,8 +39,8 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
     {
         var (name, content) = ($"{RowPrefix}{number:d10}", row.ToByteArray());
         var beginsRound = row.Entries.Any(entry => entry.Round is not null);
-        if (_groups is not null && !beginsRound
-            && await _groups.TryAddAsync([.. values.Prepend(new NamedValue(name, content, MustBeNew: true)).Select(ToRow)], cancellationToken)) return true;
+        if (!beginsRound && await _groups.TryAddAsync([.. values.Prepend(new NamedValue(name, content, MustBeNew: true)).Select(ToRow)], cancellationToken))
+            return true;
 
         List<Statement> statements = [_payloads.NoteWrite(taskId), Statement.MustChange(_payloads.Insert(taskId, name, content))];
         var owner = taskId;
@@ -79,9 +70,18 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
             isStored = await AppendAsync(taskId, (await ReadAsync(taskId, cancellationToken)).NextRow, row, [], cancellationToken);
     }
 
-    private sealed class NamedRow
+    private static async Task<IEnumerable<NamedRow>[]> ReadRowsAsync(Database database, List<string> taskIds)
     {
-        [Column("hash")] public string Name { get; init; } = "";
-        [Column("content")] public byte[]? Content { get; init; }
+        // Inputs and results are named by their hashes, which have no space.
+        var rows = await database.ReadRowsAsync(
+            $"""
+            SELECT owner, hash, CASE WHEN length(content) <= {PayloadStore.MaxInlineSize} OR hash LIKE 'history %' THEN content END
+            FROM payloads WHERE owner IN ({taskIds}) AND hash LIKE '% %'
+            """,
+            row => new NamedRow(row.GetString(0), row.GetString(1), row.GetValue(2) as byte[]));
+        var byTask = rows.ToLookup(row => row.TaskId);
+        return [.. taskIds.Select(taskId => byTask[taskId])];
     }
+
+    private sealed record NamedRow(string TaskId, string Name, byte[]? Content);
 }

@@ -77,9 +77,19 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
             throw new AgentNetException("unknown-signal", $"No signal '{id}' is kept. A task may have taken it. `agentnet signals` lists the others.");
     }
 
-    /// <summary>Returns when the signal was sent that a task would get now, or null if there is none.</summary>
-    internal async Task<DateTimeOffset?> PeekAsync(string topic, string taskId, DateTimeOffset since, CancellationToken cancellationToken) =>
-        await store.PeekAsync(Tenant.Current.Enter(topic), taskId, since, cancellationToken) is { } row ? TimeOf(row.SentAt) : null;
+    /// <summary>Returns the signal that a task would get now, or null if there is none.</summary>
+    internal Task<OfferedSignal?> PeekAsync(string topic, string taskId, DateTimeOffset since, CancellationToken cancellationToken) =>
+        store.FindAsync(Tenant.Current.Enter(topic), taskId, since, cancellationToken);
+
+    /// <summary>Takes a signal that <see cref="PeekAsync"/> has found. Returns null if another task or attempt was faster.</summary>
+    internal async Task<JsonElement?> TryTakeAsync(OfferedSignal offer, string topic, string taskId, string step, CancellationToken cancellationToken)
+    {
+        if (await store.FindContentAsync(offer, cancellationToken) is not { } content) return null;
+
+        var signal = new Signal(Tenant.Current.Leave(offer.Id), topic, offer.SentAt, JsonElement.Parse(content));
+        var taken = JsonSerializer.SerializeToUtf8Bytes(signal, AgentJson.Options);
+        return await store.TryTakeAsync(offer, taskId, step, taken, cancellationToken) ? JsonElement.Parse(taken) : null;
+    }
 
     /// <summary>Returns the signal that a task gets in one of its waits, or JSON's null after the time of the wait. Returns null as long as neither is known.</summary>
     /// <param name="topics">The signals that it waits for, of which it gets one.</param>
@@ -89,10 +99,9 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         while (true)
         {
             if (await store.FindOutcomeAsync(taskId, step, cancellationToken) is { } known) return JsonElement.Parse(known);
-            if (await FindFirstAsync(topics, taskId, since, cancellationToken) is var (row, taken))
+            if (await FindFirstAsync(topics, taskId, since, cancellationToken) is var (offer, topic))
             {
-                // Another attempt or task may be faster.
-                if (await store.TryTakeAsync(row, taskId, step, taken, cancellationToken)) return JsonElement.Parse(taken);
+                if (await TryTakeAsync(offer, topic, taskId, step, cancellationToken) is { } taken) return taken;
                 continue;
             }
 
@@ -149,20 +158,13 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         return new SentSignal(id, wakes, stored.ForAll > 0 || wakes == 0 ? TimeOf(stored.KeptUntil) : null, existing, started.Count == 0 ? null : started);
     }
 
-    /// <summary>Returns the first of these signals that there is, and the JSON that the task gets for it.</summary>
-    private async Task<(SignalRow Row, byte[] Taken)?> FindFirstAsync(
+    /// <summary>Returns the first of these signals that there is.</summary>
+    private async Task<(OfferedSignal Offer, string Topic)?> FindFirstAsync(
         IReadOnlyList<string> topics, string taskId, DateTimeOffset since, CancellationToken cancellationToken)
     {
-        var tenant = Tenant.Current;
+        // A worker finds a signal under the key that it has named.
         foreach (var topic in topics)
-        {
-            // A worker finds a signal under the key that it has named.
-            var stored = tenant.Enter(SignalRules.ToStorable(topic));
-            if (await store.FindAsync(stored, taskId, since, cancellationToken) is not ({ } row, { } content)) continue;
-
-            var signal = new Signal(tenant.Leave(row.Id), topic, TimeOf(row.SentAt), JsonElement.Parse(content));
-            return (row, JsonSerializer.SerializeToUtf8Bytes(signal, AgentJson.Options));
-        }
+            if (await PeekAsync(SignalRules.ToStorable(topic), taskId, since, cancellationToken) is { } offer) return (offer, topic);
 
         return null;
     }

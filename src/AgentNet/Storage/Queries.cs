@@ -28,6 +28,14 @@ internal static class Queries
     public static List<T> ReadList<T>(this DataConnection db, Func<DbDataReader, T> read, [InterpolatedStringHandlerArgument(nameof(db))] Statement query) =>
         [.. db.Query(read, query.Sql, ParametersOf(query))];
 
+    /// <summary>Returns all rows of a query whose text differs each time, such as one with a list of ids.</summary>
+    public static Task<List<T>> ReadRowsAsync<T>(this DataConnection db, Statement query, Func<DbDataReader, T> read) =>
+        db.QueryToListAsync(read, query.Sql, ParametersOf(query));
+
+    /// <summary>Does the same on a connection of its own.</summary>
+    public static Task<List<T>> ReadRowsAsync<T>(this Database database, Statement query, Func<DbDataReader, T> read) =>
+        database.ReadAsync(db => db.ReadRowsAsync(query, read));
+
     /// <summary>Runs a statement that creates or restores a store. Other writes use <see cref="Database.WriteAsync"/>, which replicates them.</summary>
     public static void Run(this DataConnection db, [InterpolatedStringHandlerArgument(nameof(db))] Statement statement) =>
         db.Execute(statement.Sql, ParametersOf(statement));

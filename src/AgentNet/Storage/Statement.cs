@@ -73,6 +73,13 @@ internal sealed class Statement(int literalLength, int valueCount)
     /// <summary>Adds rows: <c>INSERT INTO state(id, content) VALUES {rows}</c>. Nothing can follow them.</summary>
     public void AppendFormatted(IEnumerable<object[]> rows) => Rows = [.. rows];
 
+    public void AppendFormatted(SqlRows rows) => AddAll(rows.Values, row =>
+    {
+        _sql.Append('(');
+        AddAll(row, Add);
+        _sql.Append(')');
+    });
+
     private static string NameOf(int parameter) => $"p{parameter}";
 
     private void Add(object value)

@@ -11,10 +11,14 @@ public sealed partial class TaskStore
     /// <summary>Finds the sleeping tasks that the coordinator needs.</summary>
     internal Task<Sleepers> FindSleepersAsync(SleeperQuery query) => database.ReadAsync(async db =>
     {
+        // These run after each signal. As expressions, they would take several times as long.
+        var signalled = await SignalTables.FindWakingAsync(db, query.MaxDue);
+        var due = await db.ReadListAsync<byte[]>(
+            $"SELECT info FROM tasks WHERE wake_at <> 0 AND wake_at <= {query.DueAt} ORDER BY wake_at LIMIT {query.MaxDue}", CancellationToken.None);
+        if (signalled.Count > 0)
+            due.AddRange(await db.ReadRowsAsync($"SELECT info FROM tasks WHERE number IN ({signalled}) AND wake_at <> 0", row => (byte[])row[0]));
+
         var asleep = db.GetTable<TaskRow>().Where(row => row.WakeAt != 0);
-        var signalled = await SignalTables.FindWaking(db).Take(query.MaxDue).ToListAsync();
-        var due = await asleep.Where(row => row.WakeAt <= query.DueAt).OrderBy(row => row.WakeAt).Take(query.MaxDue).Select(row => row.Info).ToListAsync();
-        if (signalled.Count > 0) due.AddRange(await asleep.Where(row => row.Number.In(signalled)).Select(row => row.Info).ToListAsync());
         var named = query.Ids.Count == 0 ? [] : await asleep.Where(row => row.Id.In(query.Ids)).Select(row => row.Info).ToListAsync();
         if (query.BatchIds.Count > 0)
             named.AddRange(await asleep.Where(row => row.BatchId.In(query.BatchIds) && row.BatchId != "").Take(SleeperQuery.MaxOfBatches).Select(row => row.Info).ToListAsync());

@@ -10,7 +10,6 @@ using AgentNet.Tenants;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;
-using Microsoft.Data.Sqlite;
 
 namespace AgentNet.Storage;
 
@@ -58,7 +57,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         {
             return await WriteAsync(rows, afterTurn, turn, [.. before, .. parts.Select(Insert), .. after]);
         }
-        catch (DbException refusal) when (IsRefusal(refusal))
+        catch (DbException refusal) when (refusal.IsRefusal())
         {
             // An invalid row must not keep the others out. The turn changes last: if the node dies before, the next coordinator stores all again.
             await WriteAsync([], afterTurn, afterTurn, before);
@@ -141,18 +140,11 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
             await WriteAsync(rows, turn, turn, [$"DELETE FROM tasks WHERE id IN ({rows.Select(row => row.Id)})", Insert(rows)]);
             return null;
         }
-        catch (DbException refusal) when (IsRefusal(refusal))
+        catch (DbException refusal) when (refusal.IsRefusal())
         {
             return refusal.Message;
         }
     }
-
-    /// <summary>Whether the database rejected the content of a row, so that trying again would not help.</summary>
-    private static bool IsRefusal(DbException error) => error is SqliteException sqlite
-        ? sqlite.SqliteErrorCode is SQLitePCL.raw.SQLITE_TOOBIG or SQLitePCL.raw.SQLITE_CONSTRAINT or SQLitePCL.raw.SQLITE_MISMATCH
-
-        // Classes of PostgreSQL: data exceptions, violated constraints, exceeded limits.
-        : error.SqlState?[..2] is "22" or "23" or "54";
 
     public async Task<TaskInfo?> FindAsync(string id, CancellationToken cancellationToken = default)
     {

@@ -60,9 +60,9 @@ public sealed class HistoryStoreTests : IDisposable
 
     // The tests above would also pass if every group failed.
     [Fact]
-    public async Task PostgreSQL_accepts_the_statement_of_a_group() =>
+    public async Task The_database_accepts_the_statements_of_a_group() =>
         (await new PayloadGroupWriter(_database).TryAddAsync([new("a", "one", [1], MustBeNew: true), new("a", "two", [], MustBeNew: false)], default))
-            .ShouldBe(_database.IsPostgres);
+            .ShouldBeTrue();
 
     private Task<bool> AppendAsync(string taskId, byte attempt, params NamedValue[] more) =>
         _store.AppendAsync(taskId, 0, new HistoryRow { Writer = attempt + 1UL }, [new NamedValue("step a", [attempt], MustBeNew: true), .. more], default);

@@ -4,7 +4,6 @@ using AgentNet.Signals;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tests.Storage;
-using LinqToDB.Async;
 using LinqToDB.Data;
 using LinqToDB.Mapping;
 
@@ -57,14 +56,14 @@ public sealed class SignalStoreTests : IDisposable
     {
         await SendAsync("a");
         await SendAsync("b");
-        var (first, content) = (await _signals.FindAsync("payment/17", "t1", Now, default))!.Value;
-        (first.Id, Encoding.UTF8.GetString(content)).ShouldBe(("a", "\"a\""));
+        var first = (await _signals.FindAsync("payment/17", "t1", Now, default))!;
+        (first.Id, Encoding.UTF8.GetString((await _signals.FindContentAsync(first, default))!)).ShouldBe(("a", "\"a\""));
 
         (await TakeAsync(first, "t1", "wait 1")).ShouldBeTrue();
         (await TakeAsync(first, "t2", "wait 1")).ShouldBeFalse();
 
         // Another attempt of the first task looks for a signal too, and finds the next one.
-        var (second, _) = (await _signals.FindAsync("payment/17", "t1", Now, default))!.Value;
+        var second = (await _signals.FindAsync("payment/17", "t1", Now, default))!;
         second.Id.ShouldBe("b");
         (await TakeAsync(second, "t1", "wait 1")).ShouldBeFalse();
         (await TakeAsync(second, "t2", "wait 1")).ShouldBeTrue();
@@ -78,7 +77,7 @@ public sealed class SignalStoreTests : IDisposable
 
         foreach (var task in new[] { "t1", "t2" })
         {
-            var (news, _) = (await _signals.FindAsync("payment/17", task, Now, default))!.Value;
+            var news = (await _signals.FindAsync("payment/17", task, Now, default))!;
             (await TakeAsync(news, task, "wait 1")).ShouldBeTrue();
             (await _signals.FindAsync("payment/17", task, Now, default)).ShouldBeNull();
         }
@@ -126,6 +125,71 @@ public sealed class SignalStoreTests : IDisposable
         (await FindWakingAsync()).ShouldBe([2]);
     }
 
+    [Fact]
+    public async Task Signals_that_are_sent_together_wake_one_task_each()
+    {
+        await SleepAsync([.. Enumerable.Range(1, 30)]);
+
+        var sent = await Task.WhenAll(Enumerable.Range(0, 40).Select(number => SendAsync($"s{number}", number % 2 == 0 ? "payment/17" : $"it's/{number}")));
+
+        sent.Select(signal => signal.Wakes).ShouldBe(Enumerable.Range(0, 40).Select(number => number % 2 == 0 ? 1L : 0));
+        (await FindWakingAsync()).ShouldBe(Enumerable.Range(1, 20).Select(number => (long)number));
+    }
+
+    [Fact]
+    public async Task Repeated_signals_do_not_disturb_those_that_are_sent_with_them()
+    {
+        await SendAsync("s0");
+
+        var sent = await Task.WhenAll(Enumerable.Range(0, 40).Select(number => _signals.AddAsync(NewSignal($"s{number / 2}"), "1"u8.ToArray(), default)));
+
+        sent.Where(one => one.IsNew).Select(one => one.Signal.Id).ShouldBe(Enumerable.Range(1, 19).Select(number => $"s{number}"));
+        (await _signals.CountAsync("", [], Now, default)).ShouldBe(20);
+    }
+
+    [Fact]
+    public async Task Tasks_on_two_nodes_that_compete_for_signals_get_one_each()
+    {
+        SignalStore[] nodes = [_signals, new(_database, new PayloadStore(_database))];
+        var sent = await Task.WhenAll(Enumerable.Range(0, 30).Select(number => SendAsync($"s{number}", $"payment/{number % 5}")));
+
+        var taken = await Task.WhenAll(Enumerable.Range(0, 30).Select(async number =>
+        {
+            var (node, task) = (nodes[number % 2], $"t{number}");
+            while (await node.FindAsync($"payment/{number % 5}", task, Now, default) is { } offer)
+                if (await node.TryTakeAsync(offer, task, "wait 1", Encoding.UTF8.GetBytes(offer.Id), default)) break;
+
+            var id = Encoding.UTF8.GetString((await node.FindOutcomeAsync(task, "wait 1", default)).ShouldNotBeNull());
+            (await node.FindSentAsync(id, default))!.TakenBy.ShouldBe(task);
+            return id;
+        }));
+
+        taken.ShouldBe(sent.Select(signal => signal.Id), ignoreOrder: true);
+    }
+
+    [Fact]
+    public async Task A_task_does_not_get_a_deleted_signal_whose_id_was_used_again()
+    {
+        await SendAsync("a");
+        var deleted = (await _signals.FindAsync("payment/17", "t1", Now, default))!;
+        await _signals.DeleteAsync("a", default);
+        await _signals.AddAsync(NewSignal("a", "payment/18") with { SentAt = Now.ToUnixTimeMilliseconds() + 1 }, "1"u8.ToArray(), default);
+
+        (await TakeAsync(deleted, "t1", "wait 1")).ShouldBeFalse();
+    }
+
+    [Fact]
+    public async Task Large_content_is_read_only_when_it_is_needed()
+    {
+        var content = Encoding.UTF8.GetBytes(new string('1', 20_000));
+        await _signals.AddAsync(NewSignal("a"), content, default);
+
+        var offer = (await _signals.FindAsync("payment/17", "t1", Now, default))!;
+
+        offer.Stored.ShouldBeNull();
+        (await _signals.FindContentAsync(offer, default)).ShouldBe(content);
+    }
+
     /// <summary>The coordinator looks twice a second, and many tasks may wait.</summary>
     [Fact]
     [NotUnder(Profile.Postgres, "It reads SQLite's plan of a query.")]
@@ -133,7 +197,7 @@ public sealed class SignalStoreTests : IDisposable
     {
         var plan = await _database.ReadAsync(async db =>
         {
-            await SignalTables.FindWaking(db).Take(1000).ToListAsync();
+            await SignalTables.FindWakingAsync(db, 1000);
             return await db.QueryToListAsync<PlanStep>("EXPLAIN QUERY PLAN " + db.LastQuery);
         });
 
@@ -148,7 +212,7 @@ public sealed class SignalStoreTests : IDisposable
         Id = id, Topic = topic, ForAll = forAll ? 1 : 0, SentAt = Now.ToUnixTimeMilliseconds(), KeptUntil = (Now + Day).ToUnixTimeMilliseconds(),
     };
 
-    private Task<bool> TakeAsync(SignalRow signal, string taskId, string step) => _signals.TryTakeAsync(signal, taskId, step, "1"u8.ToArray(), default);
+    private Task<bool> TakeAsync(OfferedSignal signal, string taskId, string step) => _signals.TryTakeAsync(signal, taskId, step, "1"u8.ToArray(), default);
 
     private Task SleepAsync(params int[] numbers) => _database.WriteAsync([.. _tables.AddWaits([.. numbers.Select(number => new TaskInfo
     {
@@ -157,7 +221,7 @@ public sealed class SignalStoreTests : IDisposable
 
     private Task WakeAsync(params long[] numbers) => _database.WriteAsync([.. _tables.RemoveWaits(numbers)]);
 
-    private Task<List<long>> FindWakingAsync() => _database.ReadAsync(db => SignalTables.FindWaking(db).OrderBy(number => number).ToListAsync());
+    private async Task<List<long>> FindWakingAsync() => [.. (await _database.ReadAsync(db => SignalTables.FindWakingAsync(db, 1000))).Order()];
 
     private sealed class PlanStep
     {

@@ -11,6 +11,7 @@ internal sealed class SignalWait : WaitOperation
 
     private readonly TimeSpan _time;
     private readonly Func<Signal?, object?> _read;
+    private OfferedSignal? _offer;
 
     /// <param name="read">Converts the signal, or null after the time, to what the code gets.</param>
     public SignalWait(string topic, TimeSpan atMost, DateTimeOffset now, Func<Signal?, object?> read)
@@ -31,7 +32,7 @@ internal sealed class SignalWait : WaitOperation
     public bool HasLookedBeforeSleep { get; set; }
 
     /// <summary>Whether the last look has found a signal that this wait can take.</summary>
-    public bool HasOffer { get; private set; }
+    public bool HasOffer => _offer is not null;
 
     /// <summary>Whether an operation that was begun together with it has ended first. The code may no longer want its signal then.</summary>
     public bool MayHaveLost { get; set; }
@@ -49,10 +50,11 @@ internal sealed class SignalWait : WaitOperation
     public async Task LookAsync(long now)
     {
         var (token, taken) = (History.CancellationToken, await History.FindValueAsync(Slot));
-        var sentAt = taken is not null
-            ? JsonSerializer.Deserialize<Signal>(taken, AgentJson.Options)?.SentAt
-            : await Retry.WhileUnavailableAsync(() => Services.Signals.PeekAsync(Topic, History.TaskId, End - _time, token), token);
-        HasOffer = taken is null && sentAt is not null && !(MayHaveLost && sentAt > End);
+        var offer = taken is null
+            ? await Retry.WhileUnavailableAsync(() => Services.Signals.PeekAsync(Topic, History.TaskId, End - _time, token), token)
+            : null;
+        var sentAt = taken is null ? offer?.SentAt : JsonSerializer.Deserialize<Signal>(taken, AgentJson.Options)?.SentAt;
+        _offer = MayHaveLost && sentAt > End ? null : offer;
         ReadyAt = HasOffer || taken is not null ? Math.Min(now, Math.Min(sentAt?.ToUnixTimeMilliseconds() ?? Until, Until)) : Until;
         LookedAt = now;
     }
@@ -60,9 +62,7 @@ internal sealed class SignalWait : WaitOperation
     public override async Task<Outcome?> TakeAsync()
     {
         var (token, wasTaken) = (History.CancellationToken, History.HasValue(Slot));
-        string[] topics = HasOffer ? [Topic] : [];
-        var taken = await Retry.WhileUnavailableAsync(
-            () => Services.Signals.TakeAsync(topics, History.TaskId, History.NameOf(Slot), End - _time, End, token), token);
+        var taken = await Retry.WhileUnavailableAsync(() => TakeSignalAsync(History.NameOf(Slot), token), token);
         return taken is { } signal ? Read(() => _read(signal.Deserialize<Signal>(AgentJson.Options)), wasTaken && Record!.FailedAfter is null, What) : null;
     }
 
@@ -70,5 +70,11 @@ internal sealed class SignalWait : WaitOperation
     {
         var content = await History.ReadValueAsync(Slot);
         return Read(() => _read(JsonSerializer.Deserialize<Signal>(content, AgentJson.Options)), wasRead: true, What);
+    }
+
+    private async Task<JsonElement?> TakeSignalAsync(string step, CancellationToken cancellationToken)
+    {
+        if (_offer is not null && await Services.Signals.TryTakeAsync(_offer, Topic, History.TaskId, step, cancellationToken) is { } taken) return taken;
+        return await Services.Signals.TakeAsync(HasOffer ? [Topic] : [], History.TaskId, step, End - _time, End, cancellationToken);
     }
 }

@@ -4,7 +4,7 @@ namespace AgentNet.Tasks;
 
 /// <summary>A signal. Its content is a payload.</summary>
 [Table("signals")]
-internal sealed class SignalRow
+internal sealed record SignalRow
 {
     [PrimaryKey, Column("id")] public string Id { get; init; } = "";
     [Column("tenant")] public string Tenant { get; init; } = "";

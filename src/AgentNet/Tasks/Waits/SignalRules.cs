@@ -42,6 +42,8 @@ internal static class SignalRules
     /// </summary>
     public static string ToStorable(string topic)
     {
+        if (topic.Length <= MaxKeyLength && !topic.AsSpan().ContainsAnyExceptInRange(' ', '~')) return topic;
+
         var start = topic.IndexOf('/') + 1;
         var key = topic[start..];
         var readable = key.EnumerateRunes().Take(MaxKeyLength).Select(letter => Rune.IsControl(letter) ? new Rune(' ') : letter).ToList();

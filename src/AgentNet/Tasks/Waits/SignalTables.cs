@@ -1,7 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tenants;
-using LinqToDB;
 using LinqToDB.Data;
 
 namespace AgentNet.Tasks;
@@ -19,8 +18,8 @@ internal sealed class SignalTables(Database database)
     private Statement[] LockWaits => database.IsPostgres ? [$"SELECT pg_advisory_xact_lock({database.LockKey(2)})"] : [];
 
     /// <summary>Returns the numbers of sleeping tasks for which there is a signal. A task that waits for several signals can be in the list more than once.</summary>
-    public static IQueryable<long> FindWaking(DataConnection db) =>
-        db.GetTable<SignalWaitRow>().Where(wait => wait.Signal != "").Select(wait => wait.TaskNumber);
+    public static Task<List<long>> FindWakingAsync(DataConnection db, int limit) =>
+        db.ReadRowsAsync($"SELECT task_number FROM signal_waits WHERE signal <> '' LIMIT {limit}", row => row.GetInt64(0));
 
     /// <summary>Adds the signals that these sleeping tasks wait for, in the transaction that stores the tasks.</summary>
     public IEnumerable<Statement> AddWaits(IReadOnlyList<TaskInfo> sleeping)
@@ -55,12 +54,31 @@ internal sealed class SignalTables(Database database)
         WHERE signal = '' AND task_number IN ({numbers})
         """;
 
-    /// <summary>Marks the tasks that get a new signal: all that wait for it, or the one that waits for the longest time.</summary>
-    internal IEnumerable<Statement> Mark(SignalRow signal)
+    /// <summary>Marks the tasks that get new signals: all that wait for a signal, or the one that has waited the longest.</summary>
+    internal IEnumerable<Statement> Mark(List<SignalRow> signals)
     {
-        if (database.IsPostgres) yield return $"SELECT pg_advisory_xact_lock_shared({database.LockKey(2)}), pg_advisory_xact_lock(3, hashtext({signal.Topic}))";
-        yield return signal.ForAll > 0
-            ? (Statement)$"UPDATE signal_waits SET signal = {signal.Id} WHERE topic = {signal.Topic}"
-            : $"UPDATE signal_waits SET signal = {signal.Id} WHERE topic = {signal.Topic} AND task_number = (SELECT MIN(task_number) FROM signal_waits WHERE topic = {signal.Topic} AND signal = '')";
+        // The locks are sorted, so that two transactions cannot wait for each other.
+        if (database.IsPostgres)
+        {
+            yield return $"""
+                SELECT pg_advisory_xact_lock_shared({database.LockKey(2)}), pg_advisory_xact_lock(3, hash)
+                FROM (SELECT hashtext(unnest(ARRAY[{signals.Select(signal => signal.Topic)}])) AS hash ORDER BY hash) AS topics
+                """;
+        }
+
+        foreach (var signal in signals.Where(signal => signal.ForAll > 0))
+            yield return $"UPDATE signal_waits SET signal = {signal.Id} WHERE topic = {signal.Topic}";
+
+        // The second signal of a topic must see which task the first one has marked, so it is in the next statement.
+        var numbered = signals.Where(signal => signal.ForAll == 0).GroupBy(signal => signal.Topic).SelectMany(topic => topic.Index());
+        foreach (var round in numbered.GroupBy(signal => signal.Index, object[] (signal) => [signal.Item.Id, signal.Item.Topic]))
+        {
+            yield return $"""
+                WITH sent(id, topic) AS (VALUES {new SqlRows(round)})
+                UPDATE signal_waits SET signal = sent.id FROM sent
+                WHERE signal_waits.topic = sent.topic
+                    AND task_number = (SELECT MIN(task_number) FROM signal_waits AS waits WHERE waits.topic = sent.topic AND signal = '')
+                """;
+        }
     }
 }

@@ -112,7 +112,7 @@ internal sealed class WorkerWait(
         var begun = contenders[index].Begun;
         if (begun.Kind == OperationKind.Delay) return begun.Until <= Now ? begun.Until : null;
 
-        return (await Services.Signals.PeekAsync(begun.Name, history.TaskId, TimeOf(begun.At), cancellationToken))?.ToUnixTimeMilliseconds();
+        return (await Services.Signals.PeekAsync(begun.Name, history.TaskId, TimeOf(begun.At), cancellationToken))?.SentAt.ToUnixTimeMilliseconds();
     }
 
     private async Task<OperationEnded?> FindEndAsync(int index, CancellationToken cancellationToken)
