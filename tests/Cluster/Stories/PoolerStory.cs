@@ -121,6 +121,7 @@ internal static class PoolerStory
             using var db = database.Open();
             var limit = db.Execute<string>("SHOW idle_in_transaction_session_timeout");
             stage.Expect(limit == expected, $"a frozen node could block others for {limit}, not {expected}");
+            stage.Expect(db.Execute<string>("SHOW default_toast_compression") == "lz4", "large values are not compressed with LZ4");
         }
     }
 
