@@ -65,6 +65,9 @@ public sealed record RemoteTask(
     /// <summary>The resources that the task needs on its node.</summary>
     public IReadOnlyList<string>? Needs { get; init; }
 
+    /// <summary>The only region in which the task and its sub-tasks may run.</summary>
+    public string? Region { get; init; }
+
     /// <summary>The limits of the task together with all its sub-tasks.</summary>
     public RemoteBudget? Budget { get; init; }
 

@@ -24,6 +24,9 @@ public sealed class RemoteTaskOptions
     /// <summary>The resources that the task needs on its node, such as gpu=1 or memory=4Gi.</summary>
     public IReadOnlyList<string>? Needs { get; init; }
 
+    /// <summary>The only region in which the task and its sub-tasks may run.</summary>
+    public string? Region { get; init; }
+
     /// <summary>The strategy that chooses the agent, such as round-robin. The default is that of the capability.</summary>
     public string? Strategy { get; init; }
 

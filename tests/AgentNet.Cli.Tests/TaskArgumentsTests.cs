@@ -10,6 +10,7 @@ public sealed class TaskArgumentsTests(TestNode node)
     public async Task Every_field_of_a_task_has_an_option()
     {
         const string Typed = "greet name=Ada --id a --name title --label team=red --agent tester --tag greeters --agent-version 1.0.0 --needs gpu=1 "
+            + "--region eu "
             + "--strategy round-robin --priority 7 --in 1h --deadline 2999-01-01T00:00Z --timeout 5 --retries 2 --retry-delay 3s --max-retry-delay 1m "
             + "--budget tokens=1,cost=2,minutes=3,depth=4,ask-person --only greet --after b --on-dependency-failure skip --literal --person 42";
         var arguments = new TaskArguments();

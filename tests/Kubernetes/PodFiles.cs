@@ -69,6 +69,7 @@ internal sealed class PodFiles(Kubernetes api, V1Pod pod, string address)
         "metadata.name" => pod.Name(),
         "metadata.namespace" => pod.Namespace(),
         "status.podIP" => address,
+        var path when path.Split('\'') is ["metadata.labels[", var label, "]"] => pod.GetLabel(label) ?? "",
         _ => throw new CheckFailedException($"This test does not know the field {field.FieldPath}."),
     };
 

@@ -17,6 +17,16 @@ spec:
           labelSelector:
             matchLabels:
               app.kubernetes.io/name: agentnet
+      # A second spread constraint would switch off the first on machines that have no zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: agentnet
       containers:
         - name: agentnet
           env:
@@ -24,6 +34,14 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            - name: AgentNet__Region
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/region']
+            - name: AgentNet__Zone
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
             - name: AgentNet__Port
               value: "4053"
             - name: AgentNet__Discovery

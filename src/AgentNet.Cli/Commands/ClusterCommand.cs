@@ -14,10 +14,9 @@ internal static class ClusterCommand
             var cluster = await context.GetAsync<ClusterResource>("/v1/cluster");
             var drained = cluster.Members.Where(member => member.IsDrained == true).Select(member => member.Node).ToList();
             cluster = cluster with { Members = [.. cluster.Members.Select(member => member.WithDrained(drained))] };
-            var hasResources = cluster.Members.Any(member => member.Resources is not null);
             context.Print(cluster, () =>
             {
-                context.PrintTable(["NODE", "STATUS", "SERVICE", "VERSION", "AGENTS", .. hasResources ? ["RESOURCES"] : (Column[])[], Column.Optional("ADDRESS"), ""], cluster.Members.Select(member => ToRow(member, hasResources)));
+                PrintMembers(context, cluster.Members);
                 VersionsCommand.PrintNotes(context, cluster.VersionNotes ?? []);
                 if (cluster.Store is { } store)
                 {
@@ -37,8 +36,23 @@ internal static class ClusterCommand
         return command;
     }
 
-    private static string?[] ToRow(MemberResource member, bool hasResources) =>
-        [member.Name, member.IsReachable ? member.Status : "unreachable", member.Service, member.Version, $"{member.Agents}", .. hasResources ? [NodeResource.Describe(member.Resources)] : (string[])[], member.Address, member.IsCoordinator ? "coordinator" : ""];
+    private static void PrintMembers(CommandContext context, IReadOnlyList<MemberResource> members)
+    {
+        List<(Column Column, Func<MemberResource, string?> Read)> extras =
+        [
+            ("REGION", member => member.Region),
+            ("ZONE", member => member.Zone),
+            ("RESOURCES", member => NodeResource.Describe(member.Resources)),
+        ];
+        extras.RemoveAll(extra => members.All(member => string.IsNullOrEmpty(extra.Read(member))));
+        context.PrintTable(
+            ["NODE", "STATUS", "SERVICE", "VERSION", "AGENTS", .. extras.Select(extra => extra.Column), Column.Optional("ADDRESS"), ""],
+            members.Select(member => (string?[])
+            [
+                member.Name, member.IsReachable ? member.Status : "unreachable", member.Service, member.Version, $"{member.Agents}",
+                .. extras.Select(extra => extra.Read(member)), member.Address, member.IsCoordinator ? "coordinator" : "",
+            ]));
+    }
 
     private static string?[] ToRow(ReplicaResource replica, StoreResource store) =>
         [replica.Address, StatusOf(replica), $"{replica.Entry}", replica.Address == store.Leader ? $"leader in term {store.Term}" : ""];

@@ -47,6 +47,8 @@ internal sealed class Submission(string capability, JsonElement? input, RemoteTa
 
     public IReadOnlyList<string>? Needs => options.Needs;
 
+    public string? Region => options.Region;
+
     public bool? LiteralInput => options.LiteralInput ? true : null;
 }
 

@@ -70,6 +70,8 @@ internal static class ClusterEndpoints
                 member.Equals(coordinator),
                 agents.GetValueOrDefault(NodeId.Of(member.UniqueAddress)))
             {
+                Region = NodeId.LocationOf(member).Region.OrNull(),
+                Zone = NodeId.LocationOf(member).Zone.OrNull(),
                 Resources = NodeId.ResourcesOf(member) is { Count: > 0 } resources ? [.. resources.Select(resource => new NodeResource(resource.Name, (double)resource.Amount))] : null,
             })]);
     }

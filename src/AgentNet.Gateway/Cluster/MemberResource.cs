@@ -8,6 +8,12 @@ public sealed record MemberResource(
     /// <summary>Whether the node gets no new tasks until it is started again. Unknown while the coordinator does not answer.</summary>
     public bool? IsDrained { get; init; }
 
+    /// <summary>The region of the node, if it has one.</summary>
+    public string? Region { get; init; }
+
+    /// <summary>The zone of the node, if it has one.</summary>
+    public string? Zone { get; init; }
+
     /// <summary>What the node has for tasks that need it.</summary>
     public IReadOnlyList<NodeResource>? Resources { get; init; }
 

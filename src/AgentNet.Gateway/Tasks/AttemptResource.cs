@@ -39,6 +39,6 @@ public sealed record AttemptResource(
             var own => $"best by {own} of {choice.Rivals} able agents",
         };
         var passedOver = choice.PassedOver == 0 ? "" : $"; {choice.PassedOver} passed over, which failed or had hardly any room";
-        return $"{how}, {choice.Running} running{passedOver}";
+        return $"{how}, {choice.Running} running{(choice.IsNear ? ", in the zone of the task" : "")}{passedOver}";
     }
 }

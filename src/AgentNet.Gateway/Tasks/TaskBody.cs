@@ -23,6 +23,9 @@ public sealed record TaskBody(
     /// <summary>The resources that the task needs on its node, such as gpu=1 or memory=4Gi.</summary>
     public IReadOnlyList<string>? Needs { get; init; }
 
+    /// <summary>The only region in which the task and its sub-tasks may run.</summary>
+    public string? Region { get; init; }
+
     /// <summary>Whether the input is taken as it is, so that {"$from":"ID"} is data and not the result of another task.</summary>
     public bool? LiteralInput { get; init; }
 
@@ -60,6 +63,7 @@ public sealed record TaskBody(
             Only = CapabilityList.Of(Only),
             VersionRange = Requirements?.VersionRange ?? "",
             Needs = { Needs ?? [] },
+            Region = Region ?? "",
             StartAt = StartAt.ToMilliseconds(),
             Deadline = Requirements?.Deadline?.ToUnixTimeMilliseconds() ?? 0,
             Labels = { (Labels ?? new Dictionary<string, string>()).Select(label => $"{label.Key}={label.Value}") },

@@ -34,6 +34,9 @@ public sealed record TaskResource(
     /// <summary>The resources that the task needs on its node, including those that its capability names.</summary>
     public IReadOnlyList<string>? Needs { get; init; }
 
+    /// <summary>The only region in which the task and its sub-tasks may run.</summary>
+    public string? Region { get; init; }
+
     /// <summary>The limit or resource for which the task waits, and what would help. Lists of tasks do not have it.</summary>
     public string? WaitsFor { get; init; }
 
@@ -83,6 +86,7 @@ public sealed record TaskResource(
             Person = request.Person.OrNull(),
             Only = request.Only?.Names,
             Needs = request.Needs.Count == 0 ? null : request.Needs,
+            Region = request.Region.OrNull(),
             StartAt = request.StartAt.ToTime(),
             AsleepSince = task.AsleepSince.ToTime(),
             AwaitedSignals = task.AwaitedSignals.Count == 0 ? null : task.AwaitedSignals,

@@ -41,6 +41,7 @@ internal static class WorkflowEndpoints
         var request = workflow.ToTask(id, workflow.Fit(body.Inputs?.ToDictionary() ?? []));
         request.Labels.Add((body.Labels ?? new Dictionary<string, string>()).Select(label => $"{label.Key}={label.Value}"));
         (request.Only, request.StartAt) = (CapabilityList.Of(body.Only), body.StartAt.ToMilliseconds());
+        request.Region = body.Region ?? "";
         return TaskEndpoints.Answer(await tasks.SubmitAsync(request.SubmittedBy(http.User), http.RequestAborted));
     }
 
@@ -85,6 +86,9 @@ internal sealed record RunPageResource(IReadOnlyList<RunResource> Runs, string? 
 public sealed record WorkflowBody(
     string? Workflow = null, string? Definition = null, JsonObject? Inputs = null, string? RunId = null, IReadOnlyDictionary<string, string>? Labels = null)
 {
+    /// <summary>The only region in which the stages and their sub-tasks may run.</summary>
+    public string? Region { get; init; }
+
     /// <summary>All capabilities that agents may use while they work on the stages. The stages themselves are not limited.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 

@@ -4,6 +4,7 @@ using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Resources;
 using AgentNet.Tasks;
+using AgentNet.Zones;
 using Semver;
 
 namespace AgentNet.Balancing;
@@ -16,6 +17,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
     internal const string OutsideOfNodes = "outside";
 
     // Ranks come before the score of the strategy. A retry prefers another agent than the one that failed.
+    private const int OutsideOfRegion = -1;
     private const int FailedLast = 0;
     private const int InTrouble = 1;
     private const int Fine = 2;
@@ -41,6 +43,8 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
     private long _now;
 
     internal NodeResources Resources { get; } = new();
+
+    internal NodeLocations Locations { get; } = new();
 
     public void SeeNodes(HashSet<string> members, HashSet<string> unreachable, long now)
     {
@@ -124,17 +128,21 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         if (taken is { Count: > 0 } && (task.IsConversation || taken.Contains(""))) return null;
 
         // A conversation takes one turn at a time. Cluster sharding chooses its node, which is known when it answers.
-        if (task.IsConversation) return CanTalk(request.Agent) ? new AttemptAssigned { AgentId = request.Agent } : null;
+        if (task.IsConversation) return CanTalk(request.Agent) && Locations.HasNodeFor(task) ? new AttemptAssigned { AgentId = request.Agent } : null;
 
         var last = task.Info.Attempts.Count > 0 ? task.Info.Attempts[^1].AgentId : "";
         var strategy = strategies.For(request);
         var declined = task.Info.DeclinedBy.Count == 0 ? null : task.Info.DeclinedBy.ToHashSet();
         var performances = _performances.GetValueOrDefault(request.Capability);
+
+        // Other strategies promise shares or turns, which a preference would break.
+        var origin = strategy is LeastLoaded ? task.Origin : null;
         AgentLoad best = default;
         var (highest, equals, rivals, able, compared) = ((Rank: int.MinValue, Score: double.NaN), 0, 0, 0, 0);
         foreach (var agent in FindCandidates(request, freed))
         {
             if (able > 0 && compared >= AgentsToCompare) break;
+            if (!Locations.MayTake(task, agent)) continue;
 
             compared++;
             var running = AttemptsOf(agent.Id);
@@ -142,7 +150,9 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
             if (task.Needs.Count > 0 && !Resources.HasRoom(task, agent.ResourceNode)) continue;
 
             var load = (performances?.GetValueOrDefault(agent.Id) ?? Unknown).ToLoad(agent, running, _now);
-            var value = (Rank: agent.Id == last ? FailedLast : IsInTrouble(load) ? InTrouble : Fine, Score: strategy.Score(load));
+            var score = strategy.Score(origin is null ? load : load with { Running = running + Locations.DistanceOf(agent, origin) });
+            var value = (Rank: agent.Id == last ? FailedLast : IsInTrouble(load) ? InTrouble : Fine, Score: score);
+            if (!agent.IsWorker && !Locations.MayRunOn(task, agent.Node)) value.Rank = OutsideOfRegion;
             able++;
             if (value.Rank > highest.Rank) rivals = 0;
             if (value.Rank >= highest.Rank) rivals++;
@@ -158,6 +168,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         if (able == 0) return null;
 
         var choice = new AgentChoice { Rivals = rivals, PassedOver = able - rivals, Running = best.Running };
+        if (origin is not null) choice.IsNear = Locations.DistanceOf(best.Agent, origin) == 0;
         if (strategy.Name != LeastLoaded.StrategyName) choice.Strategy = strategy.Name;
         var assigned = new AttemptAssigned { AgentId = best.Agent.Id, Node = best.Agent.IsWorker ? OutsideOfNodes : best.Agent.Node, Choice = choice };
         if (best.Agent.IsWorker) assigned.Version = best.Agent.Version;
@@ -202,7 +213,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         if (task.Needs.Count == 0) return null;
         if (Resources.Explain(task) is { } full) return full;
 
-        return agents().Offering(task.Request.Capability).Any(agent => Fits(agent, task) && Resources.HasRoom(task, agent.ResourceNode))
+        return agents().Offering(task.Request.Capability).Any(agent => CanDo(agent, task) && Resources.HasRoom(task, agent.ResourceNode))
             ? null
             : $"No agent for '{task.Request.Capability}' runs on a node that has {string.Join(" and ", task.Needs)} free. Move one there with `agentnet agents move`.";
     }
@@ -211,7 +222,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
     public bool HasOtherThanDeclined(OpenTask task)
     {
         var declined = task.Info.DeclinedBy.Append(task.Attempt!.AgentId).ToHashSet();
-        return !task.IsConversation && agents().Offering(task.Request.Capability).Any(agent => Fits(agent, task) && !declined.Contains(agent.Id));
+        return !task.IsConversation && agents().Offering(task.Request.Capability).Any(agent => CanDo(agent, task) && !declined.Contains(agent.Id));
     }
 
     /// <summary>Whether the agent meets the requirements of the request. Its load does not matter here.</summary>
@@ -223,6 +234,8 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
 
     internal static bool Fits(RegisteredAgent agent, OpenTask task) =>
         Fits(agent, task.Request) && (task.Worker is not { } worker || worker == agent.Name) && (task.KeptBy is not { } kept || kept.Service == agent.Service);
+
+    private bool CanDo(RegisteredAgent agent, OpenTask task) => Fits(agent, task) && Locations.MayTake(task, agent);
 
     private AgentPerformance PerformanceOf(OpenTask task)
     {
@@ -248,6 +261,8 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
     internal bool HasRoom(string node) => AttemptsOn(node) < options.MaxAttemptsPerNode && TakesWork(node);
 
     internal bool TakesWork(string node) => _members.Contains(node) && !_unreachable.Contains(node) && !_leavingNodes.Contains(node);
+
+    internal bool TakesWork(string node, OpenTask task) => TakesWork(node) && Locations.MayRunOn(task, node);
 
     internal int AttemptsOn(string node) => _attemptsByNode.GetValueOrDefault(node);
 

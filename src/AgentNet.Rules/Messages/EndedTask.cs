@@ -21,6 +21,8 @@ public sealed partial class EndedTask
     public static ulong FingerprintOf(TaskRequest request)
     {
         if (DurableMessage.Is(request)) request = DurableMessage.WithoutTimes(request);
+        if (request.InheritsRegion) request = new TaskRequest(request) { Region = "", InheritsRegion = false };
+
         var isSealed = request.Input is { SealedFor: not "" };
         if (request.TraceParent != "" || request.Client != "" || request.May is not null || request.StartAt > 0 || request.Needs.Count > 0 || isSealed)
         {

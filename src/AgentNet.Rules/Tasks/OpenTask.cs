@@ -3,6 +3,7 @@ using AgentNet.Messages;
 using AgentNet.Resources;
 using AgentNet.Tenants;
 using AgentNet.Versions;
+using AgentNet.Zones;
 
 namespace AgentNet.Tasks;
 
@@ -47,6 +48,12 @@ public sealed class OpenTask(TaskInfo info)
 
     /// <summary>The resources that the task needs on the node that runs it.</summary>
     internal IReadOnlyList<ResourceAmount> Needs { get; } = ResourceAmount.ReadAll(info.Request.Needs);
+
+    /// <summary>Whether the task may run only in one region.</summary>
+    internal bool IsBound => Request.Region != "";
+
+    /// <summary>Where the task was submitted, or null if that is unknown. It is only a preference, so it is not stored.</summary>
+    internal Location? Origin { get; set; }
 
     /// <summary>Whether the task is a question for a person. No agent gets it.</summary>
     public bool IsQuestion { get; } = info.Request.Capability == QuestionCapability;

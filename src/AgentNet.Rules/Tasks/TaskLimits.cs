@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Tenants;
+using AgentNet.Zones;
 
 namespace AgentNet.Tasks;
 
@@ -20,6 +21,8 @@ internal sealed class TaskLimits(TaskOptions options, IReadOnlyDictionary<string
     public long StoredSleeperCount { get; private set; }
 
     public int WeightOf(string tenant) => _tenants.Find(tenant)?.Weight ?? 1;
+
+    public string RegionOfTenant(TaskRequest request) => RegionBinding.OfTenant(request, tenants);
 
     public void CountOpen(OpenTask task, int change)
     {

@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Zones;
 
 namespace AgentNet.Tasks;
 
@@ -26,6 +27,7 @@ public sealed partial class TaskQueue
             if (known is null && !added.TryAdd(request.Id, request))
                 problem = new Problem("duplicate-id", $"The submission has two tasks '{request.Id}'. Give each its own id.");
             if (known is null && request.ParentId != "") problem ??= CheckParent(request);
+            if (known is null) problem ??= InheritRegion(request);
             if (problem is not null) return problem;
 
             answer.Tasks.Add(new SubmittedTask { Id = request.Id, State = known?.State ?? TaskState.Pending, Existing = known is not null });
@@ -45,6 +47,8 @@ public sealed partial class TaskQueue
         var tasks = sorted.ConvertAll(request => _open[request.Id]);
         foreach (var task in tasks) EnterMessageLine(task);
         if (tasks.Count > 1) tasks.Sort(WaitingTasks.ByUrgency);
+        if (submission.Origin != "" && Location.Parse(submission.Origin) is var origin)
+            foreach (var task in tasks) task.Origin = origin;
         foreach (var task in tasks)
             if (IsOpen(task) && task.Attempt is null) StartNew(task, ended);
         Waiting.ServeFreed(TryAssign);

@@ -139,7 +139,8 @@ public sealed partial class TaskQueue(
         var task when ExplainOrder(task) is { } order => order,
         var task when ExplainCaps(task) is { } cap => cap,
         { Attempt: null, OpenDependencies: 0, IsQuestion: false } task when task.Info.RetryAt <= Now =>
-            ExplainVersion(task) ?? _agents.ExplainRequirements(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task) ?? ExplainReceiver(task),
+            ExplainVersion(task) ?? _agents.ExplainRequirements(task) ?? ExplainRegion(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task)
+            ?? ExplainReceiver(task),
         var task => ExplainRefusal(task),
     };
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tenants;
+using AgentNet.Zones;
 using Google.Protobuf.Collections;
 using Semver;
 
@@ -57,6 +58,8 @@ public static class TaskRequestRules
             return new Problem("invalid-request", "The agent, batch, name, a label or a tag contains the character U+0000. Remove it.");
         if (request.Dependencies.Count > 0 && request.Dependencies.FirstOrDefault(id => !IsValidId(id)) is { } unknown)
             return new Problem("dependency-unknown", $"There is no task '{unknown}': ids have 1 to {MaxIdLength} letters, digits, '.', '_' and '-'.");
+        if (request.Region != "" && !Location.IsValidName(request.Region))
+            return new Problem("invalid-request", $"'{request.Region}' is not a region. {Location.Advice}");
         if (request.VersionRange != "" && !SemVersionRange.TryParse(request.VersionRange, out _))
             return new Problem("invalid-request", $"'{request.VersionRange}' is not a version range. Write it like '>=1.2.0 <2.0.0'.");
         return null;

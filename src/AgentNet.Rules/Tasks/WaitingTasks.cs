@@ -128,7 +128,8 @@ public sealed class WaitingTasks
             task.IsSuspect,
             task.Info.DeclinedBy.Count == 0 ? "" : task.Id,
             task.Needs.Count == 0 ? "" : KeyOfNeeds(task),
-            keptBy));
+            keptBy,
+            request.Region));
     }
 
     // Sub-tasks can use what their ancestors have reserved, so they may start while others wait for the same resource.
@@ -137,5 +138,5 @@ public sealed class WaitingTasks
 
     private readonly record struct LineKey(
         string Agent, string Capability = "", string Tags = "", string VersionRange = "", bool IsSuspect = false, string Declined = "", string Needs = "",
-        ProgramVersion? KeptBy = null);
+        ProgramVersion? KeptBy = null, string Region = "");
 }

@@ -17,4 +17,7 @@ public sealed class TenantOptions
     /// <summary>The maximum number of open tasks, running and waiting. Further tasks are refused with tenant-full.</summary>
     [Range(1, int.MaxValue)]
     public int? MaxOpen { get; set; }
+
+    /// <summary>The only region in which new tasks of the tenant may run. See docs/regions.md.</summary>
+    public string? Region { get; set; }
 }

@@ -8,7 +8,7 @@ namespace AgentNet.Versions;
 
 /// <summary>
 /// Chooses the version of a program for an attempt, and a node that runs it. Agents stay where sharding has put them: an agent hands the attempt over
-/// to that node.
+/// to that node. In the same way, an agent outside of the region of a task hands it over to a node in that region.
 /// </summary>
 internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer balancer, TaskOptions options)
 {
@@ -43,7 +43,8 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
     /// <param name="taken">Nodes that must not get the task.</param>
     public bool TryRoute(OpenTask task, AttemptAssigned assigned, HashSet<string>? taken)
     {
-        if (!IsUsed && task.KeptBy is null) return true;
+        var mayStay = balancer.Locations.MayRunOn(task, assigned.Node);
+        if (mayStay && !IsUsed && task.KeptBy is null) return true;
 
         var pool = AgentId.PoolOf(assigned.AgentId);
         if ((agents().Find(assigned.AgentId) ?? agents().FindPool(pool)) is not { IsWorker: false } agent || _byService.Count == 0) return true;
@@ -51,7 +52,7 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
         var (service, kept) = (agent.Service, FindKeeping(task));
         var keeps = task.KeptBy is not null || options.KeepVersion.Contains(task.Request.Capability);
         var ofParent = task.Parent is { } parent && ProgramVersion.LastRunOf(parent.Info) is { } run && run.Route?.Service == service ? run.Version : null;
-        if (!keeps && ofParent is null && !HasRollout(service)) return true;
+        if (mayStay && !keeps && ofParent is null && !HasRollout(service)) return true;
 
         var offering = VersionsOf(service).Where(one => !_lacking.Contains((one.Version, pool, task.Request.Capability))).ToList();
         if (offering.Count == 0 && kept is null) return true;
@@ -60,7 +61,7 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
         if (kept is null && !task.IsConversation && (task.Request.VersionRange != "" || task.Request.Tags.Count > 0))
             offering.RemoveAll(one => !one.Nodes.Contains(assigned.Node));
 
-        var usable = offering.FindAll(one => one.Nodes.Any(balancer.TakesWork));
+        var usable = offering.FindAll(one => one.Nodes.Any(node => balancer.TakesWork(node, task)));
         var route = new VersionRoute { Service = service, KeepsTask = keeps };
         var (chosen, other) = kept is null ? Choose(task, route, usable, ofParent) : Continue(task, route, usable, kept);
         if (chosen is null || FindNode(chosen) is not { } node) return false;
@@ -85,6 +86,7 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
         return true;
 
         string? FindNode(RunningVersion version) => version.Nodes
+            .Where(one => balancer.Locations.MayRunOn(task, one))
             .Where(one => balancer.HasRoom(one) && taken?.Contains(one) != true && (task.IsConversation || balancer.Resources.HasRoom(task, one)))
             .MinBy(one => one == assigned.Node ? -1 : balancer.AttemptsOn(one));
     }

@@ -37,6 +37,7 @@ internal sealed partial class TestNode(IServiceProvider services, TestClock cloc
         _loop = new CoordinatorLoop(queue, new UnstoredTasks(storedTurn: 0), _assigned.Enqueue);
         _loop.Start(_id, lastTurn: 0, lastNumber: 0, clockDifference: null);
         queue.Agents.Resources.SeeNodes(new Dictionary<string, IReadOnlyList<Resources.ResourceAmount>> { [_id] = options.ReadResources() });
+        queue.Agents.Locations.SeeNodes(new Dictionary<string, Zones.Location> { [_id] = options.Location });
         Check();
     }
 

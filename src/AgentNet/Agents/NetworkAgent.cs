@@ -101,6 +101,8 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         // An agent that runs this one during a task cannot give it more than the task may use.
         await context.CheckAsync(request.Capability);
         context.Limit(request);
+        request.Region = context.Region ?? "";
+        request.InheritsRegion = context.Region is not null;
         return request;
     }
 

@@ -33,16 +33,17 @@ public static class Feature
     public const int People = 9;         // earlier versions would neither pass the person on to sub-tasks, nor store it for searches
     internal const int ProcessLocks = 9; // by which other nodes see that a process has ended
     internal const int Versions = 9;     // attempts that run on another node than their agent, and rollouts
+    internal const int Regions = 10;     // earlier versions would run a bound task anywhere, so they must not open the store
 }
 
 /// <summary>The list of formats. A test compares the constants in this file with it, and docs/upgrading.md tells how to add one.</summary>
 internal static class Formats
 {
     /// <summary>The last format in the list. It is a constant, because a public one repeats it.</summary>
-    public const int Newest = 9;
+    public const int Newest = 10;
 
     /// <summary>The last format that changes data. It is a constant for the same reason.</summary>
-    public const int NewestOfData = 6;
+    public const int NewestOfData = 10;
 
     public static IReadOnlyList<Format> All { get; } =
     [
@@ -53,6 +54,7 @@ internal static class Formats
         new(7, ChangesData: false),
         new(8, ChangesData: false, new Release("df7b3496")),
         new(9, ChangesData: false),
+        new(10, ChangesData: true),
     ];
 
     /// <summary>The formats that a store records. Builds that do not know such a format refuse to open the store.</summary>

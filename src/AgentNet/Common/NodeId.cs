@@ -3,6 +3,7 @@ using AgentNet.Balancing;
 using AgentNet.Resources;
 using AgentNet.Sealing;
 using AgentNet.Storage;
+using AgentNet.Zones;
 
 namespace AgentNet;
 
@@ -15,6 +16,7 @@ public static class NodeId
 
     private const string RolePrefix = "node-";
     private const string FormatPrefix = "agentnet-format-";
+    private const string LocationPrefix = " [in ";
 
     public static string Of(UniqueAddress node) => $"{node.Address.Host}:{node.Address.Port}#{node.Uid}";
 
@@ -22,11 +24,11 @@ public static class NodeId
     public static string RoleOf(string name) => RolePrefix + name;
 
     /// <summary>
-    /// The same role for a node with resources: "node-n1 (gpu=2 cpu=8)". Earlier versions show all of it as the name. They would take a further role for
-    /// the name of a service.
+    /// The same role for a node with a location and resources: "node-n1 [in eu/a] (gpu=2 cpu=8)". Earlier versions show what they do not know as part of
+    /// the name. They would take a further role for the name of a service.
     /// </summary>
-    internal static string RoleOf(string name, IReadOnlyList<ResourceAmount> resources) =>
-        resources.Count == 0 ? RoleOf(name) : $"{RoleOf(name)} ({string.Join(' ', resources)})";
+    internal static string RoleOf(string name, Location location, IReadOnlyList<ResourceAmount> resources) =>
+        RoleOf(name) + (location == Location.Unknown ? "" : $"{LocationPrefix}{location}]") + (resources.Count == 0 ? "" : $" ({string.Join(' ', resources)})");
 
     /// <summary>The cluster role that tells other nodes what this build understands.</summary>
     public static string FormatRole { get; } = $"{FormatPrefix}{Formats.Newest}";
@@ -51,10 +53,17 @@ public static class NodeId
         !role.StartsWith(RolePrefix, StringComparison.Ordinal) && !role.StartsWith(FormatPrefix, StringComparison.Ordinal)) ?? "";
 
     /// <summary>The name of a member, or its address if it has none.</summary>
-    public static string NameOf(Member member) => ReadRole(member).Name ?? member.Address.ToString();
+    public static string NameOf(Member member) => SplitLocation(ReadRole(member).Name).Name ?? member.Address.ToString();
 
     /// <summary>What a member has for tasks that need it.</summary>
     public static IReadOnlyList<ResourceAmount> ResourcesOf(Member member) => ReadRole(member).Resources;
+
+    internal static Location LocationOf(Member member) => SplitLocation(ReadRole(member).Name).Location;
+
+    private static (string? Name, Location Location) SplitLocation(string? text) =>
+        text is [.., ']'] && text.LastIndexOf(LocationPrefix, StringComparison.Ordinal) is >= 0 and var end
+            ? (text[..end], Location.Parse(text[(end + LocationPrefix.Length)..^1]))
+            : (text, Location.Unknown);
 
     private static (string? Name, IReadOnlyList<ResourceAmount> Resources) ReadRole(Member member)
     {

@@ -98,6 +98,9 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>Whether another task has submitted this one.</summary>
     internal bool IsSubTask => _run.Task.ParentId != "";
 
+    /// <summary>The region to which the task is bound, or null if it may run anywhere.</summary>
+    public string? Region => _run.Task.Region == "" ? null : _run.Task.Region;
+
     /// <summary>Whether the task may use a capability, or a function of its agent. See <see cref="TaskRequest.Only"/>.</summary>
     public bool MayUse(string name) => _run.Task.Only?.Names.Contains(name) != false;
 

@@ -4,6 +4,7 @@ using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Schedules;
 using AgentNet.Storage;
+using AgentNet.Storage.Replication;
 using AgentNet.Tasks;
 
 namespace AgentNet.Diagnosis;
@@ -49,7 +50,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
         var state = Cluster.Get(system).State;
         return _last = new NetworkHealth(
             clock.GetUtcNow(),
-            [.. state.Members.Select(member => new NodeHealth(NodeId.NameOf(member), NodeId.ServiceOf(member), member.AppVersion.Version, !state.Unreachable.Contains(member), NodeId.HasSealKeys(member))).OrderBy(node => node.Name, StringComparer.Ordinal)],
+            [.. state.Members.Select(member => Describe(member, !state.Unreachable.Contains(member))).OrderBy(node => node.Name, StringComparer.Ordinal)],
             [.. registry.View.Agents.Select(agent => (agent, registry.StatusOf(agent)))],
             statistics,
             problem,
@@ -80,6 +81,13 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             }
         }
     }
+
+    private NodeHealth Describe(Member member, bool isReachable) =>
+        new(NodeId.NameOf(member), NodeId.ServiceOf(member), member.AppVersion.Version, isReachable, NodeId.HasSealKeys(member))
+        {
+            Location = NodeId.LocationOf(member),
+            ReplicaAddress = _database?.Replication is null ? "" : ReplicaSettings.AddressOf(member.Address),
+        };
 
     /// <summary>Returns the last statistics when the coordinator does not answer, and why.</summary>
     private async Task<(Statistics? Statistics, Problem? Problem)> AskCoordinatorAsync(CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Schedules;
 using AgentNet.Storage.Replication;
+using AgentNet.Zones;
 
 namespace AgentNet.Diagnosis;
 
@@ -33,4 +34,10 @@ internal sealed record NetworkHealth(
     public IReadOnlyList<Finding> Findings => field ??= DiagnosisRules.FindAll(this);
 }
 
-internal sealed record NodeHealth(string Name, string Service, string Version, bool IsReachable, bool HasSealKeys = false);
+internal sealed record NodeHealth(string Name, string Service, string Version, bool IsReachable, bool HasSealKeys = false)
+{
+    public Location Location { get; init; } = Location.Unknown;
+
+    /// <summary>The address of its replica, if the store is replicated.</summary>
+    public string ReplicaAddress { get; init; } = "";
+}

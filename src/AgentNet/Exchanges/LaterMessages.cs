@@ -56,7 +56,8 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
         },
         stop);
 
-    private bool HasSameRights(TaskRequest other) => other.Person == _request.Person && Equals(other.Only, _request.Only) && Equals(other.May, _request.May);
+    private bool HasSameRights(TaskRequest other) =>
+        other.Person == _request.Person && other.Region == _request.Region && Equals(other.Only, _request.Only) && Equals(other.May, _request.May);
 
     private async Task<bool> TryStopAsync()
     {

@@ -110,7 +110,7 @@ internal static class NodeHosting
             .WithRemoting(options.Host, options.Port)
             .WithClustering(new ClusterOptions
             {
-                Roles = [options.Service, Quote(NodeId.RoleOf(options.Name, options.ReadResources())), formatRole],
+                Roles = [options.Service, Quote(NodeId.RoleOf(options.Name, options.Location, options.ReadResources())), formatRole],
                 AppVersion = options.Version,
             })
             .WithDistributedData(new DDataOptions());

@@ -29,6 +29,10 @@ internal sealed class ReplayClient(TaskClient tasks, ReplayRecords records, Agen
         var found = await tasks.FindAsync(CompletedTasks(plan.Capability, since, limit, clock), cancellationToken);
         if (found.Count == 0) throw Refuse($"No task for '{plan.Capability}' was completed in that time. Choose a longer one with --since.");
 
+        // A replay sends the prompts again, and runs in one place.
+        var region = found.Select(task => task.Request.Region).FirstOrDefault(name => name != "") ?? "";
+        found = [.. found.Where(task => task.Request.Region == "" || task.Request.Region == region)];
+
         var id = $"replay-{NewTaskId.Create()}";
         await records.SavePlanAsync(tenant.Enter(id), plan with { TaskIds = [.. found.Select(task => tenant.Enter(task.Request.Id))] }, cancellationToken);
         var request = new TaskRequest
@@ -37,6 +41,7 @@ internal sealed class ReplayClient(TaskClient tasks, ReplayRecords records, Agen
             Name = $"Replay of {plan.Capability}",
             Capability = ReplayPlan.TaskCapability,
             Agent = agent,
+            Region = region,
             Labels = { $"replay={plan.Capability}" },
             Budget = budget,
             Client = client,

@@ -8,7 +8,7 @@ namespace AgentNet.Routing;
 
 /// <summary>
 /// Decides which node hosts each agent of a pool. An agent stays where an operator has put it until that node leaves. The others are spread
-/// evenly over the nodes, or over those that have what the capabilities of the agent need.
+/// over the zones, and evenly over the nodes, or over those that have what the capabilities of the agent need.
 /// </summary>
 internal sealed class PoolAllocationStrategy(AgentRegistry registry, AgentCatalog catalog, IActorSystemDependentAllocationStrategy even) : IActorSystemDependentAllocationStrategy
 {
@@ -23,7 +23,11 @@ internal sealed class PoolAllocationStrategy(AgentRegistry registry, AgentCatalo
     public Task<IActorRef> AllocateShard(IActorRef requester, string agentId, IImmutableDictionary<IActorRef, IImmutableList<string>> regions)
     {
         var places = FindPlaces(regions);
-        return places.TryGetValue(agentId, out var place) ? Task.FromResult(place) : even.AllocateShard(requester, agentId, FindPeers(AgentId.PoolOf(agentId), Without(places.Keys, regions)));
+        if (places.TryGetValue(agentId, out var place)) return Task.FromResult(place);
+
+        return ZoneAllocation.Find(_cluster.State, regions, AddressOf, catalog) is { } zones
+            ? Task.FromResult(zones.Choose(agentId))
+            : even.AllocateShard(requester, agentId, FindPeers(AgentId.PoolOf(agentId), Without(places.Keys, regions)));
     }
 
     public async Task<IImmutableSet<string>> Rebalance(IImmutableDictionary<IActorRef, IImmutableList<string>> regions, IImmutableSet<string> moving)
@@ -33,6 +37,10 @@ internal sealed class PoolAllocationStrategy(AgentRegistry registry, AgentCatalo
             .SelectMany(region => region.Value.Where(agent => places.TryGetValue(agent, out var place) && !place.Equals(region.Key)))
             .Except(moving).ToImmutableHashSet();
         if (misplaced.Count > 0) return misplaced;
+
+        // A move needs an answer from every node.
+        if (ZoneAllocation.Find(_cluster.State, regions, AddressOf, catalog) is { } zones)
+            return moving.Count > 0 || _cluster.State.Unreachable.Count > 0 ? [] : zones.FindMoves(places.Keys);
 
         // Agents with needs are spread on their own, pool by pool. Otherwise the others would move to make up for them.
         var others = Without(places.Keys, regions);

@@ -64,6 +64,8 @@ public sealed class AgentRunner(
     internal bool Offers(RunAttempt run) =>
         catalog.Find(run.AgentId) is { } agent && (agent.Find(run.Task.Capability) is not null || DurableMessage.IsForHandler(run.Task));
 
+    internal bool IsInRegionOf(RunAttempt run) => run.Task.Region == "" || run.Task.Region == options.Region;
+
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
     {

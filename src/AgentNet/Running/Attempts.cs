@@ -115,6 +115,15 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     private void StartAttempt(Start start)
     {
         var id = start.Run.Attempt;
+
+        // The agent may have moved since the coordinator chose it. A task for a capability that it lacks runs no code, and may fail anywhere.
+        if (!_runner.IsInRegionOf(start.Run) && _runner.Offers(start.Run))
+        {
+            var problem = new Problem("agent-moved", $"{start.Run.AgentId} has moved out of the region '{start.Run.Task.Region}'.");
+            _coordinator.Tell(new AttemptRejected { Attempt = id, Problem = problem });
+            return;
+        }
+
         if (_attempts.TryGetValue(id.TaskId, out var running) && !IsNext(running, start.Run))
         {
             // Sent again, perhaps with a newer token. The running attempt goes on under that one.

@@ -12,5 +12,5 @@ using AgentNet;
     "Give the task a longer timeout, or find out why the agent is slow.")]
 [assembly: ErrorCode("agent-stopped", 200, "An operator has stopped the agent during the attempt",
     "Nothing: the task was given to another agent.")]
-[assembly: ErrorCode("agent-moved", 200, "The agent has moved to a node where nothing is reserved for the task",
+[assembly: ErrorCode("agent-moved", 200, "The agent has moved to a node where nothing is reserved for the task, or out of its region",
     "Nothing: the task starts again where its resources are.")]

@@ -12,6 +12,7 @@ using AgentNet.Signals;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using AgentNet.Workers;
+using AgentNet.Zones;
 
 namespace AgentNet;
 
@@ -32,11 +33,17 @@ public sealed class AgentNetOptions
     /// <summary>The name of this program, by default that of its project. All nodes with this name host the same agents; other programs of the network need other names.</summary>
     public string Service { get; set; } = ServiceOf(Assembly.GetEntryAssembly()?.GetName().Name ?? "agentnet");
 
-    /// <summary>The version of the program, as MAJOR.MINOR.PATCH. During a rolling update, agents do not move between versions.</summary>
+    /// <summary>The version of the program, as MAJOR.MINOR.PATCH. During a rolling update, agents move between versions only to fill a zone.</summary>
     public string Version { get; set; } = Assembly.GetEntryAssembly()?.GetName().Version?.ToString(3) ?? "1.0.0";
 
     /// <summary>The name of this node.</summary>
     public string Name { get; set; } = "n1";
+
+    /// <summary>The region of this node, such as eu-west-1. Tasks and tenants can be bound to a region. See docs/regions.md.</summary>
+    public string? Region { get; set; }
+
+    /// <summary>The zone of this node, such as eu-west-1a: nodes that may fail together. Pools spread over zones, and tasks prefer their own.</summary>
+    public string? Zone { get; set; }
 
     /// <summary>The folder in which the nodes of this machine keep indexes, and the database unless <see cref="Database"/> is set.</summary>
     public string DataFolder { get; set; } = ".agentnet";
@@ -146,6 +153,8 @@ public sealed class AgentNetOptions
 
     internal bool IsReplicated => Database == ReplicatedDatabase;
 
+    internal Location Location => new(Region ?? "", Zone ?? "");
+
     /// <summary>Returns a valid service name for a project such as "My Shop".</summary>
     internal static string ServiceOf(string project) =>
         string.Concat(project.Select(c => Names.IsValid($"{c}") ? char.ToLowerInvariant(c) : '-'));
@@ -173,6 +182,9 @@ public sealed class AgentNetOptions
         if (options.Discovery is not null) options.ManagementPort ??= DefaultManagementPort;
         if (options.Tenants.Keys.FirstOrDefault(name => !TenantId.IsValid(name)) is { } wrong)
             throw new AgentNetException("invalid-setting", $"'AgentNet:Tenants:{wrong}' names no tenant. Use 1 to {TenantId.MaxLength} letters, digits, '.', '_' and '-'.");
+        CheckLocation(nameof(Region), options.Region);
+        CheckLocation(nameof(Zone), options.Zone);
+        foreach (var (name, tenant) in options.Tenants) CheckLocation($"Tenants:{name}:Region", tenant.Region);
         options.Seal.ReadKeys();
         options.ReadResources();
         options.Uplink?.Check();
@@ -181,6 +193,13 @@ public sealed class AgentNetOptions
         foreach (var (name, webhook) in options.Webhooks) webhook.Check(name);
         foreach (var (name, schedule) in options.Schedules) schedule.Check(name);
         return options;
+    }
+
+    // Kubernetes passes an empty value for a label that a pod does not have.
+    private static void CheckLocation(string key, string? name)
+    {
+        if (!string.IsNullOrEmpty(name) && !Location.IsValidName(name))
+            throw new AgentNetException("invalid-setting", $"'{Section}:{key}' cannot be '{name}'. {Location.Advice}");
     }
 
     /// <summary>Reads options from any section. Unknown and invalid settings are errors, so that none is ignored.</summary>

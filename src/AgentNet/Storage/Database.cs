@@ -252,7 +252,8 @@ public sealed class Database : IDisposable
 
     internal void RaiseFormat(int format)
     {
-        Write([$"UPDATE settings SET value = {format.ToString()} WHERE name = 'format'"]);
+        // Another node may have raised it further since this one read it.
+        Write([$"UPDATE settings SET value = {format.ToString()} WHERE name = 'format' AND CAST(value AS INTEGER) < {format}"]);
         Format = format;
     }
 

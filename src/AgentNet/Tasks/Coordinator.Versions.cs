@@ -4,7 +4,7 @@ using Akka.Event;
 
 namespace AgentNet.Tasks;
 
-/// <summary>Tells the rules which versions of programs are running.</summary>
+/// <summary>Tells the rules which versions of programs are running, and where.</summary>
 public sealed partial class Coordinator
 {
     private IReadOnlyCollection<Member>? _seenMembers;
@@ -17,6 +17,7 @@ public sealed partial class Coordinator
         if (ReferenceEquals(members, _seenMembers)) return;
 
         _seenMembers = members;
+        Loop.Tasks.Agents.Locations.SeeNodes(members.ToDictionary(member => NodeId.Of(member.UniqueAddress), NodeId.LocationOf));
         router.See(members.Any(member => NodeId.FormatOf(member) < Feature.Versions) ? [] :
             from member in members
             orderby member.AppVersion descending

@@ -10,6 +10,7 @@ using AgentNet.Schemas;
 using AgentNet.Storage;
 using AgentNet.Tenants;
 using AgentNet.Workflows;
+using AgentNet.Zones;
 
 namespace AgentNet.Tasks;
 
@@ -20,6 +21,12 @@ public sealed class TaskAdmission(
 {
     private static readonly TimeSpan TimeToStart = TimeSpan.FromSeconds(20);
     private static readonly PayloadSchema Questions = new(Question.Offer.InputSchema);
+
+    /// <summary>The settings of this node. The constructor is public, so it cannot get another parameter.</summary>
+    internal AgentNetOptions Options { get; set; } = new();
+
+    /// <summary>The location of this node, which its tasks prefer.</summary>
+    internal string Origin => field ??= Options.Location.ToString();
 
     /// <summary>Refuses a task that no agent offers, or whose input does not fit the schema. A task whose input contains results of others will depend on them.</summary>
     internal async ValueTask CheckAsync(TaskRequest task, CancellationToken cancellationToken)
@@ -34,6 +41,7 @@ public sealed class TaskAdmission(
         if (task.Budget is not null) format.Require(Feature.Budgets);
         if (task.Only is not null || task.May is not null) format.Require(Feature.Only);
         if (task.StartAt > 0 || RunWorkflow.HasWaits(task)) format.Require(Feature.Sleep);
+        BindToRegion(task);
         if (task.Capability == Question.Capability)
         {
             format.Require(Feature.Questions);
@@ -97,6 +105,14 @@ public sealed class TaskAdmission(
         {
             return "";
         }
+    }
+
+    /// <summary>Binds a task to the region of its tenant. The coordinator binds sub-tasks, since it knows their parents.</summary>
+    private void BindToRegion(TaskRequest task)
+    {
+        var ofTenant = RegionBinding.OfTenant(task, Options.Tenants);
+        if (task.ParentId == "" && RegionBinding.Inherit(task, ofTenant) is { } conflict) throw new AgentNetException(conflict);
+        if (ofTenant != "" || Location.IsValidName(task.Region)) format.Require(Feature.Regions);
     }
 
     /// <summary>Finds agents that this node does not know yet. A program may submit tasks right after its start, before its own agents are registered.</summary>

@@ -26,6 +26,9 @@ public sealed class TaskCallOptions
     /// <summary>The resources that the task needs on its node, such as gpu=1 or memory=4Gi.</summary>
     public IReadOnlyList<string>? Needs { get; init; }
 
+    /// <summary>The only region in which the task and its sub-tasks may run.</summary>
+    public string? Region { get; init; }
+
     /// <summary>The strategy that chooses the agent, such as round-robin. The default is that of the capability.</summary>
     public string? Strategy { get; init; }
 
@@ -80,6 +83,7 @@ public sealed class TaskCallOptions
         request.Tags.Add(Tags ?? []);
         request.VersionRange = VersionRange ?? "";
         request.Needs.Add(Needs ?? []);
+        request.Region = Region ?? "";
         request.Strategy = Strategy ?? "";
         request.StartAt = StartAt?.ToUnixTimeMilliseconds() ?? 0;
         request.Deadline = Deadline?.ToUnixTimeMilliseconds() ?? 0;

@@ -61,7 +61,7 @@ public sealed partial class TaskClient(
         foreach (var task in requests) await StoreInputAsync(task, cancellationToken);
         try
         {
-            var submission = new SubmitTasks { Tasks = { requests }, CanWait = canWait };
+            var submission = new SubmitTasks { Tasks = { requests }, CanWait = canWait, Origin = admission.Origin };
             var size = submission.CalculateSize();
             if (size > MaxBatchBytes)
                 throw new AgentNetException("batch-too-large", $"The batch has {size} bytes, and the limit is {MaxBatchBytes}. Submit it in parts.");

@@ -12,7 +12,7 @@ internal static class TaskHosting
         .AddSingleton<CoordinatorHealthCheck>()
         .AddSingleton<TurnReader>()
         .AddSingleton<TaskResults>()
-        .AddSingleton<TaskAdmission>()
+        .AddSingleton(CreateAdmission)
         .AddSingleton<TaskClient>()
         .AddSingleton<BalancingStrategies>()
 
@@ -20,4 +20,11 @@ internal static class TaskHosting
         .AddStartCheck(provider => provider.GetRequiredService<BalancingStrategies>())
         .AddActor<TaskFeed>("feed")
         .AddSingletonActor<Coordinator>("coordinator");
+
+    private static TaskAdmission CreateAdmission(IServiceProvider services)
+    {
+        var admission = ActivatorUtilities.CreateInstance<TaskAdmission>(services);
+        admission.Options = services.GetRequiredService<AgentNetOptions>();
+        return admission;
+    }
 }

@@ -53,6 +53,9 @@ public sealed class Worker(RegisteredAgent agent, TimeSpan seenAt)
     public void HandOut(TimeSpan now)
     {
         if (Requests.Count > 0) SeenAt = now;
+
+        // The worker may have registered again in another region. The lease of such an attempt expires.
+        _offered.RemoveAll(offer => offer.Run.Task.Region != "" && offer.Run.Task.Region != Agent.Region);
         while (Requests.Count > 0 && _offered.Count > 0)
         {
             Requests[0].Client.Tell(new WorkFetched { Work = _offered[0].Run });

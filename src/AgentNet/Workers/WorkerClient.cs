@@ -89,6 +89,7 @@ public sealed partial class WorkerClient(
             HasHealthCheck = healthCheck is not null,
             Client = _client,
             Host = _instance?.Node ?? "",
+            Region = _instance is null ? WorkerRules.RegionOf(descriptor) : options.Region ?? "",
             AwayFor = descriptor.AwayFor,
         };
         if (descriptor.HasWeight) worker.Weight = descriptor.Weight;

@@ -4,6 +4,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Resources;
 using AgentNet.Tasks;
+using AgentNet.Zones;
 using Semver;
 
 namespace AgentNet.Workers;
@@ -83,6 +84,10 @@ internal static class WorkerRules
     /// <param name="client">Empty for a client with full access.</param>
     public static Problem? FindOwnerProblem(RegisteredAgent worker, string client) => client == "" || client == worker.Client ? null : new Problem(
         "not-allowed", $"{worker.Id} belongs to {(worker.Client == "" ? "a client with full access" : $"the client '{worker.Client}'")}, and '{client}' may neither fetch its tasks nor change it. Choose another id.");
+
+    /// <summary>Returns the region that a worker names by a tag such as "region:eu". With several such tags, it is in none of them.</summary>
+    internal static string RegionOf(AgentDescriptor worker) =>
+        worker.Tags.Select(tag => tag.Split(':', 2)).Where(tag => tag is ["region", _]).ToList() is [[_, var name]] && Location.IsValidName(name) ? name : "";
 
     private static void Check(Capability capability)
     {

@@ -11,7 +11,8 @@ namespace AgentNet.Gateway.Tests.Client;
 [Collection(nameof(GatewayNode))]
 public sealed class TaskShapeTests(GatewayNode node)
 {
-    private static readonly string[] SetByNetwork = ["batch_id", "parent_id", "trace_parent", "client", "may", "retry_of", "retry_from", "addressee"];
+    private static readonly string[] SetByNetwork =
+        ["batch_id", "parent_id", "trace_parent", "client", "may", "retry_of", "retry_from", "addressee", "inherits_region"];
 
     private static readonly RemoteTaskOptions AllOptions = new()
     {
@@ -22,6 +23,7 @@ public sealed class TaskShapeTests(GatewayNode node)
         Tags = ["test"],
         VersionRange = "1.0.0",
         Needs = ["gpu=1"],
+        Region = "eu",
         Strategy = "round-robin",
         Priority = 7,
         StartAt = DateTimeOffset.UnixEpoch.AddDays(1),

@@ -26,6 +26,19 @@ public sealed class DiagnosisRulesTests
         (finding.Level, finding.Subject, finding.Command).ShouldBe((FindingLevel.Wrong, "n2", "agentnet down n2"));
     }
 
+    [Theory]
+    [InlineData("a,a,b", "a")]
+    [InlineData("a,b,c", null)]
+    [InlineData("a,a,b,b,c", null)]
+    [InlineData(",,", null)]
+    public void A_zone_with_a_majority_of_the_replicas_is_a_warning(string zones, string? subject)
+    {
+        var nodes = zones.Split(',').Select((zone, index) => Node($"n{index}") with { Location = new("eu", zone), ReplicaAddress = $"n{index}:1" }).ToList();
+        _network = _network with { Nodes = nodes, Replicas = nodes.ConvertAll(node => new ReplicaMember(node.ReplicaAddress, true, 1)) };
+
+        Find().Select(finding => finding.Subject).SingleOrDefault().ShouldBe(subject);
+    }
+
     [Fact]
     public void Replicas_show_their_copies_and_warn_before_a_copy_no_longer_fits()
     {

@@ -35,6 +35,16 @@ public sealed class StoreFormatTests : IDisposable
     }
 
     [Fact]
+    public void A_node_never_lowers_the_format_that_another_has_raised()
+    {
+        var store = Open();
+        SetFormat(Feature.Regions);
+        store.RaiseFormat(Feature.Sleep);
+
+        Open().Format.ShouldBe(Feature.Regions);
+    }
+
+    [Fact]
     public void A_store_refuses_builds_that_cannot_read_it()
     {
         Open();

@@ -124,7 +124,10 @@ internal sealed class Client(TestCluster cluster, History history) : IDisposable
         return all;
     }
 
-    private static object BodyOf(TestTask task) => new { task.Id, task.Capability, task.Input, task.Agent, task.Dependencies };
+    // Earlier versions refuse fields that they do not know.
+    private static object BodyOf(TestTask task) => task.Region is null
+        ? new { task.Id, task.Capability, task.Input, task.Agent, task.Dependencies }
+        : new { task.Id, task.Capability, task.Input, task.Agent, task.Dependencies, task.Region };
 
     /// <summary>Returns how a task ended, as in <see cref="Look.End"/>. A large result has its own path, which all nodes know.</summary>
     private async Task<string> GetEndAsync(SeenTask task, NodeProcess? only = null)

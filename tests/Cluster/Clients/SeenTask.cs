@@ -10,6 +10,8 @@ internal sealed record SeenTask(
 
     public DateTimeOffset? AsleepSince { get; init; }
 
+    public string? WaitsFor { get; init; }
+
     /// <summary>The attempts that an agent has started. Others were withdrawn before that, for example because their agent had just left.</summary>
     public IReadOnlyList<SeenAttempt> Runs => [.. Attempts.Where(attempt => attempt.StartedAt is not null)];
 

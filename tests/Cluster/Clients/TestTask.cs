@@ -8,6 +8,8 @@ internal sealed record TestTask(string Id, string Capability, object Input, stri
     /// <summary>Tasks that must end before this one begins.</summary>
     public string[] Dependencies { get; init; } = [];
 
+    public string? Region { get; init; }
+
     public static TestTask Echo(string id, string text) => new(id, "echo", text, $"completed \"{text}\"");
 
     public static TestTask Sleep(string id, int milliseconds) => new(id, "sleep", milliseconds, $"completed {milliseconds}");

@@ -74,6 +74,7 @@ internal static class NodeProgram
         "order" => net.AddAgent<OrderAgent>(),
         "ledger" => net.AddAgent<Ledger>(),
         "press" => net.AddAgent<Press>(),
+        "traveller" => net.AddAgent<Traveller>(),
         "draw" => net.AddAgent<Painter>(),
 
         // These two run in different programs: the greeter calls the announcer, which calls an agent in the greeter's program.

@@ -24,6 +24,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("full-disk", FullDiskStory.RunAsync, Setup.Replicated, IsLong: true),
         new("history", HistoryStory.RunAsync, Setup.Replicated, IsLong: true),
         new("orders", OrdersStory.RunAsync, Setup.Replicated, IsLong: true),
+        new("zones", ZonesStory.RunAsync, Setup.Replicated, IsLong: true),
         new("five-replicas", FiveReplicasStory.RunAsync, Setup.FiveReplicas, IsLong: true),
         new("slow-copy", SlowCopyStory.RunAsync, Setup.LargeReplicas, IsLong: true),
         new("load", LoadStory.RunAsync, IsLong: true),

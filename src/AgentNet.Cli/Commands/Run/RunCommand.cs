@@ -21,6 +21,7 @@ internal static class RunCommand
     private static readonly Option<string[]> Question = new("--question") { HelpName = "TEXT", Description = "A question to answer from the documents; may be repeated" };
     private static readonly Option<string[]> With = new("--with") { HelpName = "NAME=VALUE", Description = "Any other input of the workflow; may be repeated" };
     private static readonly Option<string[]> Only = OnlyOption.Create();
+    private static readonly Option<string?> Region = RegionOption.Create();
     private static readonly StartOptions Start = new();
     private static readonly Option<bool> New = new("--new") { Description = "Start a new run, even if the same one was run before" };
     private static readonly Option<bool> Retry = new("--retry") { Description = "Continue the run if it has failed; its finished stages are not done again" };
@@ -31,7 +32,7 @@ internal static class RunCommand
     {
         var command = new CliCommand("run", "Runs a workflow; the same command again resumes it", "agentnet run corpus-report --input documents --out report.md")
         {
-            Workflow, Input, Output, Question, With, Only, New, Retry, From, Yes, Start.All,
+            Workflow, Input, Output, Question, With, Only, Region, New, Retry, From, Yes, Start.All,
         };
         command.Validators.Add(typed =>
         {
@@ -50,7 +51,9 @@ internal static class RunCommand
         var inputs = new RunInputs(workflow, ReadInputs(context), Environment.CurrentDirectory);
         var only = OnlyOption.Read(context, Only);
         var start = Start.Read(context);
-        var id = inputs.GetRunId($"{(context.Get(New) ? Guid.NewGuid() : null)}{(only is null ? null : $"only {string.Join(',', only)}")}", context.CancellationToken);
+        var region = context.Get(Region);
+        var limits = $"{(only is null ? null : $"only {string.Join(',', only)}")}{(region is null ? null : $" in {region}")}";
+        var id = inputs.GetRunId($"{(context.Get(New) ? Guid.NewGuid() : null)}{limits}", context.CancellationToken);
 
         await using var node = new RunNode(context, workflow, inputs, id)
         {
@@ -58,7 +61,8 @@ internal static class RunCommand
         };
         try
         {
-            var run = await node.RunAsync(new WorkflowBody(definition is null ? name : null, definition, inputs.Values, id) { Only = only, StartAt = start });
+            var body = new WorkflowBody(definition is null ? name : null, definition, inputs.Values, id) { Only = only, StartAt = start, Region = region };
+            var run = await node.RunAsync(body);
             var exitCode = await PrintEndAsync(context, run);
             if (run.State != TaskState.Completed && !context.WantsJson && AdviseRetry(context, node, run) is { } advice) context.Tell(advice);
             return exitCode;

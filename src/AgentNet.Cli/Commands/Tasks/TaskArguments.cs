@@ -37,12 +37,13 @@ internal sealed class TaskArguments
     private readonly Option<DependencyPolicy?> _onFailure =
         new("--on-dependency-failure") { HelpName = "POLICY", Description = "When a task of --after does not complete: fail (default), skip or proceed" };
     private readonly Option<string[]> _only = OnlyOption.Create();
+    private readonly Option<string?> _region = RegionOption.Create();
     private readonly StartOptions _start = new();
 
     public IEnumerable<Symbol> All =>
     [
         _capability, _input, _agent, _tags, _versions, _strategy, _id, _name, _person, _labels, _priority, _after, _onFailure,
-        _timeout, _retries, _retryDelay, _maxRetryDelay, _budget, _needs, _literal, _only, .. _start.All, _deadline,
+        _timeout, _retries, _retryDelay, _maxRetryDelay, _budget, _needs, _region, _literal, _only, .. _start.All, _deadline,
     ];
 
     /// <summary>Reads the task. It always gets an id, so that the request can be repeated when a node dies.</summary>
@@ -84,6 +85,7 @@ internal sealed class TaskArguments
             Strategy = context.Get(_strategy),
             Person = context.Get(_person),
             Only = only,
+            Region = context.Get(_region),
             LiteralInput = context.Get(_literal) ? true : null,
             StartAt = start,
             Needs = context.Get(_needs)?.SelectMany(needs => needs.Split(',')).ToList(),

@@ -107,6 +107,7 @@ internal static class TaskCommand
         ("agent", task.AgentId is null ? null : $"{task.AgentId} on {Format.NodeOf(task.Node, cluster)}{(task.Attempts[^1].Choice is { } choice ? $": {choice}" : "")}"),
         ("used", task.Usage is null ? null : UsageOf(task.Usage, task.Budget)),
         ("may use", task.Only is null ? null : task.Only.Count == 0 ? "nothing" : $"only {string.Join(", ", task.Only)}"),
+        ("region", task.Region),
         ("refused", RefusalsOf(task)),
         .. WarningsOf(task).Where(step => task.IsHeld != true || task.Problem?.Message.StartsWith(step.What, StringComparison.Ordinal) != true)
             .Select(step => ("warning", (string?)$"{step.What} ({TaskStep.FindWarningCode(step.Name)})")).Distinct(),
