@@ -117,6 +117,7 @@ internal static class CommandLine
             AuditCommand.Create(),
             BackupCommand.Create(),
             RestoreCommand.Create(),
+            StandbyCommand.Create(),
             ExplainCommand.Create(),
         };
         foreach (var option in GlobalOptions.All) root.Add(option);

@@ -24,6 +24,7 @@ using AgentNet.Sealing;
 using AgentNet.Search;
 using AgentNet.Security;
 using AgentNet.Signals;
+using AgentNet.Standby;
 using AgentNet.State;
 using AgentNet.Steps;
 using AgentNet.Storage;
@@ -68,6 +69,7 @@ public static class AgentNetHosting
             .AddSecurity()
             .AddSealing()
             .AddStorage()
+            .AddStandby()
             .AddAudit()
             .AddSharedState()
             .AddRegistry()

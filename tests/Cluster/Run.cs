@@ -33,6 +33,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         await RunAsync(Setup.Replicated, postgres: null, stop);
         await RunAsync(Setup.FiveReplicas, postgres: null, stop);
         await RunAsync(Setup.LargeReplicas, postgres: null, stop);
+        await RunAsync(Setup.TwoRegions, postgres: null, stop);
         using (var postgres = await PostgresServer.StartAsync(Path.Combine(folder, "postgres-server")))
         {
             if (postgres is not null)

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Joining;
 using AgentNet.Security;
+using AgentNet.Standby;
 using AgentNet.Storage;
 using AgentNet.Storage.Replication;
 using AgentNet.Telemetry;
@@ -71,6 +72,7 @@ internal static class NodeHosting
         var (database, stopping) = (services.GetRequiredService<Database>(), services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
         if (services.GetRequiredService<AgentNetOptions>().IsReplicated) database.Connect(services.GetRequiredService<ReplicatedStore>(), stopping);
         database.WaitUntilAvailable(stopping);
+        services.GetRequiredService<LeaseKeeper>().Acquire(stopping);
         database.Initialize();
         services.GetRequiredService<SealKeyStore>().Open();
         return database;

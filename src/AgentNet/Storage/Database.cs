@@ -103,6 +103,8 @@ public sealed class Database : IDisposable
     /// <summary>The schema of the store on PostgreSQL. The first use asks the server.</summary>
     internal PostgresSchema Schema => Postgres.Schema;
 
+    internal WriteLease Lease { get; } = new();
+
     /// <summary>The value of <see cref="AgentNetOptions.DatabaseSchema"/>.</summary>
     internal string? WantedSchema { get; }
 
@@ -300,7 +302,7 @@ public sealed class Database : IDisposable
         var source = PostgresSessions.CreateSource(settings);
         var retry = new ConnectionRetry(_log);
         var options = source.ToOptions(retry).UseInterceptor(new TableLock());
-        return new PostgresAccess(schema, options, new PostgresWriter(source, retry), PostgresSessions.CreateUnpooledSource(schema.ConnectionString));
+        return new PostgresAccess(schema, options, new PostgresWriter(source, retry, Lease), PostgresSessions.CreateUnpooledSource(schema.ConnectionString));
     }
 
     private void UpdateSchema(int triesLeft = 3)

@@ -3,7 +3,7 @@ using Npgsql;
 namespace AgentNet.Storage;
 
 /// <summary>Writes to PostgreSQL. It uses the driver itself, since linq2db would need longer to set up each write than the database needs for it.</summary>
-internal sealed class PostgresWriter(NpgsqlDataSource source, ConnectionRetry retry)
+internal sealed class PostgresWriter(NpgsqlDataSource source, ConnectionRetry retry, WriteLease lease)
 {
     /// <inheritdoc cref="Database.WriteAsync"/>
     public async Task<int> WriteAsync(IReadOnlyList<Statement> statements, CancellationToken cancellationToken)
@@ -25,6 +25,7 @@ internal sealed class PostgresWriter(NpgsqlDataSource source, ConnectionRetry re
         }
 
         if (transaction is not null) await transaction.CommitAsync(cancellationToken);
+        lease.ThrowIfEnded();
         return changed;
     }
 

@@ -124,6 +124,9 @@ public static class StoreBackup
             PostgresSchema.Create(db, catalog, to);
             dump.Restore(from, (NpgsqlConnection)db.Transaction!.Connection!);
             PostgresSchema.AssignLockSpace(db, catalog, to);
+
+            // The copy has no standby, for which its nodes would wait.
+            db.Run($"DELETE FROM {new SqlName(to)}.settings WHERE name LIKE {WriteLease.SettingsPattern}");
             transaction.Commit();
         }
         catch (Exception error) when (error is IOException or DbException)

@@ -15,6 +15,8 @@ internal sealed class PostgresServer : IDisposable
 
     private PostgresServer(string programs, string folder) => (_programs, _folder) = (programs, folder);
 
+    public int Port => _port;
+
     public string ConnectionString => $"Host=127.0.0.1;Port={_port};Username={User};Database={User}";
 
     /// <summary>Starts a server. Returns null if PostgreSQL is not installed.</summary>
@@ -48,10 +50,10 @@ internal sealed class PostgresServer : IDisposable
     }
 
     /// <summary>Runs a statement, and returns the first value of its result.</summary>
-    public async Task<object?> AskAsync(string sql)
+    public async Task<object?> AskAsync(string sql, string database = User)
     {
         // A pooled connection may be closed already, if a story has killed the server.
-        await using var connection = new NpgsqlConnection(ConnectionString + ";Pooling=false");
+        await using var connection = new NpgsqlConnection($"{ConnectionString};Database={database};Pooling=false");
         await connection.OpenAsync();
         await using var command = new NpgsqlCommand(sql, connection);
         return await command.ExecuteScalarAsync();
@@ -65,6 +67,18 @@ internal sealed class PostgresServer : IDisposable
             throw new StoryFailedException($"pg_basebackup failed, see {standby._folder}.log");
         await standby.StartAsync();
         return standby;
+    }
+
+    /// <summary>Deletes the data of this server, and makes it a standby of the server at a port.</summary>
+    public async Task FollowAsync(int port, string slot)
+    {
+        Kill();
+        Directory.Delete(_folder, recursive: true);
+        await CreateAsync(_programs, _folder);
+        string[] options = ["--create-slot", "--slot", slot, "--write-recovery-conf", "--checkpoint", "fast", "--no-sync"];
+        if (await RunAsync("pg_basebackup", ["-d", $"host=127.0.0.1 port={port} user={User}", "-D", _folder, .. options]) != 0)
+            throw new StoryFailedException($"pg_basebackup failed, see {_folder}.log");
+        await StartAsync();
     }
 
     /// <summary>Promotes a standby, and gives it the address of this server, which is dead.</summary>

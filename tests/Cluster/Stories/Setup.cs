@@ -15,6 +15,9 @@ internal enum Setup
     /// <summary>Three replicas for a story that leaves a store too large for the others.</summary>
     LargeReplicas,
 
+    /// <summary>Nothing: the story starts two regions, each with its own nodes and PostgreSQL server.</summary>
+    TwoRegions,
+
     /// <summary>A PostgreSQL database and a certificate, as on several machines.</summary>
     Postgres,
 

@@ -27,6 +27,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("zones", ZonesStory.RunAsync, Setup.Replicated, IsLong: true),
         new("five-replicas", FiveReplicasStory.RunAsync, Setup.FiveReplicas, IsLong: true),
         new("slow-copy", SlowCopyStory.RunAsync, Setup.LargeReplicas, IsLong: true),
+        new("standby", StandbyStory.RunAsync, Setup.TwoRegions, IsLong: true, IsInBackground: true),
         new("load", LoadStory.RunAsync, IsLong: true),
         new("stored-texts", StoredTextsStory.RunAsync),
         new("kill-node", KillStory.KillNodeAsync),

@@ -49,7 +49,11 @@ internal static class DatabaseChecks
     private static IEnumerable<Finding> CheckPostgres(DatabaseInspector database)
     {
         if (database.IsStandby())
-            return [Finding.Wrong("database", "PostgreSQL is a standby, which nodes cannot write to", "Name the primary in AgentNet:Database; or all servers, with Target Session Attributes=primary.")];
+        {
+            const string Advice = "Name the primary in AgentNet:Database; or all servers, with Target Session Attributes=primary. "
+                + "In a region that stands by, check with `agentnet standby` instead.";
+            return [Finding.Wrong("database", "PostgreSQL is a standby, which nodes cannot write to", Advice)];
+        }
 
         return Judge(database.GetSettings(), database.CountStandbys()).Prepend(Finding.Ok("database", $"PostgreSQL answers, schema {database.CheckSchema()}")).ToList();
     }
