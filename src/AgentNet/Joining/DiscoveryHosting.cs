@@ -14,10 +14,15 @@ internal static class DiscoveryHosting
             HoconAddMode.Prepend)
         .AddHocon(KubernetesDiscovery.DefaultConfiguration(), HoconAddMode.Append);
 
+    public static void Check(AgentNetOptions options)
+    {
+        if (options.Discovery is { } discovery && MethodOf(discovery) == "hosts") DiscoveryName.ParseList(discovery);
+    }
+
     private static string MethodOf(string discovery) => discovery switch
     {
         "kubernetes" => "kubernetes-api",
         "mdns" => "multicast",
-        _ => discovery.Contains("://") ? "etcd" : "hosts",
+        _ => discovery.Split('@')[0].Contains("://") ? "etcd" : "hosts",
     };
 }

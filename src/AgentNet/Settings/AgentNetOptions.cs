@@ -86,8 +86,8 @@ public sealed class AgentNetOptions
 
     /// <summary>
     /// How nodes find each other if no list can say which one is first: "kubernetes"; "mdns" for the local network; the address of an
-    /// etcd, such as http://etcd:2379; or names and addresses separated by commas, where one name may resolve to many nodes. Exactly
-    /// one of the nodes forms the network.
+    /// etcd, such as http://etcd:2379; or names and addresses separated by commas, where one name may resolve to many nodes. A name
+    /// can have its own DNS server, such as shop.service.consul@127.0.0.1:8600. Exactly one of the nodes forms the network.
     /// </summary>
     public string? Discovery { get; set; }
 

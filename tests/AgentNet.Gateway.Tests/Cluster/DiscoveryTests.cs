@@ -36,6 +36,47 @@ public sealed class DiscoveryTests
         }
     }
 
+    [FactIf(Has.SecondLoopback)]
+    public async Task Nodes_form_one_network_by_a_name_in_Consul_which_lists_them_once_their_check_passes()
+    {
+        using var folder = new TemporaryFolder();
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var (port, hosts, queries) = (FindFreePort(), new[] { "127.0.0.1", "127.0.0.2" }, 0);
+
+        // The first queries come before the first check.
+        using var consul = new ConsulDns(async () =>
+            Interlocked.Increment(ref queries) <= 4 ? [] : (await Task.WhenAll(hosts.Select(CheckAsync))).OfType<string>());
+        var nodes = await Task.WhenAll(hosts.Select(host => GatewayNode.StartAsync(
+            folder.Path,
+            net => net.AddAgent<TestAgent>(),
+            ("AgentNet:Name", host),
+            ("AgentNet:Host", host),
+            ("AgentNet:Discovery", $"{ConsulDns.Service}@{consul.Address}"),
+            ("AgentNet:ManagementPort", $"{port}"))));
+
+        foreach (var host in hosts)
+            await Wait.UntilAsync(() => http.GetStringAsync($"http://{host}:{port}/bootstrap/seed-nodes"), members => hosts.All(members.Contains));
+
+        foreach (var node in nodes)
+        {
+            await node.StopAsync();
+            await node.DisposeAsync();
+        }
+
+        async Task<string?> CheckAsync(string host)
+        {
+            try
+            {
+                await http.GetStringAsync($"http://{host}:{port}/health/live");
+                return host;
+            }
+            catch (HttpRequestException)
+            {
+                return null;
+            }
+        }
+    }
+
     private static int FindFreePort()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
