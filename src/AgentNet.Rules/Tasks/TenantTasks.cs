@@ -13,6 +13,8 @@ internal sealed class TenantTasks(string tenant, Dictionary<long, OpenTask> wait
 
     public string Tenant => tenant;
 
+    public int Count => _count;
+
     public bool IsEmpty => _count == 0;
 
     public OpenTask MostUrgent

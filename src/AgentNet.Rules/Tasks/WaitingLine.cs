@@ -13,6 +13,8 @@ internal sealed class WaitingLine(TaskLimits limits)
 
     public bool IsEmpty => _waiting.Count == 0;
 
+    public IEnumerable<TenantTasks> Tenants => _tenants.Values.Where(tenant => !tenant.IsEmpty);
+
     /// <summary>Returns the tasks of the tenant whose turn it is, or null if all tenants have reached their limits.</summary>
     public TenantTasks? FindNext()
     {

@@ -26,6 +26,9 @@ public sealed class WaitingTasks
 
     public int Count { get; private set; }
 
+    /// <summary>The tasks that are for no conversation, in groups with the same requirements and tenant.</summary>
+    internal IEnumerable<TenantTasks> ForPools => _poolLines.Values.SelectMany(line => line.Tenants);
+
     public void Add(OpenTask task)
     {
         task.VersionOfLine = task.KeptBy;

@@ -2,6 +2,7 @@ using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Messaging;
+using AgentNet.Pools;
 using AgentNet.Registry;
 using AgentNet.Running;
 using AgentNet.Steps;
@@ -37,6 +38,7 @@ public sealed class AgentActor : ReceivePersistentActor
     private readonly ConversationStore _store;
     private readonly AgentState _state = new();
     private readonly IActorRef? _monitor;
+    private readonly InstanceRange? _range;
     private bool _isHealthy = true;
     private AttemptId? _newest;
     private bool _isForgotten;
@@ -52,6 +54,7 @@ public sealed class AgentActor : ReceivePersistentActor
         IRequiredActor<Attempts> attempts)
     {
         (_id, _agent, _registry, _regions, _attempts, _store) = (id, catalog.Find(id), registry, regions, attempts.ActorRef, conversations);
+        if (_agent?.FirstId == id) _range = DependencyResolver.For(Context.System).Resolver.GetService<AgentNetOptions>().RangeOf(_agent.Name);
 
         Recover<SnapshotOffer>(offer => _state.Restore((AgentSnapshot)offer.Snapshot));
         Recover<RecoveryCompleted>(_ => FindLeftovers());
@@ -90,7 +93,7 @@ public sealed class AgentActor : ReceivePersistentActor
             Sleep();
             Sender.Tell(new AgentRestarting());
         });
-        Command<ScalePool>(scale => PersistAndReply(new PoolScaled { Size = scale.Size }, PublishChange));
+        Command<ScalePool>(Scale);
         Command<RecallValue>(recall => Sender.Tell(new ValueRemembered { Key = recall.Key, Value = _state.Find(recall.Key) }));
         Command<RememberValue>(Remember);
         Command<RememberTurn>(remember => Remember(remember.Turn));
@@ -127,8 +130,16 @@ public sealed class AgentActor : ReceivePersistentActor
         var status = _state.Status.Status == AgentStatus.Active && !_isHealthy ? AgentStatus.Unhealthy : _state.Status.Status;
 
         // The first agent stores the size of the pool.
-        var poolSize = _id != _agent.FirstId ? 0 : _state.PoolSize > 0 ? _state.PoolSize : _agent.Identity.Instances;
+        var poolSize = _id != _agent.FirstId ? 0 : _range?.Clamp(_state.PoolSize) ?? (_state.PoolSize > 0 ? _state.PoolSize : _agent.Identity.Instances);
         _registry.Publish(_id, _agent, status, poolSize, _state.Status.Place, hasChanged);
+    }
+
+    private void Scale(ScalePool scale)
+    {
+        if (_range is { } range && range.Clamp(scale.Size) != scale.Size)
+            Sender.Tell(new Problem("invalid-request", $"AgentNet:Pools:{_agent!.Name}:Instances is {range}. For {scale.Size} agents, change that setting."));
+        else
+            PersistAndReply(new PoolScaled { Size = scale.Size }, PublishChange);
     }
 
     private void Run(IEnumerable<RunAttempt> runs)

@@ -103,7 +103,8 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
 
         format.Require(Feature.PoolSizes);
         await SetStatusOfNewAsync(pool, size, cancellationToken);
-        await regions.CommandAsync<PoolScaled>(new ScalePool { AgentId = $"{pool}-1", Size = size }, cancellationToken);
+        if (await regions.CommandAsync<IMessage>(new ScalePool { AgentId = $"{pool}-1", Size = size }, cancellationToken) is Problem refusal)
+            throw new AgentNetException(refusal);
     }
 
     /// <summary>Returns the nodes that get no new tasks until they are started again.</summary>

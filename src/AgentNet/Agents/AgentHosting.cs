@@ -17,6 +17,7 @@ internal static class AgentHosting
         .AddKeyedSingleton<AIAgent>(KeyedService.AnyKey, (provider, name) => CreateAgent(provider, (string)name!))
         .AddAkkaSetup((akka, provider) => akka.WithRegions(provider.GetRequiredService<AgentNetOptions>().Service))
         .AddActor<PoolKeeper>("pool-keeper")
+        .AddHostedService<PoolScaler>()
         .AddActor<AgentDirectory>(AgentDirectory.Name);
 
     private static NetworkAgent CreateAgent(IServiceProvider services, string name) =>

@@ -11,7 +11,8 @@ internal sealed class SettingWarnings(
 {
     public void Log()
     {
-        foreach (var warning in FindMisplacedSections().Concat(FindMisspeltCapabilities()).Concat(FindFreeOutput())) logger.LogWarning("{Warning}", warning);
+        foreach (var warning in FindMisplacedSections().Concat(FindMisspeltCapabilities()).Concat(FindUnknownPools()).Concat(FindFreeOutput()))
+            logger.LogWarning("{Warning}", warning);
     }
 
     /// <summary>Whether a section has settings, and all of them are known. Otherwise it belongs to the application.</summary>
@@ -38,6 +39,15 @@ internal sealed class SettingWarnings(
             let near = own.Find(name => NearestName.IsNear(one.Name, name))
             where near is not null
             select $"{one.Place} names the capability '{one.Name}', which this program does not have. Did you mean '{near}'?";
+    }
+
+    private IEnumerable<string> FindUnknownPools()
+    {
+        var own = catalog.Agents.ToDictionary(agent => agent.Name);
+        return
+            from name in options.Pools.Keys
+            where new NamedSettings<AgentDefinition>(own).Find(name) is null
+            select $"'AgentNet:Pools:{name}' has no effect, since this program has no such agent{NearestName.Suggest(name, [.. own.Keys])}";
     }
 
     private IEnumerable<string> FindFreeOutput() =>

@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
+using AgentNet.Pools;
 
 namespace AgentNet.HostedWorkers;
 
@@ -7,8 +8,6 @@ namespace AgentNet.HostedWorkers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HostedWorkerOptions
 {
-    /// <summary>The largest number of instances. Beyond it, a mistyped number would overload the machines.</summary>
-    private const int MaxInstances = 1000;
     private const int MaxUnits = 1_000_000;
     private const string DefaultFolder = ".";
 
@@ -52,11 +51,7 @@ public sealed class HostedWorkerOptions
             : null;
 
     /// <summary>Returns the smallest and the largest number of instances, or null if <see cref="Instances"/> is neither a number nor a range.</summary>
-    internal (int Min, int Max)? ReadInstances()
-    {
-        var numbers = Instances.Split("..").Select(text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0).ToList();
-        return numbers.Count <= 2 && numbers[0] >= 1 && numbers[^1] >= numbers[0] && numbers[^1] <= MaxInstances ? (numbers[0], numbers[^1]) : null;
-    }
+    internal InstanceRange? ReadInstances() => InstanceRange.Parse(Instances);
 
     internal void Check(string name)
     {
@@ -68,7 +63,7 @@ public sealed class HostedWorkerOptions
         if (Url is not null && !(Url.IsAbsoluteUri && Url.Scheme is "http" or "https")) throw Wrong($"'{setting}:Url' cannot be '{Url}'. Write it like https://node1.example.com:8443.");
         if (!ContainerNetwork.IsShared(Network) && Url is not { IsLoopback: false })
             throw Wrong($"'{setting}' has a network of its own, '{Network}', from which it cannot reach this node at localhost. Set Url to an address of this node that it can reach, such as https://node1.example.com:8443, or remove Network.");
-        if (ReadInstances() is null) throw Wrong($"'{setting}:Instances' cannot be '{Instances}'. Write a number such as 3, or a range such as 1..10, from 1 to {MaxInstances}.");
+        InstanceRange.Check(setting, Instances);
         if (Memory is not null && ReadMemory() is null) throw Wrong($"'{setting}:Memory' cannot be '{Memory}'. Write it like 512Mi or 2Gi.");
     }
 

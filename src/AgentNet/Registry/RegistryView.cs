@@ -48,8 +48,7 @@ public sealed class RegistryView : IKnownAgents
     public int SizeOf(string pool) => Find($"{pool}-1")?.PoolSize ?? 0;
 
     /// <summary>Whether an agent should stop because its pool has been made smaller.</summary>
-    public bool IsSurplus(string id) =>
-        SizeOf(AgentId.PoolOf(id)) is > 0 and var size && int.TryParse(id[(id.LastIndexOf('-') + 1)..], out var number) && number > size;
+    public bool IsSurplus(string id) => SizeOf(AgentId.PoolOf(id)) is > 0 and var size && AgentId.NumberOf(id) > size;
 
     public IReadOnlyCollection<string> Capabilities => [.. _byCapability.Value.Keys.Where(name => !IsInternal(name))];
 

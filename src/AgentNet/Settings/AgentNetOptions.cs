@@ -5,6 +5,7 @@ using AgentNet.Audit;
 using AgentNet.Balancing;
 using AgentNet.Caps;
 using AgentNet.HostedWorkers;
+using AgentNet.Pools;
 using AgentNet.Resources;
 using AgentNet.Schedules;
 using AgentNet.Sealing;
@@ -145,6 +146,9 @@ public sealed class AgentNetOptions
     /// <summary>What runs at certain times, such as AgentNet:Schedules:morning-report:Cron=0 7 * * MON-FRI.</summary>
     public Dictionary<string, ScheduleOptions> Schedules { get; set; } = [];
 
+    /// <summary>Pools that grow and shrink, such as AgentNet:Pools:writer:Instances=1..10. All nodes of a program need the same settings.</summary>
+    public Dictionary<string, PoolOptions> Pools { get; set; } = [];
+
     /// <summary>Workers whose programs the nodes start, such as AgentNet:HostedWorkers:countdown:Command.</summary>
     public Dictionary<string, HostedWorkerOptions> HostedWorkers { get; set; } = [];
 
@@ -158,6 +162,9 @@ public sealed class AgentNetOptions
     /// <summary>Returns a valid service name for a project such as "My Shop".</summary>
     internal static string ServiceOf(string project) =>
         string.Concat(project.Select(c => Names.IsValid($"{c}") ? char.ToLowerInvariant(c) : '-'));
+
+    /// <summary>Returns the sizes that <see cref="Pools"/> allows a pool, or null if it does not name the pool.</summary>
+    internal InstanceRange? RangeOf(string pool) => new NamedSettings<PoolOptions>(Pools).Find(pool) is { } set ? InstanceRange.Parse(set.Instances) : null;
 
     /// <summary>Returns <see cref="Resources"/> without those of which there are 0.</summary>
     internal IReadOnlyList<ResourceAmount> ReadResources() =>
@@ -189,6 +196,7 @@ public sealed class AgentNetOptions
         options.ReadResources();
         options.Uplink?.Check();
         foreach (var (name, cap) in options.Caps) cap.Check(name);
+        foreach (var (name, pool) in options.Pools) InstanceRange.Check($"{Section}:Pools:{name}", pool.Instances);
         foreach (var (name, worker) in options.HostedWorkers) worker.Check(name);
         foreach (var (name, webhook) in options.Webhooks) webhook.Check(name);
         foreach (var (name, schedule) in options.Schedules) schedule.Check(name);

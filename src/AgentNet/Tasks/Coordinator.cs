@@ -110,6 +110,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
             Write();
         });
         Command<GetStatistics>(_ => Reply(GetStatistics()));
+        Command<GetPoolDemand>(query => Reply(Loop.Tasks.MeasurePool(query.Pool)));
         Command<CheckAttempts>(_ =>
         {
             Loop.Tasks.Agents.Resources.SeeNodes(_cluster.State.Members.ToDictionary(member => NodeId.Of(member.UniqueAddress), NodeId.ResourcesOf));

@@ -17,7 +17,8 @@ public sealed class ProtobufSerializer(ExtendedActorSystem system) : SerializerW
     private const string StateBucketManifest = "StateBucket";
 
     private static readonly Dictionary<string, MessageParser> Parsers =
-        AgentnetReflection.Descriptor.Dependencies.Concat([AnswersReflection.Descriptor, CostsReflection.Descriptor, VersionsReflection.Descriptor])
+        AgentnetReflection.Descriptor.Dependencies
+            .Concat([AnswersReflection.Descriptor, CostsReflection.Descriptor, PoolsReflection.Descriptor, VersionsReflection.Descriptor])
             .SelectMany(file => file.MessageTypes).ToDictionary(type => type.Name, type => type.Parser);
 
     public override int Identifier => Id;

@@ -1,13 +1,11 @@
 using AgentNet.Messages;
+using AgentNet.Pools;
 
 namespace AgentNet.Workers;
 
 /// <summary>Decides how many instances of each hosted worker run, and on which nodes. It knows only what the nodes report.</summary>
 internal sealed class InstancePlacement
 {
-    // An instance that has no task for this long is not needed.
-    private const long MaxIdle = 30_000;
-
     // A program that fails this often in a row on one node is tried on another one.
     private const int MaxFailures = 3;
 
@@ -51,12 +49,11 @@ internal sealed class InstancePlacement
 
         // During an update, nodes may have different settings.
         var (min, max) = (places.Max(place => place.Worker.MinInstances), places.Max(place => place.Worker.MaxInstances));
-        var wanted = active.Count;
-        if (active.TrueForAll(one => one.Instance.State == InstanceState.Failed || (one.Instance.MaxTasks > 0 && one.Instance.Tasks >= one.Instance.MaxTasks)))
-            wanted += (int)Math.Min(active.Count, countWaiting(active.SelectMany(one => one.Instance.AgentIds)));
-        else if (active.Exists(one => one.Instance.Idle > MaxIdle))
-            wanted--;
-        wanted = Math.Clamp(wanted, min, max);
+        var instances = active.ConvertAll(one => one.Instance);
+        var range = new InstanceRange(min, max);
+        var wanted = instances.TrueForAll(one => one.State == InstanceState.Failed || (one.MaxTasks > 0 && one.Tasks >= one.MaxTasks))
+            ? range.Next(active.Count, countWaiting(instances.SelectMany(one => one.AgentIds)), idle: 0)
+            : range.Next(active.Count, missing: 0, instances.Max(one => one.Idle));
 
         // Those that are stopping may still have a task, so they count until they have ended.
         for (var added = 0; added < Math.Min(wanted - active.Count, max - all.Count); added++) Start(name, places);

@@ -1,4 +1,5 @@
 using AgentNet.Balancing;
+using AgentNet.Caps;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -31,6 +32,8 @@ public abstract class TaskQueueTest : IDisposable
     protected TaskOptions Options { get; } = new();
 
     protected virtual Dictionary<string, TenantOptions> Tenants => [];
+
+    protected virtual Dictionary<string, CapOptions> Caps => [];
 
     protected SettableClock Clock { get; } = new();
 
@@ -180,7 +183,7 @@ public abstract class TaskQueueTest : IDisposable
         Check();
     }
 
-    private TaskQueue NewQueue() => new(() => _registry, Options, _strategies, Clock, new Random(1), Tenants);
+    private TaskQueue NewQueue() => new(() => _registry, Options, _strategies, Clock, new Random(1), Tenants) { Caps = Caps };
 
     private TaskQueue Replay()
     {

@@ -1,3 +1,4 @@
+using AgentNet.Pools;
 using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.Tests.HostedWorkers;
@@ -9,7 +10,7 @@ public sealed class HostedWorkerOptionsTests
     [InlineData("Instances", "1..10", 1, 10)]
     [InlineData("Folder", "/", 1, 1)]
     public void Instances_are_a_number_or_a_range(string setting, string value, int min, int max) =>
-        Read(("Command", "python3 countdown.py"), (setting, value)).HostedWorkers["countdown"].ReadInstances().ShouldBe((min, max));
+        Read(("Command", "python3 countdown.py"), (setting, value)).HostedWorkers["countdown"].ReadInstances().ShouldBe(new InstanceRange(min, max));
 
     [Theory]
     [InlineData("Instances", "5..1", "'AgentNet:HostedWorkers:countdown:Instances' cannot be '5..1'. Write a number such as 3, or a range such as 1..10, from 1 to 1000.")]

@@ -73,6 +73,7 @@ internal static class NodeProgram
         "shop" => Shop.Add(net),
         "order" => net.AddAgent<OrderAgent>(),
         "ledger" => net.AddAgent<Ledger>(),
+        "clerk" => net.AddAgent<Clerk>(),
         "press" => net.AddAgent<Press>(),
         "traveller" => net.AddAgent<Traveller>(),
         "draw" => net.AddAgent<Painter>(),
@@ -114,6 +115,13 @@ internal static class NodeProgram
             while (!File.Exists(Path.Combine(configuration["Runs"]!, Drawn))) await Task.Delay(50);
             return picture;
         }
+    }
+
+    [Agent("clerk", MaxConcurrency = 1)]
+    private sealed class Clerk(IConfiguration configuration)
+    {
+        [Capability("stamp")]
+        public Task<int> StampAsync(int milliseconds, TaskContext task) => WorkAsync(milliseconds, configuration, task);
     }
 
     [Agent("press", MaxConcurrency = 100)]
