@@ -81,7 +81,8 @@ internal sealed class UplinkAgent(UplinkClient there, TaskClient tasks, PayloadS
                 else if (happened.Ended is { } ended) await EndAsync(ended, reports, cancellationToken);
             }
         }
-        catch (AgentNetException refused) when (refused.Code is "schema-violation" or "payload-too-large" or "invalid-request" or "no-such-resource")
+        catch (AgentNetException refused)
+            when (refused.Code is "schema-violation" or "payload-too-large" or "invalid-request" or "no-such-resource" or "quota-too-small")
         {
             reports.Fail(refused.Problem, isPermanent: true);
         }

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using AgentNet.Resources;
 
 namespace AgentNet.Caps;
 
@@ -30,6 +31,9 @@ public sealed class CapOptions
     [Range(1, int.MaxValue)]
     public int? Running { get; set; }
 
+    /// <summary>What the running tasks of a tenant may reserve on all nodes together, such as Resources:gpu=2. It needs AtLimit=wait.</summary>
+    public Dictionary<string, string> Resources { get; set; } = [];
+
     /// <summary>The period: "day" or "month" in UTC. Tasks can also be limited in any "second", "minute" or "hour".</summary>
     public string Per { get; set; } = "";
 
@@ -56,7 +60,8 @@ public sealed class CapOptions
         var mistake = this switch
         {
             { For: not (Cap.ForTenant or Cap.ForPerson or Cap.ForNetwork or Cap.ForLabel) } => "needs For: tenant, person, network or label.",
-            _ when !LimitsModels && !limitsTasks => "limits nothing. Set Tokens, Cost, Tasks or Running.",
+            { Resources.Count: > 0 } => FindMistakeOfQuota(),
+            _ when !LimitsModels && !limitsTasks => "limits nothing. Set Tokens, Cost, Tasks, Running or Resources.",
             _ when LimitsModels && limitsTasks => "limits both models and tasks. Move Tasks and Running to a cap of their own.",
             { AtLimit: not (Cap.Refuse or Cap.Wait or Cap.Ask) } => $"has AtLimit '{AtLimit}'. Use refuse, wait or ask.",
             { LimitsModels: true, Per: not (Cap.Day or Cap.Month) } => "needs Per: day or month.",
@@ -71,4 +76,13 @@ public sealed class CapOptions
         };
         if (mistake is not null) throw new AgentNetException("invalid-setting", $"'AgentNet:Caps:{name}' {mistake}");
     }
+
+    private string? FindMistakeOfQuota() => this switch
+    {
+        not { For: Cap.ForTenant, AtLimit: Cap.Wait } => "limits Resources, which needs For=tenant and AtLimit=wait.",
+        not { LimitsModels: false, Tasks: null, Running: null, Per: "", Label: "", Capability: "" } =>
+            "limits Resources. Move Tokens, Cost, Tasks, Running, Per, Label and Capability to a cap of their own.",
+        _ => Resources.Where(resource => ResourceAmount.ReadSetting(resource) is null)
+            .Select(wrong => $"cannot have the resource '{wrong.Key}={wrong.Value}'. {ResourceAmount.Advice}").FirstOrDefault(),
+    };
 }

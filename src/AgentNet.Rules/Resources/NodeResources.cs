@@ -3,14 +3,10 @@ using AgentNet.Tasks;
 
 namespace AgentNet.Resources;
 
-/// <summary>
-/// The resources of each node, and how much of them the running tasks have reserved. While a task waits for its sub-tasks, they can use what it has
-/// reserved. Otherwise they could wait for it forever.
-/// </summary>
+/// <summary>The resources of each node, and how much of them the running tasks have reserved.</summary>
 internal sealed class NodeResources
 {
-    private readonly Dictionary<(string Node, string Name), decimal> _used = [];
-    private readonly Dictionary<(OpenTask Task, string Node, string Name), Reservation> _reservations = [];
+    private readonly ResourceLedger _ledger = new();
     private readonly HashSet<string> _freed = [];
     private IReadOnlyDictionary<string, IReadOnlyList<ResourceAmount>> _nodes = new Dictionary<string, IReadOnlyList<ResourceAmount>>();
 
@@ -26,7 +22,7 @@ internal sealed class NodeResources
         foreach (var need in task.Needs)
         {
             if (sign < 0) _freed.Add(need.Name);
-            Change(task, attempt.ResourceNode, need.Name, sign * need.Amount, ofSubTasks: 0);
+            _ledger.Add(task, attempt.ResourceNode, need.Name, sign * need.Amount);
         }
     }
 
@@ -54,7 +50,7 @@ internal sealed class NodeResources
 
         // With several needs, the one that most nodes lack is the one to add.
         var full = task.Needs.MaxBy(need => able.Count(node => !HasRoom(task, node, need)));
-        var (used, total) = (able.Sum(node => UsedOf(node, full.Name)), able.Sum(node => ResourceAmount.Find(_nodes[node], full.Name)));
+        var (used, total) = (able.Sum(node => _ledger.UsedOf(node, full.Name)), able.Sum(node => ResourceAmount.Find(_nodes[node], full.Name)));
         var place = able.Count == 1 ? "the only node that has enough" : $"the {able.Count} nodes that have enough";
         return $"The task needs {needs}, and running tasks use {ResourceAmount.Format(used)} of {ResourceAmount.Format(total)} {full.Name} on {place}. "
             + $"It starts when one of them has ended, or when another node with {needs} joins.";
@@ -63,44 +59,9 @@ internal sealed class NodeResources
     public IEnumerable<ResourceUse> Summarize() =>
         from node in _nodes
         from resource in node.Value
-        select new ResourceUse { Node = node.Key, Name = resource.Name, Used = (double)UsedOf(node.Key, resource.Name), Total = (double)resource.Amount };
+        let used = _ledger.UsedOf(node.Key, resource.Name)
+        select new ResourceUse { Node = node.Key, Name = resource.Name, Used = (double)used, Total = (double)resource.Amount };
 
-    private bool HasRoom(OpenTask task, string node, ResourceAmount need)
-    {
-        if (!_nodes.TryGetValue(node, out var resources)) return false;
-
-        var more = need.Amount;
-        for (var parent = task.Parent; parent is not null && more > 0; parent = parent.Parent)
-        {
-            var reserved = _reservations.GetValueOrDefault((parent, node, need.Name));
-            more = (reserved with { OfSubTasks = reserved.OfSubTasks + more }).Total - reserved.Total;
-        }
-
-        return more == 0 || UsedOf(node, need.Name) + more <= ResourceAmount.Find(resources, need.Name);
-    }
-
-    private void Change(OpenTask? task, string node, string name, decimal own, decimal ofSubTasks)
-    {
-        if (task is null)
-        {
-            var used = UsedOf(node, name) + ofSubTasks;
-            if (used == 0) _used.Remove((node, name));
-            else _used[(node, name)] = used;
-            return;
-        }
-
-        var before = _reservations.GetValueOrDefault((task, node, name));
-        var after = new Reservation(before.Own + own, before.OfSubTasks + ofSubTasks);
-        if (after == default) _reservations.Remove((task, node, name));
-        else _reservations[(task, node, name)] = after;
-        if (after.Total != before.Total) Change(task.Parent, node, name, own: 0, after.Total - before.Total);
-    }
-
-    private decimal UsedOf(string node, string name) => _used.GetValueOrDefault((node, name));
-
-    /// <summary>What a task and its sub-tasks have reserved of one resource of a node.</summary>
-    private readonly record struct Reservation(decimal Own, decimal OfSubTasks)
-    {
-        public decimal Total => Math.Max(Own, OfSubTasks);
-    }
+    private bool HasRoom(OpenTask task, string node, ResourceAmount need) =>
+        _nodes.TryGetValue(node, out var resources) && _ledger.HasRoom(task, node, need, ResourceAmount.Find(resources, need.Name));
 }

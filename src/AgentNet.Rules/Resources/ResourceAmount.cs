@@ -33,6 +33,15 @@ public readonly record struct ResourceAmount(string Name, decimal Amount)
         return true;
     }
 
+    /// <summary>Reads an amount from the settings, where it can also be 0. Returns null if it is not valid.</summary>
+    internal static ResourceAmount? ReadSetting(KeyValuePair<string, string> setting)
+    {
+        var isZero = setting.Value?.Trim() == "0";
+        if (!TryParse($"{setting.Key}={(isZero ? "1" : setting.Value)}", out var resource)) return null;
+
+        return isZero ? resource with { Amount = 0 } : resource;
+    }
+
     /// <summary>Reads the needs of a task. They were checked when it was submitted.</summary>
     internal static IReadOnlyList<ResourceAmount> ReadAll(IReadOnlyCollection<string> needs)
     {

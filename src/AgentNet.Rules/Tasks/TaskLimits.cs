@@ -1,3 +1,4 @@
+using AgentNet.Caps;
 using AgentNet.Messages;
 using AgentNet.Tenants;
 using AgentNet.Zones;
@@ -19,6 +20,8 @@ internal sealed class TaskLimits(TaskOptions options, IReadOnlyDictionary<string
     public IDictionary<string, long> StoredSleepers => _storedSleepers;
 
     public long StoredSleeperCount { get; private set; }
+
+    public ResourceCaps Quotas { get; set; } = new(new Dictionary<string, CapOptions>());
 
     public int WeightOf(string tenant) => _tenants.Find(tenant)?.Weight ?? 1;
 
@@ -46,7 +49,7 @@ internal sealed class TaskLimits(TaskOptions options, IReadOnlyDictionary<string
         }
     }
 
-    public bool IsFull(OpenTask task) => Array.Exists(LimitsOf(task), IsFull);
+    public bool IsFull(OpenTask task) => Array.Exists(LimitsOf(task), IsFull) || Quotas.IsFull(task);
 
     public bool IsFull(string tenant) => _hasTenantLimits && IsFull(new Limited(Tenant: tenant));
 
@@ -66,7 +69,7 @@ internal sealed class TaskLimits(TaskOptions options, IReadOnlyDictionary<string
     {
         { Tenant.Length: > 0 } full => Explain(full, $"Tenant '{full.Tenant}'", $"Tenants:{full.Tenant}:MaxRunning"),
         { Capability.Length: > 0 } full => Explain(full, $"'{full.Capability}'", $"Tasks:Limits:{full.Capability}"),
-        _ => null,
+        _ => Quotas.Explain(task),
     };
 
     /// <summary>Checks whether the tenants of new tasks may have more open ones.</summary>

@@ -26,6 +26,7 @@ public sealed partial class TaskQueue
         {
             _rates = new(value);
             _runningCaps = new(value);
+            _limits.Quotas = new(value);
             Spending = new(value);
             if (!Spending.IsEmpty) Costs.Counted = Spending.Count;
         }
@@ -93,7 +94,7 @@ public sealed partial class TaskQueue
     }
 
     private Problem? CheckCaps(IReadOnlyCollection<TaskRequest> added) =>
-        (_rates.IsEmpty ? null : _rates.Check(added, Now)) ?? (_runningCaps.IsEmpty ? null : _runningCaps.Check(added));
+        _limits.Quotas.Check(added) ?? (_rates.IsEmpty ? null : _rates.Check(added, Now)) ?? (_runningCaps.IsEmpty ? null : _runningCaps.Check(added));
 
     private string? ExplainCaps(OpenTask task) => _rates.Explain(task.Info, Now) ?? _runningCaps.Explain(task.Id);
 

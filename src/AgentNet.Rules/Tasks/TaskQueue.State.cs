@@ -273,6 +273,7 @@ public sealed partial class TaskQueue
         if (task.TakesPlace) _agents.Occupy(task.Attempt!);
         if (task.IsWorking) _limits.CountRunning(task, 1);
         _agents.Resources.Reserve(task, 1);
+        _limits.Quotas.Reserve(task, 1);
     }
 
     private void LeavePlace(OpenTask task)
@@ -280,6 +281,7 @@ public sealed partial class TaskQueue
         if (task.TakesPlace) _agents.Release(task.Attempt!);
         if (task.IsWorking) _limits.CountRunning(task, -1);
         _agents.Resources.Reserve(task, -1);
+        _limits.Quotas.Reserve(task, -1);
     }
 
     private void KeepLateResult(TaskEvent happened)

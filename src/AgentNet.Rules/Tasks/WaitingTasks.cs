@@ -136,8 +136,10 @@ public sealed class WaitingTasks
     }
 
     // Sub-tasks can use what their ancestors have reserved, so they may start while others wait for the same resource.
-    private static string KeyOfNeeds(OpenTask task) =>
-        $"{string.Join(',', task.Needs)} {(task.Ancestors.Any(ancestor => ancestor.Needs.Count > 0) ? task.Request.ParentId : "")}";
+    // A tenant with a quota has lines of its own, so that it blocks no others.
+    private string KeyOfNeeds(OpenTask task) =>
+        $"{string.Join(',', task.Needs)} {(task.Ancestors.Any(ancestor => ancestor.Needs.Count > 0) ? task.Request.ParentId : "")} "
+        + (_limits.Quotas.Limits(task) ? task.Tenant : "");
 
     private readonly record struct LineKey(
         string Agent, string Capability = "", string Tags = "", string VersionRange = "", bool IsSuspect = false, string Declined = "", string Needs = "",

@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -29,6 +30,30 @@ public sealed class GrowingPoolTests
 
         var again = await tasks.RunAsync(new TaskRequest { Capability = "count", Agent = "clerk-3" });
         (await tasks.ReadAsync<int>(again.Result)).ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task A_pool_grows_for_another_tenant_while_a_task_waits_for_its_quota()
+    {
+        await using var network = await StartAsync(
+            ("AgentNet:Pools:clerk:Instances", "1..9"), ("AgentNet:Resources:gpu", "4"),
+            ("AgentNet:Caps:gpus:For", "tenant"), ("AgentNet:Caps:gpus:Resources:gpu", "1"), ("AgentNet:Caps:gpus:AtLimit", "wait"));
+        var tasks = network.Get<TaskClient>();
+
+        await SubmitAsync("acme", "gpu=1", task => task.State == TaskState.InProgress);
+        await SubmitAsync("acme", "gpu=1", task => task.WaitsFor.Contains("a quota of gpu=1"));
+        await SubmitAsync("other", "gpu=1", task => task.State == TaskState.InProgress);
+
+        network.Get<AgentRegistry>().View.SizeOf("clerk").ShouldBe(2);
+        (await Should.ThrowAsync<AgentNetException>(SubmitAsync("acme", "gpu=2", _ => true))).Code.ShouldBe("quota-too-small");
+        _release.SetResult();
+
+        async Task SubmitAsync(string tenant, string need, Func<TaskInfo, bool> until)
+        {
+            using var scope = Tenant.Use(tenant);
+            var submitted = await tasks.SubmitAsync(new TaskRequest { Capability = "count", Needs = { need } });
+            await Wait.UntilAsync(() => tasks.GetAsync(submitted.Id), until);
+        }
     }
 
     [Theory]
