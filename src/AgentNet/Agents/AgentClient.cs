@@ -102,6 +102,7 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
             throw new AgentNetException("invalid-request", $"A pool has at most {AgentDefinition.MaxPoolSize} agents, each of which can do many tasks at a time.");
 
         format.Require(Feature.PoolSizes);
+        if (size > registry.View.SizeOf(pool)) await Resolve<AgentAdmission>().AdmitPoolAsync(pool, size, minSize: size, cancellationToken);
         await SetStatusOfNewAsync(pool, size, cancellationToken);
         if (await regions.CommandAsync<IMessage>(new ScalePool { AgentId = $"{pool}-1", Size = size }, cancellationToken) is Problem refusal)
             throw new AgentNetException(refusal);

@@ -13,6 +13,7 @@ internal static class AgentHosting
     public static IServiceCollection AddAgents(this IServiceCollection services) => services
         .AddSingleton<AgentRegions>()
         .AddSingleton<AgentClient>()
+        .AddSingleton<AgentAdmission>()
         .AddSingleton<NodeHealthCheck>()
         .AddKeyedSingleton<AIAgent>(KeyedService.AnyKey, (provider, name) => CreateAgent(provider, (string)name!))
         .AddAkkaSetup((akka, provider) => akka.WithRegions(provider.GetRequiredService<AgentNetOptions>().Service))

@@ -15,6 +15,7 @@ internal sealed class PoolScaler(
     AgentCatalog catalog,
     AgentRegistry registry,
     AgentClient agents,
+    AgentAdmission admission,
     TaskClient tasks,
     StoreFormat format,
     TimeProvider clock,
@@ -54,6 +55,7 @@ internal sealed class PoolScaler(
 
         var size = sizer.Decide(demand);
         if (size == demand.Size) return;
+        if (size > demand.Size) size = await admission.AdmitPoolAsync(pool, size, minSize: demand.Size + 1, stoppingToken);
 
         await agents.ScaleAsync(pool, size, stoppingToken);
         logger.LogInformation("Scaled the pool {Pool} from {Before} to {Size} agents.", pool, demand.Size, size);

@@ -149,6 +149,10 @@ public sealed class AgentNetOptions
     /// <summary>Pools that grow and shrink, such as AgentNet:Pools:writer:Instances=1..10. All nodes of a program need the same settings.</summary>
     public Dictionary<string, PoolOptions> Pools { get; set; } = [];
 
+    /// <summary>The number of agents in the network beyond which no worker can register and no pool can grow. All nodes need the same one.</summary>
+    [Range(1, int.MaxValue)]
+    public int? MaxAgents { get; set; }
+
     /// <summary>Workers whose programs the nodes start, such as AgentNet:HostedWorkers:countdown:Command.</summary>
     public Dictionary<string, HostedWorkerOptions> HostedWorkers { get; set; } = [];
 

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.Balancing;
 using AgentNet.Messages;
+using AgentNet.Pools;
 using AgentNet.Registry;
 using AgentNet.Storage;
 using AgentNet.Telemetry;
@@ -65,6 +66,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         (_attempts, _journal, _store, _metrics, _lastClock) = (new AttemptSender(regions, format), journal, store, metrics, lastClock);
         _startedAt = clock.GetUtcNow().ToUnixTimeMilliseconds();
         _cleanupInterval = TimeSpan.FromTicks(Math.Clamp(options.Tasks.Retention.Ticks / 2, ShortestCleanupInterval.Ticks, LongestCleanupInterval.Ticks));
+        var agentLimit = new AgentLimit(clock);
         _createLoop = () => new CoordinatorLoop(
             new TaskQueue(() => registry.View, options.Tasks, strategies, clock, Random.Shared, options.Tenants) { Caps = options.Caps },
             new UnstoredTasks(store.GetStoredTurn()),
@@ -111,9 +113,11 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         });
         Command<GetStatistics>(_ => Reply(GetStatistics()));
         Command<GetPoolDemand>(query => Reply(Loop.Tasks.MeasurePool(query.Pool)));
+        Command<AdmitAgents>(request => Reply(agentLimit.Admit(request, registry.View.Agents)));
         Command<CheckAttempts>(_ =>
         {
             Loop.Tasks.Agents.Resources.SeeNodes(_cluster.State.Members.ToDictionary(member => NodeId.Of(member.UniqueAddress), NodeId.ResourcesOf));
+            agentLimit.See(registry.View);
             CheckVersions();
             Loop.CheckAttempts(NodeIds(_cluster.State.Members), NodeIds(_cluster.State.Unreachable));
             Loop.LookForSleepers();

@@ -75,6 +75,8 @@ public sealed partial class WorkerClient(
 
         RequireOwn(id);
         format.Require(descriptor.AwayFor > 0 ? Feature.AwayWorkers : Feature.Workers);
+        if (registry.View.Find(id) is null or { Status: AgentStatus.Removed })
+            await new AgentAdmission(tasks, options, format).AdmitWorkerAsync(id, cancellationToken);
         await descriptors.SaveAsync(descriptor, cancellationToken);
         var worker = new RegisteredAgent
         {

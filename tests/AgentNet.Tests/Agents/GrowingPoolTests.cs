@@ -3,6 +3,7 @@ using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
+using AgentNet.Workers;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -56,11 +57,48 @@ public sealed class GrowingPoolTests
         }
     }
 
+    [Fact]
+    public async Task The_maximum_of_agents_holds_for_workers_for_scaling_and_for_a_growing_pool()
+    {
+        await using var network = await StartAsync(("AgentNet:Pools:clerk:Instances", "1..9"));
+        var (workers, registry, options) = (network.Get<WorkerClient>(), network.Get<AgentRegistry>(), network.Get<AgentNetOptions>());
+        var pools = network.Get<AgentCatalog>().Agents;
+        await Wait.UntilAsync(() => pools.Min(pool => registry.View.SizeOf(pool.Name)), smallest => smallest > 0);
+        options.MaxAgents = pools.Sum(pool => registry.View.SizeOf(pool.Name)) + 3;
+
+        var admitted = (await Task.WhenAll(Enumerable.Range(1, 20).Select(number => TryRegisterAsync($"guest-{number}")))).OfType<string>().ToList();
+        admitted.Count.ShouldBe(3);
+        (await TryRegisterAsync(admitted[0])).ShouldNotBeNull();
+        (await Should.ThrowAsync<AgentNetException>(network.Get<AgentClient>().ScaleAsync("clerk", 2))).Code.ShouldBe("too-many-agents");
+
+        options.MaxAgents += 2;
+        var calls = Enumerable.Range(0, 9).Select(_ => network.Get<TaskClient>().CallAsync<int>("count")).ToList();
+        await Wait.UntilAsync(() => registry.View.SizeOf("clerk"), size => size == 3);
+        await workers.LeaveAsync(admitted[0]);
+        await Wait.UntilAsync(() => registry.View.SizeOf("clerk"), size => size == 4);
+        _release.SetResult();
+        await Task.WhenAll(calls);
+
+        async Task<string?> TryRegisterAsync(string id)
+        {
+            var guest = new AgentDescriptor { Name = "guest", Version = "1.0.0", MaxConcurrency = 1, Capabilities = { new Capability { Name = "visit" } } };
+            try
+            {
+                return (await workers.IntroduceAsync(id, guest)).Id;
+            }
+            catch (AgentNetException refused) when (refused.Code == "too-many-agents")
+            {
+                return null;
+            }
+        }
+    }
+
     [Theory]
     [InlineData("Pools:clerk:Instances", "0..3")]
     [InlineData("Pools:clerk:Instances", "3..2")]
     [InlineData("Pools:clerk:Instances", "1..1001")]
     [InlineData("Pools:clerk:Instances", "many")]
+    [InlineData("MaxAgents", "0")]
     public void A_wrong_size_is_refused_at_the_start(string key, string value)
     {
         var settings = new ConfigurationBuilder().AddInMemoryCollection([new($"AgentNet:{key}", value)]).Build();
