@@ -1,11 +1,12 @@
 using System.CommandLine;
+using System.Text;
 using AgentNet.Cli.Output;
 using AgentNet.Gateway.Groups;
 using AgentNet.Gateway.Tasks;
 
 namespace AgentNet.Cli.Commands;
 
-internal static class GroupsCommand
+internal static partial class GroupsCommand
 {
     public static CliCommand Create()
     {
@@ -16,6 +17,12 @@ internal static class GroupsCommand
             CreateJoin(),
             CreateLeave(),
             CreateEnd(),
+            CreateSet(),
+            CreateCall(),
+            CreateOffer(),
+            CreateDecline(),
+            CreateAward(),
+            CreateCancel(),
         };
         command.SetAction(async context =>
         {
@@ -31,7 +38,7 @@ internal static class GroupsCommand
     private static CliCommand CreateShow()
     {
         var id = CreateId();
-        var command = new CliCommand("show", "Prints the members and the history of a group", "agentnet groups show review") { id };
+        var command = new CliCommand("show", "Prints the members, state, calls and history of a group", "agentnet groups show review") { id };
         command.SetAction(async context => Print(context, await context.GetAsync<GroupResource>($"/v1/groups/{context.GetId(id)}")));
         return command;
     }
@@ -71,6 +78,17 @@ internal static class GroupsCommand
         return command;
     }
 
+    private static CliCommand CreateSet()
+    {
+        var id = CreateId();
+        var key = new Argument<string>("KEY") { Description = "The name of the value" };
+        var value = new Argument<string>("VALUE") { Description = "JSON or a text; null deletes the key" };
+        var command = new CliCommand("set", "Stores a value in the state of a group", "agentnet groups set review round 2") { id, key, value };
+        command.SetAction(async context => Print(context, await context.SendAsync<GroupResource>(
+            HttpMethod.Put, $"/v1/groups/{context.GetId(id)}/state/{context.GetId(key)}", new { value = JsonInput.ReadValue(context.Get(value)) })));
+        return command;
+    }
+
     private static Argument<string> CreateId() => new("GROUP") { Description = "The name of the group" };
 
     private static Argument<string> CreateAgent() => new("AGENT") { Description = "An agent such as writer-1, or a conversation such as writer@alice" };
@@ -88,11 +106,19 @@ internal static class GroupsCommand
             ("purpose", group.Purpose),
             ("members", string.Join(", ", group.Members.Select(member => member.Capability is null ? member.AgentId : $"{member.AgentId} ({member.Capability})"))),
             ("missing", string.Join(", ", group.Missing)),
+            ("state", group.State is null ? null : string.Join(", ", group.State.Select(one => $"{one.Key}={Encoding.UTF8.GetString(one.Value.Utf8.Span)}"))),
         ]);
         context.Out.WriteLine();
+        if (group.Calls is { } calls)
+        {
+            PrintCalls(context, calls);
+            context.Out.WriteLine();
+        }
+
         context.PrintTable(["TIME", "WHAT", "AGENT", "CAPABILITY", "WHY"], (group.History ?? []).Select(happened => new[]
         {
-            Format.Time(happened.At), Format.Word(happened.Change), happened.AgentId, string.Join(", ", happened.Capabilities ?? []), happened.Reason,
+            Format.Time(happened.At), $"{Format.Word(happened.Change)} {happened.CallId}".TrimEnd(), happened.AgentId,
+            string.Join(", ", happened.Capabilities ?? []), happened.Reason,
         }));
     });
 }

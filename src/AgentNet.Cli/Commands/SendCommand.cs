@@ -7,7 +7,7 @@ namespace AgentNet.Cli.Commands;
 
 internal static class SendCommand
 {
-    private const int MostSeconds = 24 * 60 * 60;
+    private const int MostSeconds = 365 * 24 * 60 * 60;
 
     public static CliCommand Create()
     {
@@ -16,7 +16,12 @@ internal static class SendCommand
         var input = JsonInput.CreateArgument();
         var tag = new Option<string?>("--tag") { HelpName = "TAG", Description = "Send to all agents with this tag, without waiting for replies" };
         var group = new Option<string?>("--group") { HelpName = "GROUP", Description = "Send to all members of a group" };
-        var timeout = new Option<double?>("--timeout") { HelpName = "SECONDS", Description = "How long the message is valid, and how long to wait for the reply (default 30; with --durable 7 days)", CustomParser = Number.Between(0.001, MostSeconds) };
+        var timeout = new Option<double?>("--timeout")
+        {
+            HelpName = "SECONDS",
+            Description = "How long the message is valid, and how long to wait for the reply (default 30; with --durable 7 days)",
+            CustomParser = Number.Between(0.001, MostSeconds),
+        };
         var sender = new Option<string?>("--from") { HelpName = "AGENT", Description = "The sender, for the agent to read" };
         var priority = new Option<int?>("--priority") { HelpName = "N", Description = "0 to 10, larger first when the agent is busy with tasks (default 5)", CustomParser = Number.Between(0, 10) };
         var correlation = new Option<string?>("--correlation") { HelpName = "ID", Description = "The exchange that the message belongs to, for the agent to read" };

@@ -32,6 +32,9 @@ internal static class GroupEndpoints
             .WithHeader(IdempotencyKey.Header).AuditOnlyRefusals()
             .WithSummary("Sends a message to all members but the sender, and answers with the replies. A member whose reply has a problem has not received the message, or has failed to handle it.")
             .Accepts<MessageBody>("application/json");
+        api.MapPut("/groups/{id}/state/{key}", SetStateAsync)
+            .WithSummary("Stores a value in the state of a group. Null deletes the key.").Accepts<GroupValueBody>("application/json");
+        routes.MapCalls();
     }
 
     private static async Task<IEnumerable<MessageResource>> SendAsync(string id, HttpContext http, GroupClient groups)
@@ -41,6 +44,12 @@ internal static class GroupEndpoints
         return body.Durable == true
             ? (await groups.SendDurableAsync(id, message, http.RequestAborted)).Select(member => new MessageResource(message.Id, member))
             : (await groups.SendAsync(id, message, http.RequestAborted)).Select(MessageResource.Of);
+    }
+
+    private static async Task<GroupResource> SetStateAsync(string id, string key, HttpContext http, GroupClient groups)
+    {
+        var body = await GatewayJson.ReadAsync<GroupValueBody>(http);
+        return GroupResource.Of(await groups.SetStateAsync(id, key, body.Value is null ? null : JsonElement.Parse(body.Value.Utf8.Span), http.RequestAborted));
     }
 
     private static async Task<GroupResource> CreateAsync(HttpContext http, GroupClient groups)
@@ -54,6 +63,9 @@ internal static class GroupEndpoints
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupBody(string Id, string? Purpose = null, IReadOnlyList<string>? Capabilities = null);
 
+/// <summary>A value for the state of a group.</summary>
+internal sealed record GroupValueBody(RawJson? Value = null);
+
 /// <summary>A member of a group, and the required capability that it provides, if any.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupMemberResource(string AgentId, string? Capability);
@@ -62,6 +74,13 @@ public sealed record GroupMemberResource(string AgentId, string? Capability);
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupEventResource(DateTimeOffset? At, GroupChange Change, string? AgentId, IReadOnlyList<string>? Capabilities, string? Reason)
 {
+    /// <summary>The call for bids to which the event belongs.</summary>
+    public string? CallId { get; init; }
+
     public static GroupEventResource Of(GroupEvent happened) => new(
-        happened.At.ToTime(), happened.Change, happened.AgentId.OrNull(), happened.Capabilities.Count == 0 ? null : happened.Capabilities, happened.Reason.OrNull());
+        happened.At.ToTime(), happened.Change, happened.AgentId.OrNull(), happened.Capabilities.Count == 0 ? null : happened.Capabilities,
+        happened.Reason.OrNull())
+    {
+        CallId = happened.CallId.OrNull(),
+    };
 }

@@ -1,3 +1,5 @@
+using System.Text;
+using AgentNet.Groups;
 using AgentNet.Tenants;
 
 namespace AgentNet.Messages;
@@ -5,11 +7,13 @@ namespace AgentNet.Messages;
 /// <summary>The rules of a group: which changes are allowed, and their effects.</summary>
 public sealed partial class Group
 {
+    private const string NoValue = "null";
     private const int MaxHistory = 200;
     private const int MaxCapabilities = 1000;
 
     // With its history, a group must fit a frame, see node.conf. So must a page of groups.
     private const int MaxMemberBytes = 2 << 20;
+    private const int MaxContentBytes = 512 << 10;
     private const int MaxPageBytes = 1 << 20;
 
     public bool HasEnded => EndedAt > 0;
@@ -28,13 +32,16 @@ public sealed partial class Group
             new Problem("invalid-request", $"The group would require {wanted.Capabilities.Count} capabilities. Name at most {MaxCapabilities}."),
         GroupChange.Created => null,
         _ when group is null => Unknown(wanted.GroupId),
-        GroupChange.Joined when group.HasEnded => new Problem("group-ended", $"The group '{group.Id}' has ended. Create another one."),
+        _ when BiddingRules.IsMove(wanted) => BiddingRules.Check(group, wanted),
+        GroupChange.StateSet when !group.Knows(wanted) =>
+            group.CheckRoom(SizeOf(wanted.Key, wanted.Value) - SizeOf(wanted.Key, group.GetValue(wanted.Key))),
+        GroupChange.Joined when group.HasEnded => group.RefuseAsEnded(),
         GroupChange.Joined when group.Members.Sum(member => member.CalculateSize()) > MaxMemberBytes && !group.HasMember(wanted.AgentId) =>
             new Problem("payload-too-large", $"The group '{group.Id}' is full, with {group.Members.Count} members. Create another one."),
         _ => null,
     };
 
-    /// <summary>Returns the groups that a request asks for, by name and without their histories.</summary>
+    /// <summary>Returns the groups that a request asks for, by name and without their histories, calls and state.</summary>
     internal static AllGroups Find(IEnumerable<Group> groups, GetGroups query)
     {
         var (found, bytes) = (new AllGroups(), 0);
@@ -43,6 +50,8 @@ public sealed partial class Group
         {
             var answer = group.ToAnswer();
             answer.History.Clear();
+            answer.Calls.Clear();
+            answer.State.Clear();
             bytes += answer.CalculateSize();
             found.IsCut = query.HasAfterId && bytes > MaxPageBytes && found.Groups.Count > 0;
             if (found.IsCut) break;
@@ -67,6 +76,8 @@ public sealed partial class Group
         GroupChange.Created => true,
         GroupChange.Joined => HasEnded || HasMember(wanted.AgentId),
         GroupChange.Left or GroupChange.Lost => HasEnded || !HasMember(wanted.AgentId),
+        GroupChange.StateSet => GetValue(wanted.Key) == wanted.Value,
+        _ when BiddingRules.IsMove(wanted) => BiddingRules.IsRepeated(this, wanted),
         _ => HasEnded,
     };
 
@@ -99,10 +110,33 @@ public sealed partial class Group
                 break;
             case GroupChange.Ended:
                 EndedAt = happened.At;
+                BiddingRules.CancelOpenCalls(this);
+                break;
+            case GroupChange.StateSet:
+                if (happened.Value == NoValue) State.Remove(happened.Key);
+                else State[happened.Key] = happened.Value;
+                return;
+            case var _ when BiddingRules.IsMove(happened):
+                BiddingRules.Apply(this, happened);
                 break;
         }
 
-        History.Add(happened);
+        History.Add(happened.Call is null ? happened : new GroupEvent(happened) { Call = null });
         if (History.Count > MaxHistory) History.RemoveAt(0);
     }
+
+    internal GroupCall? FindCall(string id) => Calls.FirstOrDefault(call => call.Id == id);
+
+    /// <summary>Returns the JSON of a key of the state.</summary>
+    internal string GetValue(string key) => State.TryGetValue(key, out var value) ? value : NoValue;
+
+    /// <summary>Returns why the calls or the state cannot grow by so many bytes, or null if they can.</summary>
+    internal Problem? CheckRoom(int bytes) => HasEnded ? RefuseAsEnded()
+        : bytes <= 0 || bytes + Calls.Sum(call => call.CalculateSize()) + State.Sum(entry => SizeOf(entry.Key, entry.Value)) <= MaxContentBytes ? null
+        : new Problem("payload-too-large", $"The calls and state of '{Id}' would exceed {MaxContentBytes >> 10} KiB. Delete keys, or create another group.");
+
+    // Protobuf adds up to 10 bytes to an entry.
+    private static int SizeOf(string key, string value) => value == NoValue ? 0 : key.Length + Encoding.UTF8.GetByteCount(value) + 10;
+
+    private Problem RefuseAsEnded() => new("group-ended", $"The group '{Id}' has ended. Create another one.");
 }

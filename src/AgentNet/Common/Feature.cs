@@ -24,6 +24,7 @@ public static class Feature
     public const int ManySubmissions = 8;   // in one message
     public const int ManyAttempts = 8;      // and their results, in one message
     public const int AwayWorkers = 8;    // earlier coordinators would give their tasks to others
+    internal const int Bidding = 9;      // calls for bids, and the state of groups
     internal const int Costs = 9;        // reservations of tasks without a budget
     internal const int DashboardKeys = 9;  // under an owner that no task can have
     internal const int DataBesideResults = 9;   // {"$from":"ada@example.com"} in an input that also refers to a result

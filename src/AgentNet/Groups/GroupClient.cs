@@ -1,6 +1,8 @@
+using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Registry;
+using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
@@ -9,12 +11,13 @@ namespace AgentNet.Groups;
 /// <summary>Creates groups of agents and sends them messages. Refused requests throw an <see cref="AgentNetException"/>. All requests can be repeated safely.</summary>
 public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegistry registry, MessageClient messages)
 {
+    // The constructor is public, and cannot take this service.
+    internal StoreFormat? Format { get; set; }
+
     /// <summary>Creates a group. With capabilities it is a collaboration: an agent is invited for each of them (<see cref="GroupInvitation"/>), and replaced if it is lost.</summary>
     public Task<Group> CreateAsync(string id, string purpose = "", IEnumerable<string>? capabilities = null, CancellationToken cancellationToken = default)
     {
-        if (!TaskRequestRules.IsValidId(id))
-            throw new AgentNetException("invalid-id", $"'{id}' is not a valid group name. Use 1 to {TaskRequestRules.MaxIdLength} letters, digits, '.', '_' and '-'.");
-
+        CheckName(id, "group name");
         var create = new GroupEvent { GroupId = id, Change = GroupChange.Created, Reason = purpose, Capabilities = { capabilities ?? [] } };
         if (create.Capabilities.FirstOrDefault(capability => !registry.View.Offering(capability).Any()) is { } unknown)
             throw new AgentNetException("unknown-capability", $"No agent offers '{unknown}'{NearestName.Suggest(unknown, registry.View.Capabilities)}");
@@ -37,7 +40,20 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
     public async Task<Group> GetAsync(string id, CancellationToken cancellationToken = default) =>
         Tenant.Current.Leave(await AskAsync<Group>(new GetGroup { GroupId = Tenant.Current.Enter(id) }, cancellationToken));
 
-    /// <summary>All groups by name, without their histories.</summary>
+    /// <summary>Stores a value in the state of a group, which can be read but not changed after its end. Null deletes the key.</summary>
+    public Task<Group> SetStateAsync(string id, string key, object? value, CancellationToken cancellationToken = default)
+    {
+        var json = Payload.FromObject(value).Inline;
+        CheckName(key, "key");
+        CheckSize(json.Length);
+        return ChangeAsync(new GroupEvent { GroupId = id, Change = GroupChange.StateSet, Key = key, Value = json.ToStringUtf8() }, cancellationToken);
+    }
+
+    /// <summary>Returns a value from the state of a group, or the default if the key does not exist.</summary>
+    public async Task<T?> GetStateAsync<T>(string id, string key, CancellationToken cancellationToken = default) =>
+        (await GetAsync(id, cancellationToken)).State.TryGetValue(key, out var json) ? JsonSerializer.Deserialize<T>(json, AgentJson.Options) : default;
+
+    /// <summary>All groups by name, without their histories, calls and state.</summary>
     public async Task<IReadOnlyList<Group>> GetAllAsync(CancellationToken cancellationToken = default)
     {
         var (tenant, groups) = (Tenant.Current, new List<Group>());
@@ -94,8 +110,23 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
         return [.. group.Members.Select(member => member.AgentId).Except([Tenant.Current.LeaveAgent(sender)])];
     }
 
-    private async Task<Group> ChangeAsync(GroupEvent change, CancellationToken cancellationToken)
+    internal static void CheckName(string name, string what)
     {
+        if (TaskRequestRules.IsValidId(name)) return;
+        throw new AgentNetException(
+            "invalid-id", $"'{name}' is not a valid {what}. Use 1 to {TaskRequestRules.MaxIdLength} letters, digits, '.', '_' and '-'.");
+    }
+
+    internal static void CheckSize(int bytes)
+    {
+        if (bytes <= PayloadStore.MaxInlineSize) return;
+        throw new AgentNetException(
+            "payload-too-large", $"The content has {bytes} bytes, and the limit is {PayloadStore.MaxInlineSize}. Pass a reference to it.");
+    }
+
+    internal async Task<Group> ChangeAsync(GroupEvent change, CancellationToken cancellationToken)
+    {
+        if (change.Change >= GroupChange.Called) Format?.Require(Feature.Bidding);
         var tenant = Tenant.Current;
         (change.GroupId, change.AgentId) = (tenant.Enter(change.GroupId), tenant.EnterAgent(change.AgentId));
         return tenant.Leave(await AskAsync<Group>(change, cancellationToken));

@@ -8,7 +8,7 @@ namespace AgentNet.Groups;
 
 /// <summary>Manages all groups; the cluster has one such actor. Once a second it removes lost members and invites agents for missing capabilities.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GroupManager : ReceivePersistentActor, IWithTimers
+public sealed partial class GroupManager : ReceivePersistentActor, IWithTimers
 {
     private const int EventsPerSnapshot = 100;
 
@@ -37,12 +37,16 @@ public sealed class GroupManager : ReceivePersistentActor, IWithTimers
         Recover<GroupEvent>(Apply);
 
         Command<GroupEvent>(Change);
+        Command<Advance>(AdvanceCalls);
         Command<GetGroup>(query => Sender.Tell(_groups.TryGetValue(query.GroupId, out var group) ? group.ToAnswer() : Group.Unknown(query.GroupId)));
         Command<GetGroups>(query => Sender.Tell(Group.Find(_groups.Values, query)));
         Command<Check>(_ =>
         {
             var expired = clock.GetUtcNow().Subtract(options.Tasks.Retention).ToUnixTimeMilliseconds();
-            foreach (var group in _groups.Values.Where(group => group.HasEnded && group.EndedAt < expired).ToList()) _groups.Remove(group.Id);
+            foreach (var group in _groups.Values.Where(group => group.HasEnded && group.EndedAt < expired && !group.Calls.Any(BiddingRules.IsActive)).ToList())
+                _groups.Remove(group.Id);
+            foreach (var group in _groups.Values.Where(group => group.Calls.Count > 0 && (_isFirstCheck || group.Calls.Any(BiddingRules.IsActive))))
+                Self.Tell(new Advance(group.Id));
 
             // A node that is cut off from the others cannot tell which agents are lost.
             var (members, unreachable) = (_cluster.State.Members, _cluster.State.Unreachable);
@@ -76,6 +80,8 @@ public sealed class GroupManager : ReceivePersistentActor, IWithTimers
     private void Change(GroupEvent request)
     {
         var (wanted, group) = (request.Clone(), _groups.GetValueOrDefault(request.GroupId));
+        wanted.At = _clock.GetUtcNow().ToUnixTimeMilliseconds();
+        if (group is not null) wanted.Call?.Bidders.Add(FindBidders(group.Members, wanted.Call.Capability));
         if (Group.Check(wanted, group) is { } refusal)
         {
             Sender.Tell(refusal);
@@ -163,6 +169,7 @@ public sealed class GroupManager : ReceivePersistentActor, IWithTimers
         {
             Apply(happened);
             then?.Invoke();
+            if (_groups[happened.GroupId].Calls.Count > 0) Self.Tell(new Advance(happened.GroupId));
             if (LastSequenceNr % EventsPerSnapshot == 0) SaveSnapshot(ToSnapshot());
         });
     }

@@ -21,7 +21,8 @@ internal sealed class DurableSender(TaskClient tasks, AgentRegistry registry, Ag
     public static long GetExpiry(double? timeToLiveSeconds, TimeProvider clock) =>
         (timeToLiveSeconds ?? DefaultTimeToLive.TotalSeconds) is > 0 and var seconds && seconds <= MaxTimeToLive.TotalSeconds
             ? clock.GetUtcNow().AddSeconds(seconds).ToUnixTimeMilliseconds()
-            : throw new AgentNetException("invalid-request", $"The time to live is {timeToLiveSeconds} s. Use more than 0 and up to {MaxTimeToLive.Days} days.");
+            : throw new AgentNetException(
+                "invalid-request", $"The time to live is {timeToLiveSeconds} s. Use more than 0 and up to {MaxTimeToLive.Days} days.");
 
     /// <param name="limit">Applies the permissions of the sender to the task.</param>
     public async Task SendAsync(AgentMessage message, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)

@@ -77,6 +77,13 @@ public sealed partial class Tenant
         var own = new Group(group) { Id = Leave(group.Id) };
         foreach (var member in own.Members) member.AgentId = LeaveAgent(member.AgentId);
         foreach (var happened in own.History) (happened.GroupId, happened.AgentId) = (own.Id, LeaveAgent(happened.AgentId));
+        foreach (var call in own.Calls.Concat(own.History.Select(happened => happened.Call).OfType<GroupCall>()))
+        {
+            call.Winner = LeaveAgent(call.Winner);
+            call.TaskId = LeaveId(call.TaskId);
+            foreach (var bidder in call.Bidders) bidder.AgentId = LeaveAgent(bidder.AgentId);
+        }
+
         return own;
     }
 

@@ -21,6 +21,28 @@ public sealed class GroupsCommandTests(TestNode node)
         (await node.RunAsync("groups", "join", "welcome", "tester-1")).Error.ShouldEndWith("(group-ended)\n");
     }
 
+    [Fact]
+    public async Task Members_bid_for_work_after_which_the_group_ends()
+    {
+        await GroupsAsync("create sums");
+        await GroupsAsync("join sums calculator-1");
+        await GroupsAsync("join sums calculator@ada");
+        (await GroupsAsync("set sums Round 2")).Output.ShouldContain("Round=2");
+        (await GroupsAsync("set sums Round null")).Output.ShouldNotContain("Round");
+        await GroupsAsync("call sums wrong calculate expression=6*8 --timeout 600");
+        (await GroupsAsync("cancel sums wrong")).Output.ShouldContain("cancelled");
+
+        (await GroupsAsync("call sums first calculate expression=6*7 --manual --ends-group --timeout 600")).Output.ShouldContain("calculator-1: no answer");
+        await GroupsAsync("offer sums first calculator-1 --price 5");
+        (await GroupsAsync("decline sums first calculator@ada")).Output.ShouldContain("calculator-1: 5, calculator@ada: declined");
+        (await GroupsAsync("award sums first calculator@ada")).Error.ShouldEndWith("(illegal-move)\n");
+        (await GroupsAsync("award sums first calculator-1")).ExitCode.ShouldBe(0);
+
+        await node.RunUntilAsync("Its work is done.", "groups", "show", "sums");
+
+        Task<Outcome> GroupsAsync(string command) => node.RunAsync(["groups", .. command.Split(' ')]);
+    }
+
     [Theory]
     [InlineData("unknown-group", "show", "nobodys")]
     [InlineData("unknown-agent", "join", "nobodys", "nobody")]

@@ -10,9 +10,9 @@ public sealed class DurableMessageTests(GatewayNode node) : IClassFixture<Gatewa
     [Fact]
     public async Task A_repeated_request_sends_once()
     {
-        var message = new { id = "storm-1", durable = true, agent = "tester@ada", type = "describe", sender = "weather", priority = 9, correlationId = "storm" };
+        var message = new { id = "gust", durable = true, agent = "tester@ada", type = "describe", sender = "weather", priority = 9, correlationId = "storm" };
         (await node.Http.PostAsJsonAsync("/v1/messages", message)).StatusCode.ShouldBe(HttpStatusCode.Accepted);
-        (await ResultOfAsync("storm-1")).ShouldBe("Command 9 storm weather True");
+        (await ResultOfAsync("gust")).ShouldBe("Command 9 storm weather True");
 
         (await node.Http.PostAsJsonAsync("/v1/messages", message)).StatusCode.ShouldBe(HttpStatusCode.Accepted);
         (await node.GetAsync("/v1/tasks?label=sender%3Dweather"))["tasks"]!.AsArray().ShouldHaveSingleItem();

@@ -12,6 +12,7 @@ public sealed class TenantFieldTests
     private static readonly string[] Unchanged =
     [
         "Attempt.version", "AttemptAssigned.version", "AttemptEnded.version", "AttemptResult.version", "AttemptStarted.version", "TaskEnded.version",
+        "GroupCall.capability", "GroupCall.client", "GroupCall.id", "GroupEvent.call_id", "GroupEvent.key", "GroupEvent.value",
         "TaskStep.instructions_hash",
         "VersionRoute.node", "VersionRoute.other_node", "VersionRoute.other_version", "VersionRoute.service", "VersionRoute.version",
         "AgentChoice.strategy", "AgentMessage.client", "AgentMessage.correlation_id", "AgentMessage.dead_letter_id", "AgentMessage.id",

@@ -39,7 +39,7 @@ internal static class MessagesStory
         foreach (var (victim, numbers) in victims.Zip(rounds))
         {
             var sending = Task.WhenAll(senders.Select((sender, index) => SendAsync(stage, sender, ReceiverOf(index), numbers)));
-            await TestCluster.UntilAsync("the round is being handled", HandlingTimeout, () => Task.FromResult(senders.Any(one => Read(one).Contains(numbers[20]))));
+            await TestCluster.UntilAsync("the round has begun", HandlingTimeout, () => Task.FromResult(senders.Any(one => Read(one).Contains(numbers[20]))));
             victim.Kill();
             stage.Tell($"{victim.Name} killed after {senders.Sum(sender => Read(sender).Count)} messages");
             await Task.WhenAll(sending, cluster.StartAsync());

@@ -18,6 +18,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("orders", OrdersStory.RunAsync, Setup.Sqlite),
         new("messages", MessagesStory.RunAsync, Setup.Sqlite, IsLong: true),
         new("pools", PoolsStory.RunAsync, Setup.Sqlite, IsLong: true),
+        new("bidding", BiddingStory.RunAsync, Setup.Sqlite, IsLong: true),
         new("caps", CapsStory.RunAsync, Setup.Sqlite, IsLong: true),
         new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Replicated, IsLong: true),
         new("replicas", ReplicasStory.RunAsync, Setup.Replicated),
