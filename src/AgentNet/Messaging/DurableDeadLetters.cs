@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AgentNet.Messages;
 
 namespace AgentNet.Messaging;
@@ -15,8 +16,7 @@ internal sealed class DurableDeadLetters(FailedMessageStore store, DurableSender
     public async Task<List<AgentReply>> ResendAllAsync(CancellationToken cancellationToken)
     {
         List<AgentReply> replies = [];
-        var last = (await store.ReadNewestAsync(cancellationToken)).FirstOrDefault()?.Number ?? 0;
-        for (var after = 0L; await store.ReadOldestAsync(after, last, cancellationToken) is { Count: > 0 } page; after = page[^1].Number)
+        await foreach (var page in ReadPagesAsync(cancellationToken))
             foreach (var failed in page) replies.Add(await ResendAsync(failed.Request, cancellationToken));
         return replies;
     }
@@ -25,11 +25,21 @@ internal sealed class DurableDeadLetters(FailedMessageStore store, DurableSender
     {
         if (await store.FindAsync(id, cancellationToken) is null) return false;
 
-        await store.DismissAsync(id, cancellationToken);
+        await store.DismissAsync([id], cancellationToken);
         return true;
     }
 
-    public Task<int> DeleteAllAsync(CancellationToken cancellationToken) => store.DismissAllAsync(cancellationToken);
+    public async Task<int> DeleteAllAsync(CancellationToken cancellationToken)
+    {
+        var count = 0;
+        await foreach (var page in ReadPagesAsync(cancellationToken))
+        {
+            await store.DismissAsync(page.Select(task => task.Request.Id), cancellationToken);
+            count += page.Count;
+        }
+
+        return count;
+    }
 
     private static DeadLetter ToLetter(TaskInfo task) => new()
     {
@@ -45,7 +55,14 @@ internal sealed class DurableDeadLetters(FailedMessageStore store, DurableSender
     private async Task<AgentReply> ResendAsync(TaskRequest failed, CancellationToken cancellationToken)
     {
         var taskId = await sender.ResendAsync(failed, cancellationToken);
-        await store.DismissAsync(failed.Id, cancellationToken);
+        await store.DismissAsync([failed.Id], cancellationToken);
         return new AgentReply { MessageId = DurableMessage.Read(failed).Id, AgentId = failed.Agent, Content = Payload.FromObject(new { taskId }) };
+    }
+
+    private async IAsyncEnumerable<List<TaskInfo>> ReadPagesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var last = (await store.ReadNewestAsync(cancellationToken)).FirstOrDefault()?.Number ?? 0;
+        for (var after = 0L; await store.ReadOldestAsync(after, last, cancellationToken) is { Count: > 0 } page; after = page[^1].Number)
+            yield return page;
     }
 }

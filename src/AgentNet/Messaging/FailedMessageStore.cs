@@ -9,7 +9,7 @@ namespace AgentNet.Messaging;
 /// Finds the tasks of durable messages that have failed or expired. Such a task is its own dead letter, so no crash can lose one between two writes.
 /// A payload of the task says that it was dismissed.
 /// </summary>
-internal sealed class FailedMessageStore(Database database)
+internal sealed class FailedMessageStore(Database database, PayloadStore payloads)
 {
     private const int PageSize = 1000;
     private const string Dismissed = "dead letter dismissed";
@@ -21,7 +21,7 @@ internal sealed class FailedMessageStore(Database database)
         AND NOT EXISTS (SELECT 1 FROM payloads WHERE owner = tasks.id AND hash = '{Dismissed}')
         """);
 
-    private static readonly byte[] Mark = [1];
+    private static readonly byte[] Mark = "true"u8.ToArray();
 
     public Task<List<TaskInfo>> ReadNewestAsync(CancellationToken cancellationToken) =>
         ReadAsync(db => db.ReadListAsync<TaskRow>($"SELECT info FROM tasks WHERE {Listed} ORDER BY number DESC LIMIT {PageSize}", cancellationToken));
@@ -34,12 +34,8 @@ internal sealed class FailedMessageStore(Database database)
         ? (await ReadAsync(db => db.ReadListAsync<TaskRow>($"SELECT info FROM tasks WHERE id = {id} AND {Listed}", cancellationToken))).FirstOrDefault()
         : null;
 
-    public Task DismissAsync(string id, CancellationToken cancellationToken) => database.WriteAsync(
-        [$"INSERT INTO payloads(owner, hash, content) SELECT id, {Dismissed}, {Mark} FROM tasks WHERE id = {id} ON CONFLICT DO NOTHING"], cancellationToken);
-
-    /// <summary>Returns how many there were.</summary>
-    public Task<int> DismissAllAsync(CancellationToken cancellationToken) => database.WriteAsync(
-        [$"INSERT INTO payloads(owner, hash, content) SELECT id, {Dismissed}, {Mark} FROM tasks WHERE {Listed} ON CONFLICT DO NOTHING"], cancellationToken);
+    public Task DismissAsync(IEnumerable<string> ids, CancellationToken cancellationToken) =>
+        database.WriteAsync([.. ids.SelectMany(id => new[] { payloads.NoteWrite(id), payloads.Insert(id, Dismissed, Mark) })], cancellationToken);
 
     private async Task<List<TaskInfo>> ReadAsync(Func<DataConnection, Task<List<TaskRow>>> query) =>
         (await database.ReadAsync(query)).ConvertAll(row => TaskInfo.Parser.ParseFrom(row.Info));
