@@ -32,10 +32,10 @@ internal sealed class AgentServer(
     /// <summary>Sends a message. Returns once the task has ended or asks a question, or at once if the client wants that.</summary>
     public async Task<SendMessageResponse> SendAsync(SendMessageRequest request, AgentAddress address, ClaimsPrincipal user, CancellationToken cancellationToken)
     {
-        var events = await tasks.FollowAsync(cancellationToken: cancellationToken);
+        var begin = await tasks.GetPositionAsync(after: null, cancellationToken);
         var task = await TakeAsync(request, address, user, cancellationToken);
         if (request.Configuration?.ReturnImmediately != true)
-            await Waiting.ForAsync(options.MaxWait, stop => WaitAsync(task, events, stop), host.ApplicationStopping, cancellationToken);
+            await Waiting.ForAsync(options.MaxWait, stop => WaitAsync(task, begin, stop), host.ApplicationStopping, cancellationToken);
         return new SendMessageResponse
         {
             Task = await view.DescribeAsync(await tasks.GetAsync(task.Request.Id, cancellationToken), address, request.Configuration?.HistoryLength, cancellationToken: cancellationToken),
@@ -44,18 +44,19 @@ internal sealed class AgentServer(
 
     public async Task<IAsyncEnumerable<TaskUpdate>> StreamAsync(SendMessageRequest request, AgentAddress address, ClaimsPrincipal user, CancellationToken cancellationToken)
     {
-        var events = await tasks.FollowAsync(cancellationToken: cancellationToken);
-        return updates.FollowAsync(await TakeAsync(request, address, user, cancellationToken), events, address, cancellationToken: cancellationToken);
+        var begin = await tasks.GetPositionAsync(after: null, cancellationToken);
+        var task = await TakeAsync(request, address, user, cancellationToken);
+        return updates.FollowAsync(task, await tasks.FollowTaskAsync(task.Request.Id, begin, cancellationToken), address, cancellationToken: cancellationToken);
     }
 
     /// <param name="after">The last update that the client has, from any node; null to begin with the whole task.</param>
     public async Task<IAsyncEnumerable<TaskUpdate>> SubscribeAsync(SubscribeToTaskRequest request, StreamPosition? after, AgentAddress address, CancellationToken cancellationToken)
     {
-        var events = await tasks.FollowAsync(after?.After, cancellationToken);
+        var begin = await tasks.GetPositionAsync(after?.After, cancellationToken);
         var task = await FindAsync(request.Id, address, cancellationToken);
         if (task.EndedAt > 0 && after is null)
             throw new A2AException($"Task '{request.Id}' has ended, so there are no more updates. Get the task instead.", A2AErrorCode.UnsupportedOperation);
-        return updates.FollowAsync(task, events, address, after, cancellationToken);
+        return updates.FollowAsync(task, await tasks.FollowTaskAsync(task.Request.Id, begin, cancellationToken), address, after, cancellationToken);
     }
 
     public async Task<AgentTask> GetAsync(GetTaskRequest request, AgentAddress address, CancellationToken cancellationToken) =>
@@ -165,15 +166,13 @@ internal sealed class AgentServer(
         return submitted.Existing ? task : new TaskInfo { Request = task.Request, State = TaskState.Pending, SubmittedAt = task.SubmittedAt };
     }
 
-    private async Task WaitAsync(TaskInfo task, IAsyncEnumerable<TaskEvent> events, CancellationToken cancellationToken)
+    private async Task WaitAsync(TaskInfo task, EventId begin, CancellationToken cancellationToken)
     {
         // The task of a repeated message may have ended or asked already, and one that got an answer may have more questions.
         if (task.EndedAt > 0 || await view.FindQuestionAsync(task, cancellationToken) is not null) return;
 
-        var tree = await tasks.GetTreeAsync(task.Request.Id, cancellationToken);
-        await foreach (var happened in events.WithCancellation(cancellationToken))
+        await foreach (var happened in await tasks.FollowTaskAsync(task.Request.Id, begin, cancellationToken))
         {
-            if (!tree.Contains(happened)) continue;
             if (happened.TaskId == task.Request.Id && happened.Ended is not null) return;
             if (happened.Submitted?.Capability == Question.Capability) return;
         }

@@ -18,10 +18,11 @@ internal sealed class PushAgent(TaskClient tasks, TaskUpdates updates, PushNotif
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, host.ApplicationStopping);
         try
         {
-            var events = await tasks.FollowAsync(cancellationToken: end.Token);
+            var begin = await tasks.GetPositionAsync(after: null, end.Token);
             var subscription = await notifications.ReadAsync(context.TaskId, end.Token)
                 ?? throw new PermanentTaskException("payload-missing", "The subscription is not in the store. Subscribe again.");
             var task = await tasks.GetAsync(subscription.TaskId, end.Token);
+            var events = await tasks.FollowTaskAsync(task.Request.Id, begin, end.Token);
             await foreach (var update in updates.FollowAsync(task, events, subscription.Address, cancellationToken: end.Token))
                 await notifications.NotifyAsync(subscription.Config, update.Content, end.Token);
         }

@@ -9,7 +9,7 @@ namespace AgentNet.Gateway.A2A;
 internal sealed class TaskUpdates(TaskClient tasks, TaskView view)
 {
     /// <param name="task">The task as the stream begins with it.</param>
-    /// <param name="events">The events of all tasks, beginning before the task was in this state.</param>
+    /// <param name="events">The events of the task and its sub-tasks, beginning before the task was in this state.</param>
     /// <param name="after">The last update that the client has; null to begin with the whole task.</param>
     public async IAsyncEnumerable<TaskUpdate> FollowAsync(
         TaskInfo task, IAsyncEnumerable<TaskEvent> events, AgentAddress address, StreamPosition? after = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -27,11 +27,8 @@ internal sealed class TaskUpdates(TaskClient tasks, TaskView view)
             status = StreamPosition.StatusOf(current.Status);
         }
 
-        var tree = await tasks.GetTreeAsync(taskId, cancellationToken);
         await foreach (var happened in events.WithCancellation(cancellationToken))
         {
-            if (!tree.Contains(happened)) continue;
-
             var (before, isOwn, updates) = (new StreamPosition(happened.Id, 0, nextPart, status), happened.TaskId == taskId, new List<StreamResponse>());
             if (isOwn && happened.Part is { } part)
             {

@@ -41,14 +41,13 @@ internal static class EventEndpoints
     private static async Task<IResult> FollowAsync(HttpContext http, TaskClient tasks)
     {
         var query = Query.Of(http);
-        var events = await tasks.FollowAsync(ReadLastEventId(http, query.Text("after")), http.RequestAborted);
+        var begin = await tasks.GetPositionAsync(ReadLastEventId(http, query.Text("after")), http.RequestAborted);
         var (task, agent, kinds) = (query.Text("task"), query.Text("agent"), query.List("kind").ToHashSet());
-        var tree = task == "" ? null : await tasks.GetTreeAsync(task, http.RequestAborted);
+        var events = await (task == "" ? tasks.FollowAsync(begin, http.RequestAborted) : tasks.FollowTaskAsync(task, begin, http.RequestAborted));
         return EventStream.Answer(http, stop => ToItemsAsync(events, Fits, stop));
 
         bool Fits(TaskEvent happened) =>
-            tree?.Contains(happened) != false
-            && (agent == "" || agent == (happened.Assigned?.AgentId ?? happened.Ended?.AgentId))
+            (agent == "" || agent == (happened.Assigned?.AgentId ?? happened.Ended?.AgentId))
             && (kinds.Count == 0 || kinds.Contains(EventResource.KindOf(happened)));
     }
 }

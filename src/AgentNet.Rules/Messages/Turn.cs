@@ -8,6 +8,9 @@ public sealed partial class Turn
     private byte[]? _bytes;
     private int _eventBytes;
 
+    /// <summary>Whether it has only some of its events, which have their ids already.</summary>
+    internal bool IsExcerpt { get; init; }
+
     /// <summary>Reads a turn that may keep these bytes.</summary>
     public static Turn Read(byte[] bytes)
     {

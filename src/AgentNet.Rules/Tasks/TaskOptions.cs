@@ -69,4 +69,8 @@ public sealed class TaskOptions
     /// <summary>The number of events between two snapshots. A new coordinator reads about this many events at most. Each snapshot contains all open tasks.</summary>
     [Range(1, int.MaxValue)]
     public int EventsPerSnapshot { get; set; } = 500_000;
+
+    /// <summary>The number of nodes that receive the events of all tasks. The others ask one of them for what they need. See docs/scale.md.</summary>
+    [Range(1, int.MaxValue)]
+    public int Relays { get; set; } = 5;
 }

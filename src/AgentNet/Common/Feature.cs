@@ -34,6 +34,7 @@ public static class Feature
     public const int People = 9;         // earlier versions would neither pass the person on to sub-tasks, nor store it for searches
     internal const int PoolRequests = 9; // earlier coordinators would not answer them
     internal const int ProcessLocks = 9; // by which other nodes see that a process has ended
+    internal const int Relays = 9;       // nodes that send others the events which they wait for
     internal const int Versions = 9;     // attempts that run on another node than their agent, and rollouts
     internal const int Regions = 10;     // earlier versions would run a bound task anywhere, so they must not open the store
 }

@@ -21,10 +21,10 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
 
         // The agent works meanwhile, so a test network must not take this for its wait.
         WaitObserver.Current = null;
-        var events = await _exchanges.Tasks.FollowAsync(cancellationToken: own.Ended);
+        var now = await _exchanges.GetLastTurnAsync(own.Ended);
         if (await TryStopAsync()) return;
-        await foreach (var happened in events)
-            if (happened.Submitted?.Agent == _request.Agent && await TryStopAsync()) return;
+        await foreach (var _ in _exchanges.Tasks.FollowSubmissionsAsync(own.Owner, now, own.Ended))
+            if (await TryStopAsync()) return;
     }
 
     /// <summary>Returns the waiting messages that can join the exchange, oldest first. None may get more rights by that, or lose its options.</summary>

@@ -39,7 +39,8 @@ internal static class StoppedDraft
         var draft = new LatestDraft();
         try
         {
-            await foreach (var happened in await exchanges.Tasks.FollowAsync(EventId.EndOf(afterTurn), time.Token))
+            var begin = await exchanges.Tasks.GetPositionAsync(EventId.EndOf(afterTurn), time.Token);
+            await foreach (var happened in await exchanges.Tasks.FollowTaskAsync(taskId, begin, time.Token))
             {
                 if (happened.TaskId != taskId) continue;
                 if (happened.Ended is not null) break;

@@ -17,7 +17,7 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
     // A minority without the database is most likely cut off from everything, and its tasks already run elsewhere.
     private static readonly TimeSpan MinorityTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly Comparer<Member> OldestFirst = Comparer<Member>.Create((one, other) => one.Equals(other) ? 0 : one.IsOlderThan(other) ? -1 : 1);
+    public static readonly Comparer<Member> OldestFirst = Comparer<Member>.Create((one, other) => one.Equals(other) ? 0 : one.IsOlderThan(other) ? -1 : 1);
 
     private readonly Cluster _cluster;
     private readonly SplitBrainResolverSettings _settings;

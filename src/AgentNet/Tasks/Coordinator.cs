@@ -44,6 +44,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
     private readonly List<long> _epochStarts = [];
     private readonly RecentTurns _recentTurns = new();
     private readonly HashSet<IActorRef> _followers = [];
+    private readonly HashSet<IActorRef> _turnFollowers = [];
     private readonly long _startedAt;
     private Task _cleanup = Task.CompletedTask;
     private long _writtenTurn;
@@ -96,9 +97,13 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         {
             // Turns are sent after they are written. If this one is missing, the database has lost it since.
             if (follow.After > _writtenTurn) SkipLostTurns(follow.After);
-            else AddFollower(Sender, follow.After);
+            else AddFollower(Sender, follow);
         });
-        Command<Terminated>(follower => _followers.Remove(follower.ActorRef));
+        Command<Terminated>(follower =>
+        {
+            _followers.Remove(follower.ActorRef);
+            _turnFollowers.Remove(follower.ActorRef);
+        });
         Command<EraseTasks>(erase =>
         {
             _recentTurns.Erase(erase);
@@ -292,14 +297,22 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
     {
         _writtenTurn = turn.Sequence;
         _recentTurns.Add(turn);
-        foreach (var follower in _followers) follower.Tell(turn);
+        foreach (var follower in _turnFollowers) follower.Tell(turn);
     }
 
-    private void AddFollower(IActorRef follower, long after)
+    private void AddFollower(IActorRef follower, FollowTurns follow)
     {
         if (_followers.Add(follower)) Context.Watch(follower);
-        if (_recentTurns.First > after + 1) follower.Tell(new TurnsForgotten { Last = _recentTurns.First.Value - 1 });
-        foreach (var turn in _recentTurns.After(after)) follower.Tell(turn);
+        if (follow.Paused)
+        {
+            _turnFollowers.Remove(follower);
+            follower.Tell(new LastTurn { Sequence = _writtenTurn });
+            return;
+        }
+
+        _turnFollowers.Add(follower);
+        if (_recentTurns.First > follow.After + 1) follower.Tell(new TurnsForgotten { Last = _recentTurns.First.Value - 1 });
+        foreach (var turn in _recentTurns.After(follow.After)) follower.Tell(turn);
     }
 
     /// <summary>Stores the tasks that have ended: at once if they are many or signals need them, and otherwise with those of the next moment.</summary>

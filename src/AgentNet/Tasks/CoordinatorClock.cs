@@ -32,6 +32,12 @@ public sealed class CoordinatorClock(TimeProvider clock)
         }
     }
 
+    /// <summary>Discards the estimate, since another coordinator may have started in turns that this node has skipped.</summary>
+    internal void Reset()
+    {
+        lock (_lock) _followingSince = _bootTime = null;
+    }
+
     /// <summary>Returns how far this node's clock is ahead of the coordinator's, in milliseconds, or null if unknown.</summary>
     public long? GetDifference()
     {

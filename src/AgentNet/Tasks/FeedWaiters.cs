@@ -12,9 +12,9 @@ internal sealed class FeedWaiters
     // A reader returns a few turns after it was woken. RecentTurns would parse those again for each reader, unless their objects still exist.
     private readonly Queue<Turn> _kept = [];
 
-    /// <summary>Whether a turn has an event of one of these tasks, or submits a sub-task of one.</summary>
-    public static bool Concerns(Turn turn, IReadOnlySet<string> taskIds) =>
-        turn.Events.Any(happened => taskIds.Contains(happened.TaskId) || (happened.Submitted is { } request && taskIds.Contains(request.ParentId)));
+    /// <summary>Whether a turn has an event of one of these tasks, or submits a task to one. An id can also be that of a conversation.</summary>
+    public static bool Concerns(Turn turn, IReadOnlySet<string> taskIds) => turn.Events.Any(happened =>
+        taskIds.Contains(happened.TaskId) || (happened.Submitted is { } request && (taskIds.Contains(request.ParentId) || taskIds.Contains(request.Agent))));
 
     public void Add(Waiter waiter)
     {
@@ -32,7 +32,8 @@ internal sealed class FeedWaiters
         if (_byTask.Count == 0) return [];
 
         _kept.Enqueue(turn);
-        return Remove(turn.Events.SelectMany(happened => Find(happened.TaskId).Concat(Find(happened.Submitted?.ParentId))));
+        return Remove(turn.Events.SelectMany(happened =>
+            Find(happened.TaskId).Concat(Find(happened.Submitted?.ParentId)).Concat(Find(happened.Submitted?.Agent))));
     }
 
     public List<Waiter> Take(Func<Waiter, bool> isDue) => Remove(_byTask.Values.SelectMany(waiters => waiters).Where(isDue));

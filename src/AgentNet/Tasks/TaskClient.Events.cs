@@ -11,8 +11,7 @@ public sealed partial class TaskClient
     /// <summary>Returns the events of all tasks in order, from now on or after a known event. The stream never ends by itself, and any node can continue it.</summary>
     public async Task<IAsyncEnumerable<TaskEvent>> FollowAsync(EventId? after = null, CancellationToken cancellationToken = default)
     {
-        if (after is { } known && !await turns.IsKeptAsync(known, cancellationToken)) throw TurnReader.EventsExpired(known.Turn);
-        var events = turns.ReadEventsAsync(after ?? await turns.GetLastEventIdAsync(cancellationToken), only: null, cancellationToken);
+        var events = turns.ReadEventsAsync(await GetPositionAsync(after, cancellationToken), only: null, cancellationToken);
         return Tenant.Current.Leave(events, await FindOwnIdsAsync(cancellationToken));
     }
 
@@ -24,6 +23,25 @@ public sealed partial class TaskClient
         var submitted = await SubmitAsync(task, cancellationToken);
         var ended = submitted.Existing && after is null ? await FindEndAsync(submitted.Id, cancellationToken) : null;
         return FollowToEndAsync(Tenant.Current, submitted.Id, begin, ended, cancellationToken);
+    }
+
+    /// <summary>Returns where a stream begins: now, or after a known event. Throws if the events after that one are no longer kept.</summary>
+    internal async Task<EventId> GetPositionAsync(EventId? after, CancellationToken cancellationToken)
+    {
+        if (after is not { } known) return await turns.GetLastEventIdAsync(cancellationToken);
+        return await turns.IsKeptAsync(known, cancellationToken) ? known : throw TurnReader.EventsExpired(known.Turn);
+    }
+
+    /// <summary>Returns the events of a task and its sub-tasks that the current code may see. The task need not exist yet.</summary>
+    /// <param name="after">From <see cref="GetPositionAsync"/>.</param>
+    internal async Task<IAsyncEnumerable<TaskEvent>> FollowTaskAsync(string taskId, EventId after, CancellationToken cancellationToken)
+    {
+        var tenant = Tenant.Current;
+        var ids = await FindTreeAsync(await ResolveAsync(taskId, cancellationToken), cancellationToken);
+
+        // Another client may still submit it for this person.
+        if (tenant.IsRestricted) ids = ids.Append(TenantId.Add(tenant.Name, taskId));
+        return tenant.Leave(turns.ReadEventsAsync(after, new TaskTree(ids), cancellationToken), await FindOwnIdsAsync(cancellationToken));
     }
 
     /// <summary>Returns the events of a task and its sub-tasks as they are stored, so they must not be passed on to a tenant or a person.</summary>
@@ -56,7 +74,15 @@ public sealed partial class TaskClient
 
     internal StoreFormat Format => format;
 
-    /// <summary>Returns the turns of the coordinator, each with all events that were decided together.</summary>
-    internal IAsyncEnumerable<Turn> FollowTurnsAsync(long after, CancellationToken cancellationToken) =>
-        turns.FollowAsync(after, only: null, cancellationToken);
+    /// <summary>Returns the turns of the coordinator, each with the events that were decided together.</summary>
+    /// <param name="storedIds">A relay leaves out the events of other tasks. Null for all tasks.</param>
+    internal IAsyncEnumerable<Turn> FollowTurnsAsync(long after, IReadOnlyCollection<string>? storedIds, CancellationToken cancellationToken) =>
+        turns.FollowAsync(after, storedIds is not null && turns.IsRelayed(storedIds.Count) ? new TaskTree(storedIds) : null, cancellationToken);
+
+    /// <summary>Returns the turns in which a conversation gets new tasks.</summary>
+    internal async IAsyncEnumerable<Turn> FollowSubmissionsAsync(string storedAgentId, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var turn in turns.FollowAsync(after, new TaskTree([storedAgentId]), cancellationToken))
+            if (turn.Events.Any(happened => happened.Submitted?.Agent == storedAgentId)) yield return turn;
+    }
 }

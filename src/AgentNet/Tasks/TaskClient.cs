@@ -97,7 +97,7 @@ public sealed partial class TaskClient(
     /// <param name="isOpen">Whether the task was accepted a moment ago, so that this node cannot have missed its end.</param>
     internal async Task<TaskEnded> WaitAsync(string taskId, bool isOpen, CancellationToken cancellationToken)
     {
-        // This node learns of all tasks that end from now on. If it does not know the result soon, the task may have ended before.
+        // This node or its relay learns of all tasks that end from now on. If it does not know the result soon, the task may have ended before.
         var tenant = Tenant.Current;
         var id = await ResolveAsync(taskId, cancellationToken);
         for (var time = isOpen ? PollInterval : FeedTimeout; ; time = PollInterval)

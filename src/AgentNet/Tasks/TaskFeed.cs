@@ -4,7 +4,10 @@ using static AgentNet.Tasks.FeedWaiters;
 
 namespace AgentNet.Tasks;
 
-/// <summary>Follows the coordinator's turns on every node. Requests that wait for events wait here, and those that wait for a result at <see cref="TaskResults"/>.</summary>
+/// <summary>
+/// Follows the coordinator's turns. Requests that wait for events wait here, and those that wait for a result at <see cref="TaskResults"/>.
+/// On a node that has a relay, it pauses while no request needs it.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TaskFeed : ReceiveActor, IWithTimers
 {
@@ -16,6 +19,7 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
     private readonly CoordinatorClock _clock;
     private readonly TaskResults _results;
     private long _sequence;
+    private long _neededUntil;
     private bool _isMissingTurns;
 
     public TaskFeed(IRequiredActor<Coordinator> coordinator, CoordinatorClock clock, TaskResults results)
@@ -24,8 +28,15 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
 
         Receive<Turn>(ReadTurn);
         Receive<TurnsForgotten>(SkipTurns);
+        Receive<LastTurn>(KeepUp);
         Receive<WaitForTurns>(wait =>
-            AnswerOrWait(new Waiter(Sender, Environment.TickCount64 + (long)wait.Timeout.TotalMilliseconds, wait.After, wait.TaskIds)));
+        {
+            var waiter = new Waiter(Sender, Environment.TickCount64 + (long)wait.Timeout.TotalMilliseconds, wait.After, wait.TaskIds);
+            var wasPaused = IsPaused;
+            _neededUntil = Math.Max(_neededUntil, waiter.Until);
+            if (wasPaused) AskForTurns();
+            AnswerOrWait(waiter);
+        });
         Receive<SignalSent>(signal => results.SignalListeners.Notify(signal.Topic));
         Receive<EraseTasks>(erase =>
         {
@@ -42,9 +53,23 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private bool IsPaused => _results.Relay is not null && Environment.TickCount64 > _neededUntil;
+
     protected override void PreStart() => Timers.StartPeriodicTimer("follow", new Follow(), TimeSpan.Zero, TimeSpan.FromSeconds(1));
 
-    private void AskForTurns() => _coordinator.Tell(new FollowTurns { After = _sequence });
+    private void AskForTurns() => _coordinator.Tell(new FollowTurns { After = _sequence, Paused = IsPaused });
+
+    /// <summary>Moves on without the turns, so that the feed can resume near the present.</summary>
+    private void KeepUp(LastTurn last)
+    {
+        if (!IsPaused || last.Sequence <= _sequence) return;
+
+        // All waiters are late, and must get their position before it moves.
+        ForgetLateWaiters();
+        _sequence = last.Sequence;
+        _turns.Clear();
+        _clock.Reset();
+    }
 
     private void ReadTurn(Turn turn)
     {
@@ -90,6 +115,10 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
         {
             _waiting.Add(waiter);
         }
+        else if (waiter is { TaskIds.Count: 0, After: >= 0 })
+        {
+            waiter.Recipient.Tell(new TurnsRead([], IsWhole: waiter.After == _sequence || _turns.First <= waiter.After + 1, _sequence));
+        }
         else if (waiter.After == _sequence)
         {
             if (waiter.TaskIds is null) _waiting.Add(waiter);
@@ -130,7 +159,7 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
     /// <summary>Asks for the turns after this one. The answer is <see cref="TurnsRead"/>, which is empty after the timeout. -1 starts with the next turn.</summary>
     public sealed record WaitForTurns(long After, TimeSpan Timeout)
     {
-        /// <summary>If set, turns that concern none of these tasks may be skipped.</summary>
+        /// <summary>If set, turns that concern none of these tasks may be skipped. Without any task, the request does not wait for the next turn.</summary>
         internal IReadOnlySet<string>? TaskIds { get; init; }
     }
 

@@ -10,7 +10,10 @@ internal static class TaskHosting
         .AddSingleton<CoordinatorJournal>()
         .AddSingleton<CoordinatorClock>()
         .AddSingleton<CoordinatorHealthCheck>()
-        .AddSingleton<TurnReader>()
+        .AddSingleton(provider => new TurnReader(provider.GetRequiredService<IRequiredActor<TaskFeed>>(), provider.GetRequiredService<CoordinatorJournal>())
+        {
+            Results = provider.GetRequiredService<TaskResults>(),
+        })
         .AddSingleton<TaskResults>()
         .AddSingleton(CreateAdmission)
         .AddSingleton<TaskClient>()
@@ -19,6 +22,8 @@ internal static class TaskHosting
         // Any node may become the coordinator later.
         .AddStartCheck(provider => provider.GetRequiredService<BalancingStrategies>())
         .AddActor<TaskFeed>("feed")
+        .AddActor<FeedRelay>(FeedRelay.Name)
+        .AddActor<RelayChooser>("relay-chooser")
         .AddSingletonActor<Coordinator>("coordinator");
 
     private static TaskAdmission CreateAdmission(IServiceProvider services)

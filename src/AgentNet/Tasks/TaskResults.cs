@@ -2,7 +2,7 @@ using AgentNet.Messages;
 
 namespace AgentNet.Tasks;
 
-/// <summary>The newest results of tasks, on every node, and the requests that wait for others. The <see cref="TaskFeed"/> adds the results.</summary>
+/// <summary>The newest results of tasks, on every node, and the requests that wait for others. The <see cref="TaskFeed"/> or a relay adds them.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TaskResults(TimeProvider clock)
 {
@@ -14,11 +14,15 @@ public sealed class TaskResults(TimeProvider clock)
     private readonly Lock _lock = new();
     private readonly RecentMessages<TaskEnded> _results = new(TaskEnded.Parser, ResultsToKeep, ResultBytesToKeep);
     private readonly Dictionary<string, List<Waiter>> _waiting = [];
+    private volatile RelayClient? _relay;
     private ITimer? _timer;
     private long _nextEnd = long.MaxValue;
 
     /// <summary>The attempts that wait for signals instead of results. The same feed informs them.</summary>
     internal SignalListeners SignalListeners { get; } = new();
+
+    /// <summary>The node that follows the coordinator for this one; null if this node does so itself.</summary>
+    internal RelayClient? Relay => _relay;
 
     private long Now => (long)clock.GetElapsedTime(0).TotalMilliseconds;
 
@@ -32,6 +36,7 @@ public sealed class TaskResults(TimeProvider clock)
             var waiter = new Waiter(Now + (long)atMost.TotalMilliseconds);
             if (_waiting.TryGetValue(taskId, out var others)) others.Add(waiter);
             else _waiting.Add(taskId, [waiter]);
+            _relay?.AskForResult(taskId);
 
             // One timer is enough for all requests.
             _nextEnd = Math.Min(_nextEnd, waiter.Until);
@@ -41,12 +46,14 @@ public sealed class TaskResults(TimeProvider clock)
         }
     }
 
-    internal void Add(string taskId, TaskEnded result)
+    /// <param name="result">Null if the relay may have missed it.</param>
+    internal void Add(string taskId, TaskEnded? result)
     {
         List<Waiter>? waiters;
         lock (_lock)
         {
-            _results.Add(taskId, result);
+            // A relayed result is not kept, since it can arrive after the request to erase it.
+            if (_relay is null && result is not null) _results.Add(taskId, result);
             if (!_waiting.Remove(taskId, out waiters)) return;
         }
 
@@ -66,6 +73,23 @@ public sealed class TaskResults(TimeProvider clock)
 
     /// <summary>Ends all waits, because this node has missed results.</summary>
     internal void Miss() => EndUntil(long.MaxValue);
+
+    internal void UseRelay(RelayClient? relay)
+    {
+        var previous = _relay;
+        _relay = relay;
+        previous?.Dispose();
+        Miss();
+    }
+
+    /// <summary>Repeats the requests for all awaited results, since a request or its answer may have been lost.</summary>
+    internal void AskRelayAgain()
+    {
+        if (_relay is not { } relay) return;
+
+        lock (_lock)
+            foreach (var taskId in _waiting.Keys) relay.AskForResult(taskId);
+    }
 
     private void EndLate()
     {

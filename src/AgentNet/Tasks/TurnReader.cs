@@ -4,17 +4,22 @@ using AgentNet.Storage;
 
 namespace AgentNet.Tasks;
 
-/// <summary>Reads the coordinator's turns: the newest from this node's feed, earlier ones from the journal.</summary>
+/// <summary>Reads the coordinator's turns: the newest from this node's feed or its relay, earlier ones from the journal.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TurnReader(IRequiredActor<TaskFeed> feed, CoordinatorJournal journal)
 {
     // For a larger tree, listing its tasks with each wait would cost more than reading all turns.
     private const int MaxAwaitedTasks = 100;
+    private const int MaxRelayedTasks = 2000;
 
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FeedTimeout = TimeSpan.FromMinutes(1);
 
-    internal async Task<EventId> GetLastEventIdAsync(CancellationToken cancellationToken) => EventId.EndOf((await WaitForTurnsAsync(after: -1, cancellationToken)).Last);
+    /// <summary>Has the relay of this node.</summary>
+    internal TaskResults? Results { get; init; }
+
+    internal async Task<EventId> GetLastEventIdAsync(CancellationToken cancellationToken) =>
+        EventId.EndOf((await WaitForTurnsAsync(after: -1, taskIds: [], cancellationToken)).Last);
 
     /// <param name="only">The tasks whose events are wanted; null for all.</param>
     internal async IAsyncEnumerable<TaskEvent> ReadEventsAsync(EventId after, TaskTree? only, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -27,7 +32,7 @@ public sealed class TurnReader(IRequiredActor<TaskFeed> feed, CoordinatorJournal
                 var happened = turn.Events[index];
                 if (only?.Contains(happened) == false) continue;
 
-                happened.Id = new EventId(turn.Sequence, index);
+                if (!turn.IsExcerpt) happened.Id = new EventId(turn.Sequence, index);
                 if (happened.Id.CompareTo(after) > 0) yield return happened;
             }
         }
@@ -38,21 +43,22 @@ public sealed class TurnReader(IRequiredActor<TaskFeed> feed, CoordinatorJournal
     {
         if (after.Turn == 0 || after.Turn >= (await GetLastEventIdAsync(cancellationToken)).Turn) return true;
 
-        var next = await WaitForTurnsAsync(after.Turn, cancellationToken);
+        var next = await WaitForTurnsAsync(after.Turn, taskIds: [], cancellationToken);
         return next.IsWhole || (await journal.ReadAsync(after.Turn, cancellationToken)).FirstOrDefault()?.Sequence == after.Turn + 1;
     }
 
-    /// <summary>Returns whole turns, each with all events that were decided together.</summary>
-    /// <param name="only">Turns without events of these tasks may be left out.</param>
+    /// <summary>Returns turns, each with the events that were decided together.</summary>
+    /// <param name="only">Events of other tasks may be left out. An empty turn then marks how far the reader has come.</param>
     internal async IAsyncEnumerable<Turn> FollowAsync(long after, TaskTree? only, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         while (true)
         {
-            var next = await WaitForTurnsAsync(after, cancellationToken, only?.Ids.Count <= MaxAwaitedTasks ? [.. only.Ids] : null);
+            var next = await WaitForTurnsAsync(after, only?.Ids, cancellationToken);
             IReadOnlyList<Turn> kept = next.IsWhole ? [] : await journal.ReadAsync(after, cancellationToken);
             if (after > 0 && kept.Count > 0 && kept[0].Sequence > after + 1) throw EventsExpired(after);
 
             foreach (var turn in kept.Count > 0 ? kept : next.Turns) yield return turn;
+            if (kept.Count == 0 && next.Turns.Count == 0 && next.Last > after) yield return new Turn { Sequence = next.Last };
             after = kept.Count > 0 ? kept[^1].Sequence : next.Last;
         }
     }
@@ -60,7 +66,26 @@ public sealed class TurnReader(IRequiredActor<TaskFeed> feed, CoordinatorJournal
     internal static AgentNetException EventsExpired(long turn) =>
         new("events-expired", $"What happened after turn {turn} is no longer kept. Read the present state, then follow from now on.");
 
-    private Task<TaskFeed.TurnsRead> WaitForTurnsAsync(long after, CancellationToken cancellationToken, HashSet<string>? taskIds = null) =>
-        WaitObserver.Report(
-            feed.ActorRef.Ask<TaskFeed.TurnsRead>(new TaskFeed.WaitForTurns(after, LookAgainAfter) { TaskIds = taskIds }, FeedTimeout, cancellationToken));
+    /// <summary>Whether a reader of so many tasks would get their events from a relay.</summary>
+    internal bool IsRelayed(int taskCount) => Results?.Relay is not null && taskCount <= MaxRelayedTasks;
+
+    private Task<TaskFeed.TurnsRead> WaitForTurnsAsync(long after, IReadOnlyCollection<string>? taskIds, CancellationToken cancellationToken) =>
+        Results?.Relay is null ? AskFeedAsync(after, taskIds, cancellationToken) : AskRelayAsync(after, taskIds, cancellationToken);
+
+    private async Task<TaskFeed.TurnsRead> AskRelayAsync(long after, IReadOnlyCollection<string>? taskIds, CancellationToken cancellationToken)
+    {
+        // Readers of all tasks share this node's feed. They need the relay only for the turns that the feed has skipped.
+        if (taskIds?.Count > MaxRelayedTasks) taskIds = null;
+        if (taskIds is null && await AskFeedAsync(after, taskIds, cancellationToken) is { IsWhole: true } whole) return whole;
+
+        while (Results?.Relay is { } relay)
+            if (await relay.TryWaitForTurnsAsync(after, taskIds, cancellationToken) is { } read) return read;
+        return await AskFeedAsync(after, taskIds, cancellationToken);
+    }
+
+    private Task<TaskFeed.TurnsRead> AskFeedAsync(long after, IReadOnlyCollection<string>? taskIds, CancellationToken cancellationToken)
+    {
+        var wait = new TaskFeed.WaitForTurns(after, LookAgainAfter) { TaskIds = taskIds?.Count <= MaxAwaitedTasks ? taskIds.ToHashSet() : null };
+        return WaitObserver.Report(feed.ActorRef.Ask<TaskFeed.TurnsRead>(wait, FeedTimeout, cancellationToken));
+    }
 }

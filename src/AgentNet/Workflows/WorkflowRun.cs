@@ -58,7 +58,8 @@ internal sealed class WorkflowRun(
         else _waits.CancelWhenDue(due);
         try
         {
-            await foreach (var turn in tasks.FollowTurnsAsync(_lastTurn, end.Token))
+            // A wait for room is too short for a relay's empty answer, without which the last turn would fall behind.
+            await foreach (var turn in tasks.FollowTurnsAsync(_lastTurn, _unsent.Count > 0 ? null : _open.Keys, end.Token))
             {
                 _lastTurn = turn.Sequence;
                 var open = _open.Count;

@@ -132,6 +132,32 @@ public sealed class TaskFeedTests : IDisposable
         (await _feed.Ask<TurnsRead>(new WaitForTurns(5, TimeSpan.Zero), Patience)).ShouldBeEquivalentTo(new TurnsRead([], IsWhole: true, Last: 5));
     }
 
+    [Fact]
+    public async Task A_paused_feed_resumes_at_the_last_turn_and_reports_those_that_it_has_skipped()
+    {
+        _results.UseRelay(new RelayClient(ActorRefs.Nobody, ActorRefs.Nobody));
+        _feed.Tell(new LastTurn { Sequence = 7 });
+
+        (await TurnsAfter(5)).IsWhole.ShouldBeFalse();
+        await Wait.UntilAsync(() => (FollowTurns)_coordinator.Receive(Patience), follow => follow is { After: 7, Paused: false });
+
+        // This answer was on its way when the feed resumed.
+        _feed.Tell(new LastTurn { Sequence = 8 });
+        Tell(8, "a");
+        Numbers(await TurnsAfter(7)).ShouldBe([8]);
+    }
+
+    [Fact]
+    public async Task A_paused_feed_reads_the_turns_that_an_earlier_coordinator_sends_anyway()
+    {
+        _results.UseRelay(new RelayClient(ActorRefs.Nobody, ActorRefs.Nobody));
+        var result = ResultOf("a");
+        Tell(1, "a");
+
+        (await result).ShouldNotBeNull();
+        Numbers(await TurnsAfter(0)).ShouldBe([1]);
+    }
+
     private long NextRequest() => ((FollowTurns)_coordinator.Receive(Patience)).After;
 
     private Task<TaskEnded?> ResultOf(string id) => _results.WaitAsync(id, Patience, default);

@@ -1,0 +1,41 @@
+using System.Runtime.CompilerServices;
+using AgentNet.Messages;
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.Serialization;
+
+namespace AgentNet.Tests.Tasks;
+
+/// <summary>A serializer that counts the events of tasks which its node receives from other nodes. The benchmarks use it too.</summary>
+internal sealed class EventCounter(ExtendedActorSystem actors) : SerializerWithStringManifest(actors)
+{
+    // Akka.NET creates its serializers again when an extension adds settings.
+    private static readonly ConditionalWeakTable<ActorSystem, StrongBox<long>> Counts = [];
+
+    private readonly ProtobufSerializer _inner = new(actors);
+    private readonly StrongBox<long> _count = Counts.GetOrCreateValue(actors);
+
+    public override int Identifier => _inner.Identifier;
+
+    public static void AddTo(AgentNetBuilder net) => net.ConfigureAkka((akka, _) =>
+        akka.AddHocon($"akka.actor.serializers.agentnet = \"{typeof(EventCounter).AssemblyQualifiedName}\"", HoconAddMode.Prepend));
+
+    public static long Read(ActorSystem node) => Interlocked.Read(ref Counts.GetOrCreateValue(node).Value);
+
+    public override string Manifest(object o) => _inner.Manifest(o);
+
+    public override byte[] ToBinary(object obj) => _inner.ToBinary(obj);
+
+    public override object FromBinary(byte[] bytes, string manifest)
+    {
+        var message = _inner.FromBinary(bytes, manifest);
+        Interlocked.Add(ref _count.Value, message switch
+        {
+            Turn turn => turn.Events.Count,
+            TurnsRelayed relayed => relayed.Turns.Sum(turn => turn.Events.Count),
+            ResultsRelayed relayed => relayed.Ends.Count,
+            _ => 0,
+        });
+        return message;
+    }
+}
