@@ -80,6 +80,7 @@ internal static class BenchmarkNode
         });
         foreach (var (name, value) in settings) builder.Configuration[name] = value;
         builder.Logging.SetMinimumLevel(LogLevel.Error).AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
+        builder.Logging.AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.AddAgentNet(net =>
         {

@@ -34,3 +34,15 @@ internal sealed class ManyAgent
     [Capability("many")]
     public string Echo(string text) => text;
 }
+
+/// <summary>An agent for each of a hundred nodes. Its tasks take some time, so that a node that dies has some.</summary>
+[Agent("busy", Instances = 100)]
+internal sealed class BusyAgent(AgentNetOptions options)
+{
+    [Capability("work")]
+    public async Task<string[]> WorkAsync(string text)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(200));
+        return [text, options.Name];
+    }
+}

@@ -46,6 +46,6 @@ internal static class ManyNodes
         return 0;
     }
 
-    private static void UseLargeNetwork(AgentNetBuilder net) =>
+    public static void UseLargeNetwork(AgentNetBuilder net) =>
         net.ConfigureAkka((akka, _) => akka.AddHoconFile(Path.Combine(AppContext.BaseDirectory, "large-network.conf"), HoconAddMode.Prepend));
 }

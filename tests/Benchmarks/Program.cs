@@ -14,6 +14,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks -- durable|rounds [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- streams ANSWERS TOKENS_PER_SECOND
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
+//   dotnet run -c Release --project tests/Benchmarks -- nodes NUMBER --load
 //   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER
 //   dotnet run -c Release --project tests/Benchmarks -- start PROGRAM... | idle PROGRAM
 // The program also starts itself again, as an HTTP client, as a node whose restart is measured, and for more nodes than fit into a process.
@@ -31,6 +32,8 @@ return args switch
     ["streams", var count, var rate] =>
         await GrowAsync((folder, answers) => TokenStreams.MeasureAsync(folder, answers, int.Parse(rate, CultureInfo.InvariantCulture)), count),
     ["nodes", var count] => await GrowAsync(ManyNodes.MeasureAsync, count),
+    ["nodes", var count, "--load"] when int.TryParse(count, out var nodes) && nodes is >= 10 and <= 110 => await GrowAsync(BusyNodes.MeasureAsync, count),
+    ["host", var folder] => await BusyNodes.HostAsync(folder),
     ["tenants", var count] => CompareTenants(count),
     ["start" or "idle", _, ..] when args[1..].FirstOrDefault(program => !File.Exists(program)) is { } missing => RefuseMissing(missing),
     ["start", _, ..] => await InFolderAsync(folder => NodeProcesses.MeasureStartAsync(folder, args[1..])),
@@ -184,6 +187,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER");
     return 2;
 }

@@ -15,10 +15,12 @@ internal sealed class Coordinator
         _loop.Start(node.Id, world.Journal.LastTurn, lastNumber: 0, clockDifference: world.Journal.CompareClocks(_clock));
         world.Every(node, 500, () => Do(() =>
         {
-            _loop.CheckAttempts(_world.Members, _world.Unreachable);
+            var (members, unreachable) = (_world.Members, _world.Unreachable);
+            Measure(() => _loop.CheckAttempts(members, unreachable));
             _loop.LookForSleepers();
             StoreEnded();
             CheckThatNobodyWaitsInVain();
+            if (_world.IsLarge) CheckCounters();
         }));
     }
 
@@ -27,17 +29,26 @@ internal sealed class Coordinator
 
     private TaskQueue Tasks => _loop.Tasks;
 
-    public void Receive(IMessage command, Action<IMessage> reply) => Do(() => _loop.Receive(command, reply));
+    public void Receive(IMessage command, Action<IMessage> reply) => Do(() => Measure(() => _loop.Receive(command, reply)));
+
+    private void Measure(Action decide)
+    {
+        _world.CoordinatorTime.Start();
+        decide();
+        _world.CoordinatorTime.Stop();
+    }
 
     private void Do(Action action)
     {
         if (HasStopped) return;
 
         action();
-        CheckCounters();
+
+        // The checks take longer with each node, so a large network has fewer of them.
+        if (!_world.IsLarge) CheckCounters();
         if (_loop.BeginLooking() is { } query) Look(query);
         if (_loop.NextWrite() is { } write) Write(write);
-        if (_loop.IsWriting || _loop.LastTurn < _checkedTurn + 10) return;
+        if (_loop.IsWriting || _loop.LastTurn < _checkedTurn + Math.Max(10, _world.NodeCount)) return;
 
         _checkedTurn = _loop.LastTurn;
         _world.Journal.CheckReplay(Tasks, _checkedTurn);

@@ -5,7 +5,7 @@ namespace Simulation;
 /// <summary>The database, which survives every process. It checks that everything written keeps the product's promises.</summary>
 internal sealed class Journal(World world)
 {
-    private const int EventsPerSnapshot = 60;
+    private const int EventsPerSnapshotAndNode = 20;
 
     private readonly List<Turn> _turns = [];
     private readonly Dictionary<string, TaskInfo> _stored = [];
@@ -88,7 +88,7 @@ internal sealed class Journal(World world)
         {
             Caps = world.Caps,
         };
-        var loop = new CoordinatorLoop(tasks, new UnstoredTasks(_unstored.StoredTurn), sendToAgent, EventsPerSnapshot);
+        var loop = new CoordinatorLoop(tasks, new UnstoredTasks(_unstored.StoredTurn), sendToAgent, EventsPerSnapshotAndNode * world.NodeCount);
         var snapshot = world.Chance("snapshot").Next(2) == 0 ? _snapshot : null;
         if (snapshot is { } saved) loop.Restore(saved.State.Clone());
         foreach (var turn in _turns.Skip((int)(snapshot?.LastTurn ?? 0)))

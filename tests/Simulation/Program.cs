@@ -1,19 +1,22 @@
 using Simulation;
 
-// dotnet run --project tests/Simulation -- [--seeds COUNT] [--seed FIRST]
+// dotnet run --project tests/Simulation -- [--seeds COUNT] [--seed FIRST] [--nodes COUNT]
+var nodes = Math.Max(Read("--nodes", World.FewNodes), World.FewNodes);
 var first = Read("--seed", 1);
-var count = Read("--seeds", args.Contains("--seed") ? 1 : 1_000);
+var count = Read("--seeds", args.Contains("--seed") || nodes > World.FewNodes ? 1 : 1_000);
 var failed = Enumerable.Range(first, count).AsParallel().AsOrdered().Select(seed => (Seed: seed, Rule: Run(seed, []))).Where(run => run.Rule != "").ToList();
 foreach (var (seed, rule) in failed) Console.WriteLine($"Seed {seed} breaks {rule}");
-if (failed.Count > 0) Explain(failed[0].Seed, failed[0].Rule);
+if (failed.Count > 0 && nodes == World.FewNodes) Explain(failed[0].Seed, failed[0].Rule);
 Console.WriteLine($"{count - failed.Count} passed, {failed.Count} failed");
 return failed.Count == 0 ? 0 : 1;
 
-static string Run(int seed, HashSet<int> skipped, TextWriter? trace = null)
+string Run(int seed, HashSet<int> skipped, TextWriter? trace = null)
 {
     try
     {
-        new World(seed, skipped, trace).Run();
+        var world = new World(seed, nodes, skipped, trace);
+        world.Run();
+        if (world.IsLarge) Console.WriteLine($"Seed {seed}: {world.Describe()}");
         return "";
     }
     catch (Exception broken)
@@ -23,7 +26,7 @@ static string Run(int seed, HashSet<int> skipped, TextWriter? trace = null)
 }
 
 // Removes all steps that the failure does not need, and prints the rest.
-static void Explain(int seed, string rule)
+void Explain(int seed, string rule)
 {
     HashSet<int> skipped = [];
     for (var size = World.StepCount / 2; size > 0; size /= 2)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using AgentNet;
 using AgentNet.Balancing;
 using AgentNet.Caps;
@@ -10,18 +11,20 @@ namespace Simulation;
 
 /// <summary>
 /// Simulates a cluster in virtual time. The seed determines everything. For a minute clients send requests and faults happen.
-/// Then the faults stop, and every accepted task must end.
+/// Then the faults stop, and every accepted task must end. A large network also gets tasks for each node, and loses a tenth of its nodes at once.
 /// </summary>
 internal sealed class World : TimeProvider
 {
     public const int StepCount = 64;
+    public const int FewNodes = 3;
+    private const int TasksPerNode = 10;
     private const long EndOfFaults = 60_000;
     private static readonly string[] Tenants = ["", "a", "b"];
 
     private readonly int _seed;
     private readonly PriorityQueue<(Node? On, Action Action), (long Time, long Number)> _events = new();
     private readonly List<Node> _nodes = [];
-    private readonly RegisteredAgent[] _agents = [Agent(1), Agent(2), Agent(3), Worker()];
+    private readonly RegisteredAgent[] _agents;
     private readonly Dictionary<string, TaskRequest> _requests = [];
     private readonly HashSet<string> _unanswered = [];
     private Coordinator? _coordinator;
@@ -29,21 +32,27 @@ internal sealed class World : TimeProvider
     private long _clockError;
     private long _eventCount;
 
-    public World(int seed, IReadOnlySet<int> skippedSteps, TextWriter? trace = null)
+    public World(int seed, int nodes, IReadOnlySet<int> skippedSteps, TextWriter? trace = null)
     {
         _seed = seed;
+        NodeCount = nodes;
+        _agents = [.. Enumerable.Range(1, nodes).Select(Agent), Worker()];
         Trace = trace is null ? null : line => trace.WriteLine($"{Now / 1000.0,8:f3}  {line}");
         var strategy = (seed % 4) switch { 0 => "least-loaded", 1 => "round-robin", 2 => "weighted-round-robin", _ => "capability-score" };
         Strategies = new BalancingStrategies(new AgentNetOptions { Balancing = { Default = strategy } }, [], Chance("strategy"));
         if (seed % 3 == 0) Caps["parallel"] = new() { For = Cap.ForTenant, Only = ["b"], Running = 2, AtLimit = Cap.Wait };
+        if (IsLarge) AddLoad();
         Journal = new Journal(this);
-        foreach (var name in (string[])["n1", "n2", "n3", NodeId.Outside]) StartNode(name);
+        foreach (var name in Enumerable.Range(1, nodes).Select(number => $"n{number}").Append(NodeId.Outside)) StartNode(name);
         Every(null, 500, WatchNodes);
         foreach (var step in Enumerable.Range(0, StepCount).Except(skippedSteps))
             At(null, Chance($"time of {step}").Next((int)EndOfFaults), () => Take(step, Chance($"{step}")));
     }
 
     public long Now { get; private set; }
+    public int NodeCount { get; }
+    public bool IsLarge => NodeCount > FewNodes;
+    public Stopwatch CoordinatorTime { get; } = new();
     public Journal Journal { get; }
     public TaskOptions Options { get; } = new() { MaxOpen = 20, MaxAttemptsPerNode = 3, Timeout = TimeSpan.FromSeconds(15), Limits = { ["greet"] = 5 } };
     public Dictionary<string, TenantOptions> TenantOptions { get; } = new() { ["a"] = new() { MaxRunning = 2 } };
@@ -77,6 +86,10 @@ internal sealed class World : TimeProvider
             else if (next.On is null or { IsAlive: true }) next.Action();
         }
     }
+
+    public string Describe() =>
+        $"{_requests.Count} tasks, {_nodes.Count(node => !node.IsAlive)} dead nodes, at rest after {Now / 1000} s. "
+        + $"The coordinator's decisions took {CoordinatorTime.Elapsed.TotalSeconds:0.0} s of real time.";
 
     /// <summary>Returns random numbers that do not change when other steps are left out.</summary>
     public Random Chance(string what) => new((int)$"{_seed} {Now} {what}".Aggregate(2166136261u, (hash, letter) => (hash ^ letter) * 16777619));
@@ -121,9 +134,22 @@ internal sealed class World : TimeProvider
             At(to, isFaulty && random.Next(20) == 0 ? random.Next(8_000) : random.Next(1, 20), receive);
     }
 
+    private void AddLoad()
+    {
+        Options.MaxOpen = Options.Limits["greet"] = NodeCount * TasksPerNode;
+        foreach (var id in Enumerable.Range(0, NodeCount * TasksPerNode).Select(number => $"load{number}"))
+            At(null, Chance(id).Next((int)EndOfFaults), () => Submit(new TaskRequest { Id = id, Capability = "greet" }));
+
+        // The oldest node has the coordinator.
+        At(null, EndOfFaults / 2, () =>
+        {
+            foreach (var node in _nodes.Where(node => node is { IsAlive: true, IsMember: true }).Take(NodeCount / 10)) node.Die();
+        });
+    }
+
     private void Take(int step, Random random)
     {
-        var (kind, time, node, agent) = (random.Next(32), random.Next(20_000), _nodes[^random.Next(1, 5)], _agents[random.Next(_agents.Length)]);
+        var (kind, time, node, agent) = (random.Next(32), random.Next(20_000), _nodes[^random.Next(1, NodeCount + 2)], _agents[random.Next(_agents.Length)]);
         var known = _requests.Values.ElementAtOrDefault(random.Next(_requests.Count + 1));
         (string What, Action Do) next = kind switch
         {
@@ -132,7 +158,9 @@ internal sealed class World : TimeProvider
             3 => ($"{node.Id} is cut off for {time} ms", () => node.FallSilent(time, isFrozen: false)),
             4 when node.IsMember => ($"{node.Id} leaves", node.Leave),
             5 or 6 => ("the coordinator stops", () => _coordinator?.HasStopped = true),
-            7 => ($"clocks are set by {(time - 10_000) * 360} ms", () => _clockError += (time - 10_000) * 360),
+
+            // A wrong clock can delay a task for hours, which take too long to simulate with many nodes.
+            7 when !IsLarge => ($"clocks are set by {(time - 10_000) * 360} ms", () => _clockError += (time - 10_000) * 360),
             8 when node.IsMember && !agent.IsWorker => ($"{agent.Id} moves to {node.Id}", () => agent.Node = node.Id),
             < 12 when known is not null => ($"a client cancels {known.Id}", () => Ask(null, new CancelTasks { TaskId = known.Id }, _ => { })),
             12 when known is not null => ($"a client submits {known.Id} again", () => Submit(known)),
@@ -193,7 +221,9 @@ internal sealed class World : TimeProvider
         var healthy = _nodes.FindAll(node => node is { IsMember: true, IsLeaving: false, SilentSince: long.MaxValue });
         if (healthy.Count == 0) return;
 
-        foreach (var agent in _agents.Where(agent => !agent.IsWorker && !Members.Contains(agent.Node))) agent.Node = healthy[Chance(agent.Id).Next(healthy.Count)].Id;
+        var members = Members;
+        foreach (var agent in _agents.Where(agent => !agent.IsWorker && !members.Contains(agent.Node)))
+            agent.Node = healthy[Chance(agent.Id).Next(healthy.Count)].Id;
         Registry = _agents.GroupBy(agent => BucketKey<AgentBucket>.For(agent.Id).Number, agent => agent.Clone()).Aggregate(
             RegistryView.Empty, (view, bucket) => view.With(bucket.Key, AgentBucket.FromMessage(new RegisteredAgents { Agents = { bucket } })));
         if (_coordinator is { HasStopped: true } or { Node.IsMember: false }) (_lastCoordinator, _coordinator) = (_coordinator, null);
@@ -201,7 +231,7 @@ internal sealed class World : TimeProvider
     }
 
     private static RegisteredAgent Agent(int number) =>
-        new() { Id = $"greeter-{number}", Name = "greeter", Capabilities = { "greet" }, MaxConcurrency = number };
+        new() { Id = $"greeter-{number}", Name = "greeter", Capabilities = { "greet" }, MaxConcurrency = 1 + ((number - 1) % 3) };
 
     /// <summary>A worker, which runs in its own process outside of the cluster.</summary>
     private static RegisteredAgent Worker() =>
