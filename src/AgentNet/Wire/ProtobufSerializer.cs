@@ -18,7 +18,8 @@ public sealed class ProtobufSerializer(ExtendedActorSystem system) : SerializerW
 
     private static readonly Dictionary<string, MessageParser> Parsers =
         AgentnetReflection.Descriptor.Dependencies
-            .Concat([AnswersReflection.Descriptor, CostsReflection.Descriptor, PoolsReflection.Descriptor, RelaysReflection.Descriptor, VersionsReflection.Descriptor])
+            .Concat([AnswersReflection.Descriptor, CostsReflection.Descriptor, PoolsReflection.Descriptor,
+                RelaysReflection.Descriptor, VersionsReflection.Descriptor])
             .SelectMany(file => file.MessageTypes).ToDictionary(type => type.Name, type => type.Parser);
 
     public override int Identifier => Id;
