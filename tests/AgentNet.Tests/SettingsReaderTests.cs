@@ -62,7 +62,7 @@ public sealed class SettingsReaderTests
 
     [Theory]
     [InlineData("Logging:LogLevel:Default=Warning Kestrel:Limits:MaxConcurrentConnections=5 Urls=http://localhost:1")]
-    [InlineData("AgentNets:Region=eu")]
+    [InlineData("AgentNets:Region=eu AgentNets:Zone=a AgentNets:MaxAgents=5 AgentNets:Pools:0=b")]
     [InlineData("AGENTNET=/opt/agentnet AGENTNET_PORT=tcp://10.0.0.1:8080")]
     public void Settings_of_others_are_left_alone(string settings) => Read(settings).Name.ShouldBe("n1");
 

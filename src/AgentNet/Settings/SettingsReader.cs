@@ -16,6 +16,9 @@ internal sealed class SettingsReader(IConfiguration configuration)
     // The settings of AgentNetHttpClient, which a node may use to call another network.
     private const string SectionOfClients = "AgentNet:Client";
 
+    // Earlier releases lack these settings, so a program that starts with them may have the same names in a section of its own.
+    private static readonly string[] CommonNames = ["Region", "Zone", "Pools", "MaxAgents", "Threats"];
+
     private readonly Dictionary<string, string?> _values = [];
 
     public T Read<T>(string section)
@@ -33,7 +36,7 @@ internal sealed class SettingsReader(IConfiguration configuration)
         // A program may have its own section "Model" beside "Models".
         if (section.Contains(':') || (hasEntries && configuration.GetSection(section).Exists())) return;
 
-        var properties = typeof(T).GetProperties();
+        var properties = Array.FindAll(typeof(T).GetProperties(), property => !CommonNames.Contains(property.Name));
         foreach (var other in configuration.GetChildren().Where(other => !Same(other.Key, section)))
         {
             var settings = hasEntries ? other.GetChildren().SelectMany(entry => entry.GetChildren()) : other.GetChildren();
