@@ -154,3 +154,11 @@ groups:
           summary: "{{ $value | humanize }} requests of {{ if $labels.client }}{{ $labels.client }}{{ else }}clients without a name{{ end }} were refused."
           description: "`agentnet clients` shows which clients are refused, and what they may do."
           runbook: docs/operations.md#requests-are-refused
+
+      - alert: AgentNetCallerBehavesUnusually
+        expr: sum by (client, kind) (increase(agentnet_threats_total[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Unusual behaviour ({{ $labels.kind }}) of {{ if $labels.client }}{{ $labels.client }}{{ else }}a caller without a name{{ end }}."
+          description: "`agentnet audit --action threats` shows the caller, and whether it was suspended."
+          runbook: docs/operations.md#a-caller-behaves-unusually

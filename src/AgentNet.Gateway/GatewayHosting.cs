@@ -1,6 +1,7 @@
 using AgentNet.Gateway;
 using AgentNet.Gateway.A2A;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.Threats;
 using AgentNet.Gateway.Agents;
 using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Catalog;
@@ -62,6 +63,7 @@ public static class GatewayHosting
         services.AddCatalog();
         services.AddInvitations();
         services.AddTelemetry();
+        services.AddThreatMonitor();
         services.AddManagement();
         services.AddShutdownTimeout();
         return builder;
@@ -107,7 +109,7 @@ public static class GatewayHosting
         var limit = app.Services.GetRequiredService<RequestLimit>();
         app.Use(limit.InvokeAsync);
         var all = routes.MapGroup("").AfterApplicationPolicy().WithGroupName(ApiDescription.Name).CheckPermissions().WithProblemsForErrors();
-        var limited = all.MapGroup("").WithMetadata(limit).WithDecodedPathValues().WithPerson().WithTenant();
+        var limited = all.MapGroup("").WithMetadata(limit).WithDecodedPathValues().WithPerson().WithTenant().WithThreatMonitor();
         if (parts.HasFlag(AgentNetRoutes.Api))
         {
             MapApi(new ApiRoutes(limited).MapGroup("/v1").AddEndpointFilter<ProblemFilter>());

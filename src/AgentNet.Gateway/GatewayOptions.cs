@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.Threats;
 
 namespace AgentNet.Gateway;
 
@@ -79,6 +80,8 @@ public sealed class GatewayOptions : IValidatableObject
     [Range(1, int.MaxValue)]
     public int RequestsPerSecond { get; set; } = 10_000;
 
+    public ThreatOptions Threats { get; set; } = new();
+
     internal bool HasSignIn => ApiKeys.Length > 0 || ReadOnlyKeys.Length > 0 || Clients.Count > 0 || JwtAuthority is not null;
 
     /// <summary>The <see cref="JwtScopes"/> or their default. Entra ID refuses a sign-in without a scope.</summary>
@@ -108,6 +111,8 @@ public sealed class GatewayOptions : IValidatableObject
             if (!ClientOptions.IsValidName(name)) yield return new($"The client '{name}' has a name that cannot be used. {ClientOptions.NameAdvice}");
             if (client.FindProblem() is { } problem) yield return new($"Gateway:Clients:{name} {problem}");
         }
+
+        foreach (var problem in Threats.FindProblems(this)) yield return new(problem);
 
         foreach (var origin in AllowedOrigins.Where(origin => !IsOrigin(origin)))
             yield return new($"Gateway:AllowedOrigins cannot contain '{origin}'. Name each site without a path, such as https://shop.example.com.");

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using A2A;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.People;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http.Features;
@@ -84,6 +85,7 @@ internal static class A2AEndpoints
         }
         catch (Exception refused) when (A2AError.Of(refused) is { } error)
         {
+            RecordRefusal(http, refused);
             return Results.Json(Wrap("error", error.ToRpc()));
         }
 
@@ -101,8 +103,14 @@ internal static class A2AEndpoints
         }
         catch (Exception refused) when (A2AError.Of(refused) is { } error)
         {
+            RecordRefusal(http, refused);
             return Results.Json(error.ToHttp(), contentType: A2AJson.ContentType, statusCode: error.Status);
         }
+    }
+
+    private static void RecordRefusal(HttpContext http, Exception failure)
+    {
+        if (failure is AgentNetException { Code: var code } && RequestAudit.IsRefusal(code)) RequestAudit.Record(http, code);
     }
 
     private static IResult Answer(HttpContext http, object? result, string contentType, Func<JsonNode?, JsonNode?> wrap)

@@ -1,3 +1,4 @@
+using AgentNet.Gateway.Access.Threats;
 
 namespace AgentNet.Gateway.Access;
 
@@ -15,15 +16,18 @@ internal static class ClientEndpoints
             .WithSummary("Admits a blocked client again.").ProducesProblem(StatusCodes.Status404NotFound);
     }
 
-    private static async Task<IEnumerable<ClientResource>> ListAsync(ClientBlocks blocks, ClientRefusals refusals, GatewayOptions options, CancellationToken stop)
+    private static async Task<IEnumerable<ClientResource>> ListAsync(
+        ClientBlocks blocks, ClientRefusals refusals, ThreatMonitor threats, GatewayOptions options, CancellationToken stop)
     {
-        var (blocked, refused) = (await blocks.ListAsync(stop), await refusals.SumAsync(stop));
+        HashSet<string> blocked = [.. await blocks.ListAsync(stop), .. threats.ListSuspended()];
+        var refused = await refusals.SumAsync(stop);
         return from name in options.Clients.Keys.Union(blocked).Order(StringComparer.Ordinal)
             let client = options.Clients.GetValueOrDefault(name)
             select new ClientResource(name, client?.Role, client?.Tenant.OrNull(), client?.May, blocked.Contains(name), refused.GetValueOrDefault(name));
     }
 
-    private static async Task<ClientResource> BlockAsync(string name, HttpContext http, ClientBlocks blocks, ClientRefusals refusals, GatewayOptions options)
+    private static async Task<ClientResource> BlockAsync(
+        string name, HttpContext http, ClientBlocks blocks, ClientRefusals refusals, ThreatMonitor threats, GatewayOptions options)
     {
         if (name == http.User.Identity?.Name) throw new AgentNetException("invalid-request", $"'{name}' sends this request, and could not unblock itself. Use the key of another client.");
 
@@ -31,14 +35,16 @@ internal static class ClientEndpoints
         if (options.JwtAuthority is null && !options.Clients.ContainsKey(name)) throw Unknown(name, options.Clients.Keys);
 
         await blocks.BlockAsync(name, http.User.Identity?.Name, http.RequestAborted);
-        return (await ListAsync(blocks, refusals, options, http.RequestAborted)).Single(client => client.Name == name);
+        return (await ListAsync(blocks, refusals, threats, options, http.RequestAborted)).Single(client => client.Name == name);
     }
 
-    private static async Task<ClientResource> UnblockAsync(string name, ClientBlocks blocks, ClientRefusals refusals, GatewayOptions options, CancellationToken stop)
+    private static async Task<ClientResource> UnblockAsync(
+        string name, ClientBlocks blocks, ClientRefusals refusals, ThreatMonitor threats, GatewayOptions options, CancellationToken stop)
     {
-        var known = (await ListAsync(blocks, refusals, options, stop)).ToList();
+        var known = (await ListAsync(blocks, refusals, threats, options, stop)).ToList();
         var client = known.Find(client => client.Name == name) ?? throw Unknown(name, known.Select(client => client.Name));
         await blocks.UnblockAsync(name, stop);
+        threats.EndSuspension(name);
         return client with { IsBlocked = false };
     }
 

@@ -23,3 +23,5 @@ using AgentNet;
     "Call from a program, or from a page of this node.")]
 [assembly: ErrorCode("token-expired", 401, "The short token of the person has expired",
     "Get a new one from the application's backend, and repeat the request. Tasks that have begun go on.")]
+[assembly: ErrorCode("client-suspended", 429, "The node has suspended the client or person for unusual behaviour",
+    "Wait as long as Retry-After says. `agentnet audit --action threats` shows the reason, and Gateway:Threats has the thresholds.")]

@@ -29,14 +29,16 @@ internal sealed class RequestLimit(GatewayOptions options, TimeProvider clock)
             ? next(http)
             : RefuseAsync(http, options.RequestsPerSecondOfPerson);
 
-    private static Task RefuseAsync(HttpContext http, int limit)
+    /// <summary>Refuses a request that the client may repeat after some seconds.</summary>
+    public static Task RefuseForAsync(HttpContext http, long seconds, Problem problem)
     {
         http.RequestServices.GetRequiredService<ClientRefusals>().Count(http.User);
-        http.Response.Headers.RetryAfter = $"{Second.TotalSeconds}";
-        var problem = new Problem(
-            "too-many-requests", $"You have made more than {limit} requests in a second. Wait for a second, and submit many tasks as a batch.");
+        http.Response.Headers.RetryAfter = $"{seconds}";
         return Answer(MappedRoutes.Of(http).Below(http.Request.Path), problem).ExecuteAsync(http);
     }
+
+    private static Task RefuseAsync(HttpContext http, int limit) => RefuseForAsync(http, seconds: 1, new Problem(
+        "too-many-requests", $"You have made more than {limit} requests in a second. Wait for a second, and submit many tasks as a batch."));
 
     /// <summary>Counts a request, and returns whether the client is within its limit.</summary>
     internal bool TryCount(string client) => TryCountUpTo(client, options.RequestsPerSecond);

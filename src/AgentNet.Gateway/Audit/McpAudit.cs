@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using AgentNet.Audit;
+using AgentNet.Gateway.Access.Threats;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 
@@ -10,8 +11,8 @@ internal static partial class McpAudit
 {
     private const string Action = "mcp.tools.call";
 
-    public static IServiceCollection AddMcpAudit(this IServiceCollection services) => services.AddOptions<McpServerOptions>().PostConfigure<AuditLog>((server, audit) =>
-        server.Filters.Request.CallToolWithAlternateFilters.Insert(0, async (call, next, cancellationToken) =>
+    public static IServiceCollection AddMcpAudit(this IServiceCollection services) => services.AddOptions<McpServerOptions>()
+        .PostConfigure<AuditLog, ThreatMonitor>((server, audit, threats) => server.Filters.Request.CallToolWithAlternateFilters.Insert(0, async (call, next, cancellationToken) =>
         {
             var answer = await next(call, cancellationToken);
 
@@ -20,6 +21,7 @@ internal static partial class McpAudit
                 && RequestAudit.IsRefusal(code.Value))
             {
                 audit.Record(call.User, Action, call.Params.Name, code.Value);
+                threats.CountRefusal(call.User, code.Value);
             }
 
             return answer;

@@ -3,6 +3,7 @@ using System.Security.Claims;
 using System.Text.RegularExpressions;
 using AgentNet.Audit;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.Threats;
 using AgentNet.Gateway.Agents;
 using AgentNet.Gateway.Groups;
 
@@ -28,6 +29,8 @@ internal static partial class RequestAudit
     /// <param name="answer">The answer, which has the id of a new agent or group.</param>
     public static void Record(HttpContext http, string outcome, object? answer = null)
     {
+        if (IsRefusal(outcome)) http.RequestServices.GetRequiredService<ThreatMonitor>().CountRefusal(http.User, outcome);
+
         var isChange = !HttpMethods.IsGet(http.Request.Method)
             && http.GetEndpoint()?.Metadata.GetMetadata<OnlyRefusals>() is null
             && RequiredPermission.Of(http) is not Permission.Read

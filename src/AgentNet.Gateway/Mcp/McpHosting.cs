@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using AgentNet.Audit;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.Threats;
 using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.People;
 using ModelContextProtocol.Extensions.Tasks;
@@ -24,7 +25,8 @@ internal static class McpHosting
     private static void AddServer(IServiceCollection services, IServiceProvider application)
     {
         services.AddSingleton(application.GetRequiredService<CapabilityTools>()).AddSingleton(application.GetRequiredService<McpTasks>());
-        services.AddSingleton(application.GetRequiredService<AgentNetOptions>()).AddSingleton(application.GetRequiredService<AuditLog>()).AddMcpAudit();
+        services.AddSingleton(application.GetRequiredService<AgentNetOptions>()).AddSingleton(application.GetRequiredService<AuditLog>());
+        services.AddSingleton(application.GetRequiredService<ThreatMonitor>()).AddMcpAudit();
         services.AddMcpServer().WithTools<NetworkTools>().WithHttpTransport(transport => transport.ConfigureSessionOptions = (http, server, _) =>
         {
             var (calls, session) = (http.RequestServices.GetRequiredService<ToolCalls>(), McpSessions.Of(http));

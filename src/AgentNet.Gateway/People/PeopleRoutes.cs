@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.Threats;
 using AgentNet.Gateway.Tenants;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Mvc;
@@ -18,7 +19,7 @@ internal static class PeopleRoutes
         var group = new ApiRoutes(app).MapGroup(prefix).DisableCookieRedirect().WithMetadata(new SkipStatusCodePagesAttribute()).ForTenants().ForPeople();
 
         // Each of these wraps the ones before it.
-        group.AddEndpointFilter<ProblemFilter>().WithDecodedPathValues().WithPerson().WithTenant();
+        group.AddEndpointFilter<ProblemFilter>().WithDecodedPathValues().WithPerson().WithTenant().WithThreatMonitor();
         ((IEndpointConventionBuilder)group).Finally(endpoint =>
         {
             var next = endpoint.RequestDelegate!;
