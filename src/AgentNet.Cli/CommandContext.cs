@@ -58,7 +58,8 @@ internal sealed class CommandContext(ParseResult typed, CancellationToken cancel
         Options.DataFolder, Url, Key, typed.GetValue(GlobalOptions.Authority) ?? Variable("AGENTNET_CA"), except,
 
         // With --data, only nodes on that folder are used.
-        otherwise: except is null && typed.GetValue(GlobalOptions.Data) is null ? new Uri(NodeHost.UsualUrl) : null);
+        otherwise: except is null && typed.GetValue(GlobalOptions.Data) is null ? new Uri(NodeHost.UsualUrl) : null,
+        certificate: typed.GetValue(GlobalOptions.Certificate) ?? Variable("AGENTNET_CERT"));
 
     /// <summary>Uses the nodes and the store of another data folder from now on.</summary>
     public void MoveTo(string dataFolder)

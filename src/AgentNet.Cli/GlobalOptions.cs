@@ -16,6 +16,9 @@ internal static class GlobalOptions
 
     public static Option<string?> Key { get; } = new("--key") { HelpName = "KEY", Description = "The API key of the node; better in AGENTNET_KEY, since other users can read command lines", Recursive = true };
 
+    public static Option<string?> Certificate { get; } =
+        new("--cert") { HelpName = "DIR", Description = "The folder with tls.crt and tls.key, to sign in without a key (AGENTNET_CERT)", Recursive = true };
+
     public static Option<string?> Authority { get; } = new("--ca") { HelpName = "FILE", Description = "The authority that issued the node's certificate (AGENTNET_CA); by default those that this machine trusts", Recursive = true };
 
     public static Option<bool> Json { get; } = new("--json") { Description = "Print JSON, for programs", Recursive = true };
@@ -29,5 +32,5 @@ internal static class GlobalOptions
         if (typed.GetValue(Url) is not null) typed.AddError("--url names a running node, and this command starts one. Choose the address of the new node with --set urls=http://localhost:9000.");
     }
 
-    public static IEnumerable<Option> All => [Data, Config, Set, Url, Key, Authority, Json];
+    public static IEnumerable<Option> All => [Data, Config, Set, Url, Key, Certificate, Authority, Json];
 }

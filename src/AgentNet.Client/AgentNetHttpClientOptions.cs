@@ -14,6 +14,9 @@ public sealed class AgentNetHttpClientOptions
     /// <summary>One of the Gateway:ApiKeys of the nodes, or a token (JWT).</summary>
     public string? ApiKey { get; set; }
 
+    /// <summary>A folder with tls.crt and tls.key, with which the client signs in over HTTPS instead of a key. It is read once.</summary>
+    public string? Certificate { get; set; }
+
     /// <summary>A PEM file with the authority that issued the certificates of the nodes. By default the client accepts the authorities that this machine trusts.</summary>
     public string? CertificateAuthority { get; set; }
 

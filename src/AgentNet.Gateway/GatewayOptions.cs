@@ -84,6 +84,8 @@ public sealed class GatewayOptions : IValidatableObject
 
     internal bool HasSignIn => ApiKeys.Length > 0 || ReadOnlyKeys.Length > 0 || Clients.Count > 0 || JwtAuthority is not null;
 
+    internal bool HasCertificates => Clients.Values.Any(client => client.CertificateHashes.Length > 0);
+
     /// <summary>The <see cref="JwtScopes"/> or their default. Entra ID refuses a sign-in without a scope.</summary>
     internal string[] Scopes => string.Join(' ', JwtScopes).Split(' ', StringSplitOptions.RemoveEmptyEntries) switch
     {
@@ -96,7 +98,7 @@ public sealed class GatewayOptions : IValidatableObject
     [
         .. ApiKeys.Select(key => new KnownClient(null, new ClientOptions { Key = key, Role = Roles.Full })),
         .. ReadOnlyKeys.Select(key => new KnownClient(null, new ClientOptions { Key = key, Role = Roles.ReadOnly })),
-        .. Clients.Select(client => new KnownClient(client.Key, client.Value)),
+        .. Clients.Where(client => client.Value.HasKey).Select(client => new KnownClient(client.Key, client.Value)),
     ];
 
     private bool IsEntra => JwtAuthority is { IsAbsoluteUri: true } && EntraDomains.Any($".{JwtAuthority.Host}".EndsWith);
@@ -111,6 +113,12 @@ public sealed class GatewayOptions : IValidatableObject
             if (!ClientOptions.IsValidName(name)) yield return new($"The client '{name}' has a name that cannot be used. {ClientOptions.NameAdvice}");
             if (client.FindProblem() is { } problem) yield return new($"Gateway:Clients:{name} {problem}");
         }
+
+        var certificates = Clients.Values.SelectMany(client => client.CertificateHashes).CountBy(hash => hash, StringComparer.OrdinalIgnoreCase);
+        foreach (var (hash, _) in certificates.Where(listed => listed.Value > 1))
+            yield return new($"Gateway:Clients lists the certificate {hash} twice. Each client needs its own.");
+        if (HasCertificates && BehindProxy)
+            yield return new("Clients cannot have CertificateHashes with Gateway:BehindProxy, since TLS ends at the proxy. Use keys, or pass TLS through.");
 
         foreach (var problem in Threats.FindProblems(this)) yield return new(problem);
 

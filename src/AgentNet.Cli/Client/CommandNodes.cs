@@ -29,12 +29,16 @@ internal sealed class CommandNodes(AgentNetHttpClientOptions options, string dat
     /// <param name="authority">A PEM file with the only authority to trust; null for those that this machine trusts.</param>
     /// <param name="except">The name of a node that is not used.</param>
     /// <param name="otherwise">The address to use when no node runs on the data folder.</param>
-    public static AgentNetHttpClient Connect(string dataFolder, string? url = null, string? key = null, string? authority = null, string? except = null, Uri? otherwise = null)
+    /// <param name="certificate">The folder with a certificate to sign in with.</param>
+    public static AgentNetHttpClient Connect(
+        string dataFolder, string? url = null, string? key = null, string? authority = null, string? except = null, Uri? otherwise = null,
+        string? certificate = null)
     {
         // Without retries, a command fails at once when no node answers.
-        var options = new AgentNetHttpClientOptions { ApiKey = key, Json = Json, RetryFor = TimeSpan.Zero };
+        var options = new AgentNetHttpClientOptions { ApiKey = key, Certificate = certificate, Json = Json, RetryFor = TimeSpan.Zero };
         var named = url?.Split(',', StringSplitOptions.TrimEntries).Select(ClientSettings.ParseNode).ToList();
-        var http = NodeHandler.CreateClient(authority is null ? null : ReadAuthority(authority), useProxy: named?.Exists(node => !node.IsLoopback) == true);
+        var http = NodeHandler.CreateClient(
+            authority is null ? null : ReadAuthority(authority), certificate, useProxy: named?.Exists(node => !node.IsLoopback) == true);
         return new AgentNetHttpClient(http, ownsHttp: true, options, new CommandNodes(options, dataFolder, named, except, otherwise));
     }
 

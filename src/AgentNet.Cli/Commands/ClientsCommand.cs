@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using AgentNet.Cli.Output;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Access;
+using AgentNet.Security;
 using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.Cli.Commands;
@@ -11,6 +12,8 @@ namespace AgentNet.Cli.Commands;
 internal static partial class ClientsCommand
 {
     private const int KeyBytes = 24;
+
+    private static readonly TimeSpan CertificateLifetime = TimeSpan.FromDays(365);
 
     public static CliCommand Create()
     {
@@ -43,7 +46,11 @@ internal static partial class ClientsCommand
         role.AcceptOnlyFromAmong(Roles.ReadOnly, Roles.User, Roles.Worker, Roles.Operator, Roles.Full);
         var tenant = new Option<string?>("--tenant") { HelpName = "NAME", Description = "The tenant whose data the program may see. Without it, the program sees all data" };
         var may = new Option<string[]>("--may") { HelpName = "CAPABILITIES", Description = "The only capabilities that the program may use or offer, separated by commas" };
-        var command = new CliCommand("create", "Creates a key for a program, and prints the settings with which nodes accept it", "agentnet clients create shop --role user --may greet,calculate") { name, role, tenant, may };
+        var folder = new Option<string?>("--new-cert") { HelpName = "DIR", Description = "Create a certificate for one year in this folder, instead of a key" };
+        var command = new CliCommand(
+            "create",
+            "Creates a key or a certificate for a program, and prints the settings with which nodes accept it",
+            "agentnet clients create shop --role user --may greet,calculate") { name, role, tenant, may, folder };
         command.SetAction(context =>
         {
             var client = context.Get(name);
@@ -58,11 +65,24 @@ internal static partial class ClientsCommand
             // Refuses what the nodes would refuse.
             var read = new ConfigurationBuilder().AddInMemoryCollection(settings.Select(setting => KeyValuePair.Create(setting.Key.Replace("__", ":"), (string?)setting.Value))).Build();
             AgentNetOptions.Read<GatewayOptions>(read, GatewayOptions.Section);
-            context.Print(new { key, settings }, () =>
+            if (context.Get(folder) is not { } path)
             {
-                context.PrintVariables($"Set this for {client}. The key is not stored anywhere else:", new Dictionary<string, string> { ["AGENTNET_KEY"] = key });
+                context.Print(new { key, settings }, () => PrintVariables("AGENTNET_KEY", key));
+                return;
+            }
+
+            if (string.IsNullOrWhiteSpace(path)) throw new AgentNetException("invalid-request", "--new-cert needs a folder, such as certificates/shop.");
+
+            var certificate = Path.GetFullPath(path);
+            settings.Remove($"Gateway__Clients__{client}__KeyHash");
+            settings[$"Gateway__Clients__{client}__CertificateHashes__0"] = CertificateFolder.CreateForClient(certificate, client, CertificateLifetime);
+            context.Print(new { certificate, settings }, () => PrintVariables("AGENTNET_CERT", certificate));
+
+            void PrintVariables(string variable, string value)
+            {
+                context.PrintVariables($"Set this for {client}. The key is not stored anywhere else:", new Dictionary<string, string> { [variable] = value });
                 context.PrintVariables("Set these for all nodes, and restart them one by one:", settings);
-            });
+            }
         });
         return command;
     }

@@ -5,7 +5,11 @@ namespace AgentNet.Client;
 /// <summary>Reads the section "AgentNet:Client" and connection strings. Unknown settings and invalid values are errors, so that none is silently ignored.</summary>
 internal static class ClientSettings
 {
-    private static readonly string[] Known = [nameof(AgentNetHttpClientOptions.Nodes), nameof(AgentNetHttpClientOptions.ApiKey), nameof(AgentNetHttpClientOptions.CertificateAuthority), nameof(AgentNetHttpClientOptions.RetryFor)];
+    private static readonly string[] Known =
+    [
+        nameof(AgentNetHttpClientOptions.Nodes), nameof(AgentNetHttpClientOptions.ApiKey), nameof(AgentNetHttpClientOptions.Certificate),
+        nameof(AgentNetHttpClientOptions.CertificateAuthority), nameof(AgentNetHttpClientOptions.RetryFor),
+    ];
 
     /// <param name="connectionName">The name of a connection string or of a service in .NET's service discovery, which has the addresses of the nodes.</param>
     public static AgentNetHttpClientOptions Read(IConfiguration configuration, string? connectionName = null)
@@ -17,6 +21,7 @@ internal static class ClientSettings
         var options = new AgentNetHttpClientOptions
         {
             ApiKey = section[nameof(AgentNetHttpClientOptions.ApiKey)],
+            Certificate = section[nameof(AgentNetHttpClientOptions.Certificate)],
             CertificateAuthority = section[nameof(AgentNetHttpClientOptions.CertificateAuthority)],
         };
         if (section[nameof(options.RetryFor)] is { } text)

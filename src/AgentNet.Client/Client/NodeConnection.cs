@@ -186,7 +186,7 @@ internal sealed class NodeConnection(HttpClient http, AgentNetHttpClientOptions 
 
         // The client knows where its key is set, but only the node knows what a token lacks.
         var isAboutKey = code == "sign-in-required" && !detail.StartsWith("The token", StringComparison.Ordinal);
-        return new AgentNetHttpException(code, isAboutKey ? nodes.ExplainKey : detail, response.StatusCode);
+        return new AgentNetHttpException(code, isAboutKey ? nodes.ExplainSignIn : detail, response.StatusCode);
     }
 
     /// <summary>Waits for the answer as long as the node is alive, and gives up on a frozen node.</summary>

@@ -18,6 +18,10 @@ internal class NodeDirectory(AgentNetHttpClientOptions options)
 
     public virtual string ExplainTrust => $"name the authority in {AgentNetHttpClientOptions.Section}:{nameof(options.CertificateAuthority)}.";
 
+    public string ExplainSignIn => HasKey || string.IsNullOrEmpty(options.Certificate)
+        ? ExplainKey
+        : "The node has not received the certificate. Call it by https and without a proxy that ends TLS, and set Gateway:Clients:NAME:CertificateHashes.";
+
     public virtual string ExplainKey => HasKey
         ? $"The node does not accept the key in {AgentNetHttpClientOptions.Section}:{nameof(options.ApiKey)}. Use one of its Gateway:ApiKeys."
         : $"The node requires an API key. Set {AgentNetHttpClientOptions.Section}:{nameof(options.ApiKey)} to one of its Gateway:ApiKeys.";

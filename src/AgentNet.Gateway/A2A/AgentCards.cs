@@ -75,6 +75,8 @@ internal sealed class AgentCards(AgentRegistry registry, DescriptorStore descrip
         var schemes = new Dictionary<string, SecurityScheme>();
         if (access.Keys.Any())
             schemes["key"] = new SecurityScheme { HttpAuthSecurityScheme = new HttpAuthSecurityScheme { Scheme = "Bearer", Description = "One of the keys of this network." } };
+        if (access.HasCertificates)
+            schemes["certificate"] = new SecurityScheme { MtlsSecurityScheme = new() { Description = "The certificate of a client of this network." } };
         if (access.JwtAuthority is { } authority)
         {
             schemes["token"] = new SecurityScheme

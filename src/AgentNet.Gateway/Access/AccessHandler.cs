@@ -8,9 +8,9 @@ using Microsoft.Extensions.Options;
 
 namespace AgentNet.Gateway.Access;
 
-/// <summary>Authenticates the clients of the API by a key or a token. If none are set up, all programs on this machine have full access.</summary>
+/// <summary>Authenticates the clients of the API by a key, a token or a certificate. If none are set up, all local programs have full access.</summary>
 internal sealed class AccessHandler(
-    GatewayOptions access, ClientKeys keys, ClientBlocks blocks, WorkerHost host, SignInSchemes schemes, ShortTokens tokens,
+    GatewayOptions access, ClientKeys keys, ClientCertificates certificates, ClientBlocks blocks, WorkerHost host, SignInSchemes schemes, ShortTokens tokens,
     IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder)
     : AuthenticationHandler<AuthenticationSchemeOptions>(options, logger, encoder)
 {
@@ -57,6 +57,7 @@ internal sealed class AccessHandler(
             return RefuseForwarded() ?? RefuseForeignPage() ?? SignIn(worker ?? LocalProgram);
         }
 
+        if (certificates.IsPresented(Request)) return Admit(SignIn(certificates.Identify(Context.Connection.ClientCertificate!)));
         if (key == "") return AuthenticateResult.NoResult();
 
         var signedIn = (worker ?? keys.Find(key)) is { } client ? SignIn(client)
@@ -112,7 +113,7 @@ internal sealed class AccessHandler(
     /// <summary>Whether the client itself is on this machine, and not only a proxy.</summary>
     internal static bool IsLocalClient(HttpContext http) => IsLocal(http.Connection) && FindProxyHeader(http.Request) is null;
 
-    private static string? FindProxyHeader(HttpRequest request) =>
+    internal static string? FindProxyHeader(HttpRequest request) =>
         Array.Find(ProxyHeaders, request.Headers.ContainsKey) ?? Array.Find(AppliedProxyHeaders, request.Headers.ContainsKey);
 
     /// <summary>Refuses requests that a proxy on this machine has forwarded, since they may come from anywhere.</summary>

@@ -1,5 +1,4 @@
 using System.Net;
-using AgentNet.Security;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.AspNetCore.Authorization;
@@ -18,7 +17,7 @@ internal static class AccessHosting
 
     public static void AddAccess(this WebApplicationBuilder builder, GatewayOptions options)
     {
-        builder.Services.AddHostedService<PermissionCheck>().AddSingleton<ClientKeys>().AddSingleton<ShortTokens>()
+        builder.Services.AddHostedService<PermissionCheck>().AddSingleton<ClientKeys>().AddSingleton<ClientCertificates>().AddSingleton<ShortTokens>()
             .AddSingleton<ClientBlocks>().AddHostedService(services => services.GetRequiredService<ClientBlocks>())
             .AddSingleton<ClientRefusals>().AddHostedService(services => services.GetRequiredService<ClientRefusals>());
 
@@ -43,24 +42,7 @@ internal static class AccessHosting
 
         // Applications may call UseRateLimiter() without adding its services themselves.
         builder.Services.AddAuthorization().AddRateLimiter().AddSingleton<RequestLimit>();
-
-        // The node's own certificate serves HTTPS too, unless the configuration names another.
-        var kestrel = builder.Configuration.GetSection("Kestrel").AsEnumerable().ToList();
-        if (builder.Configuration[$"{AgentNetOptions.Section}:{nameof(AgentNetOptions.Certificate)}"] is null
-            || kestrel.Exists(setting => setting.Key.Contains("Certificate", StringComparison.OrdinalIgnoreCase)))
-            return;
-        var usesHttp3 = kestrel.Exists(setting => setting.Value?.Contains("Http3", StringComparison.OrdinalIgnoreCase) == true);
-        builder.WebHost.ConfigureKestrel(server => server.ConfigureHttpsDefaults(https =>
-        {
-            https.ServerCertificateSelector = (_, _) => server.ApplicationServices.GetRequiredService<NodeCertificate>().Certificate;
-
-            // The selector cannot send intermediate certificates. OnAuthenticate can, but Kestrel does not allow it with HTTP/3.
-            if (!usesHttp3)
-            {
-                https.OnAuthenticate = (_, tls) =>
-                    (tls.ServerCertificateSelectionCallback, tls.ServerCertificateContext) = (null, server.ApplicationServices.GetRequiredService<NodeCertificate>().Shown);
-            }
-        }));
+        builder.ConfigureHttps(options);
     }
 
     /// <summary>Applies the limits that the application has for its own endpoints.</summary>

@@ -21,6 +21,9 @@ public sealed class ClientOptions
     /// <summary>The SHA-256 of the key in hexadecimal digits. Set it instead of the key, so that the settings contain no secret. `agentnet clients create` prints both.</summary>
     public string KeyHash { get; set; } = "";
 
+    /// <summary>The SHA-256 of each certificate with which the client can sign in instead of a key, in hexadecimal digits.</summary>
+    public string[] CertificateHashes { get; set; } = [];
+
     /// <summary>What the client may do: read-only, user, worker, operator or full.</summary>
     [AllowedValues(Roles.ReadOnly, Roles.User, Roles.Worker, Roles.Operator, Roles.Full, ErrorMessage = "Use read-only, user, worker, operator or full.")]
     public string Role { get; set; } = Roles.User;
@@ -35,6 +38,8 @@ public sealed class ClientOptions
     /// <summary>Whether the client may create short tokens, and act as a person by the header X-AgentNet-Person or X-OpenWebUI-User-Id.</summary>
     public bool SpeaksForPeople { get; set; }
 
+    internal bool HasKey => Key != "" || KeyHash != "";
+
     /// <summary>Returns the value of <see cref="KeyHash"/> for a key.</summary>
     public static string HashOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
 
@@ -43,8 +48,12 @@ public sealed class ClientOptions
 
     /// <summary>Returns what is wrong with the key, or null. The text does not contain the value, which may be a key in the wrong place.</summary>
     internal string? FindProblem() =>
-        Key == "" == (KeyHash == "") ? "needs either a Key or a KeyHash. `agentnet clients create` prints both."
-        : KeyHash != "" && !(KeyHash.Length == HashLength && KeyHash.All(char.IsAsciiHexDigit)) ? $"has a KeyHash that is not a SHA-256 in {HashLength} hexadecimal digits."
+        (Key != "" && KeyHash != "") || (!HasKey && CertificateHashes.Length == 0)
+            ? "needs either a Key or a KeyHash, or CertificateHashes. `agentnet clients create` prints them."
+        : !CertificateHashes.All(IsHash) ? $"has an entry in CertificateHashes that is not a SHA-256 in {HashLength} hexadecimal digits, without colons."
+        : KeyHash != "" && !IsHash(KeyHash) ? $"has a KeyHash that is not a SHA-256 in {HashLength} hexadecimal digits."
         : SpeaksForPeople && Role == Roles.ReadOnly ? "cannot speak for people with the role read-only. Give it the role user."
         : null;
+
+    private static bool IsHash(string text) => text.Length == HashLength && text.All(char.IsAsciiHexDigit);
 }

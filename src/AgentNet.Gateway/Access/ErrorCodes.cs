@@ -25,3 +25,5 @@ using AgentNet;
     "Get a new one from the application's backend, and repeat the request. Tasks that have begun go on.")]
 [assembly: ErrorCode("client-suspended", 429, "The node has suspended the client or person for unusual behaviour",
     "Wait as long as Retry-After says. `agentnet audit --action threats` shows the reason, and Gateway:Threats has the thresholds.")]
+[assembly: ErrorCode("certificate-refused", 401, "The client's certificate is unknown, has expired, or is not only for clients",
+    "The message says which. `agentnet clients create NAME --new-cert DIR` creates a certificate, and prints the settings for the nodes.")]

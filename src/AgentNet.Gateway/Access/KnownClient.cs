@@ -2,7 +2,7 @@ using System.Security.Claims;
 
 namespace AgentNet.Gateway.Access;
 
-/// <summary>A client that signs in by a key, as the settings describe it.</summary>
+/// <summary>A client that signs in by a key or a certificate, as the settings describe it.</summary>
 /// <param name="Name">Null for a client with one of Gateway:ApiKeys or Gateway:ReadOnlyKeys.</param>
 internal sealed record KnownClient(string? Name, ClientOptions Options)
 {

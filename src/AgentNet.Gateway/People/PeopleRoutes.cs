@@ -37,7 +37,8 @@ internal static class PeopleRoutes
         var options = http.RequestServices.GetRequiredService<GatewayOptions>();
         var key = AccessHandler.KeyOf(http.Request);
         var user = new ClaimsPrincipal(http.User.Identities.Where(identity => identity.IsAuthenticated && !identity.IsOfNode()));
-        var isOurs = ShortTokens.IsToken(key) || (key != "" && http.RequestServices.GetRequiredService<ClientKeys>().Find(key) is not null);
+        var isOurs = ShortTokens.IsToken(key) || (key != "" && http.RequestServices.GetRequiredService<ClientKeys>().Find(key) is not null)
+            || (user.Identity is null && http.RequestServices.GetRequiredService<ClientCertificates>().IsPresented(http.Request));
         if (!isOurs && user.Identity is not null)
         {
             if (key == "") RefuseOtherSites(http.Request);

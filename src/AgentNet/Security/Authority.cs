@@ -7,8 +7,10 @@ namespace AgentNet.Security;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Authority
 {
+    internal const string ClientUsage = "1.3.6.1.5.5.7.3.2";
+
     /// <summary>serverAuth and clientAuth, since nodes connect in both directions. Certificates of people and web servers have only one of them, and are refused.</summary>
-    internal static OidCollection NodeUsages { get; } = [new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")];
+    internal static OidCollection NodeUsages { get; } = [new Oid("1.3.6.1.5.5.7.3.1"), new Oid(ClientUsage)];
 
     /// <param name="path">A PEM file with the authority's certificate. While the authority is being replaced, it holds the old and the new one.</param>
     public static X509ChainPolicy Read(string path)
@@ -38,6 +40,10 @@ public static class Authority
         var isTrusted = chain.Build(certificate);
         return (isTrusted ? null : Explain(chain, certificate), chain.ChainElements.Min(element => element.Certificate.NotAfter));
     }
+
+    /// <summary>Whether nodes refuse this certificate even from their own authority. One without a list of usages is valid for all.</summary>
+    internal static bool IsOnlyForClients(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().ToList() is [{ EnhancedKeyUsages: [{ Value: ClientUsage }] }];
 
     private static string Explain(X509Chain chain, X509Certificate2 certificate)
     {

@@ -47,6 +47,23 @@ public sealed class CertificateFolder(string path)
         return folder;
     }
 
+    /// <summary>Writes a self-signed certificate for a client of the API into a folder, and returns its SHA-256. No node accepts it from a node.</summary>
+    internal static string CreateForClient(string folder, string name, TimeSpan lifetime)
+    {
+        var (certificateFile, keyFile) = (Path.Combine(folder, "tls.crt"), Path.Combine(folder, "tls.key"));
+        if (File.Exists(certificateFile) || File.Exists(keyFile))
+            throw new AgentNetException("invalid-request", $"'{folder}' already has a certificate, which may be in use. Name another folder.");
+
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = RequestFor(name, key, X509KeyUsageFlags.DigitalSignature);
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(Authority.ClientUsage)], critical: false));
+        using var certificate = request.CreateSelfSigned(DateTimeOffset.Now - ClockTolerance, DateTimeOffset.Now + lifetime);
+        Directory.CreateDirectory(folder);
+        Write(keyFile, key.ExportPkcs8PrivateKeyPem(), isSecret: true);
+        Write(certificateFile, certificate.ExportCertificatePem());
+        return Convert.ToHexStringLower(certificate.GetCertHash(HashAlgorithmName.SHA256));
+    }
+
     private X509Certificate2 OpenAuthority()
     {
         if (File.Exists(AuthorityKeyFile)) return X509Certificate2.CreateFromPemFile(AuthorityFile, AuthorityKeyFile);

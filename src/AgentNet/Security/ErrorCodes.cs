@@ -6,5 +6,5 @@ using AgentNet;
     "Correct the name, or the DNS of the node.")]
 [assembly: ErrorCode("tls-required", 500, "Nodes on several machines need certificates",
     "Set AgentNet:Certificate, or AgentNet:Host to 127.0.0.1.")]
-[assembly: ErrorCode("certificate-invalid", 500, "The certificate of the node or its authority cannot be used",
+[assembly: ErrorCode("certificate-invalid", 500, "A certificate or its authority cannot be used",
     "The message says why. `agentnet certificates create` makes new ones.")]

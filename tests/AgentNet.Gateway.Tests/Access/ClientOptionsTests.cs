@@ -28,6 +28,9 @@ public sealed class ClientOptionsTests
     [InlineData("which is not in Gateway:Clients", "Clients:shop:Key=shop-key", "Threats:SuspendClients=shpo")]
     [InlineData("could lock out all others", "Clients:shop:Key=shop-key", "Clients:shop:SpeaksForPeople=true", "Threats:SuspendClients=shop")]
     [InlineData("SuspendFor must be between", "Threats:SuspendFor=0s")]
+    [InlineData("CertificateHashes that is not a SHA-256", "Clients:shop:CertificateHashes=shop-key")]
+    [InlineData("twice", "Clients:shop:CertificateHashes=HASH", "Clients:desk:CertificateHashes=HASH")]
+    [InlineData("TLS ends at the proxy", "Clients:shop:CertificateHashes=HASH", "BehindProxy=true")]
     [InlineData("Use up to 50 letters", "Clients:shop:Key=shop-key", "Clients:shop:Tenant=acme~eu")]
     [InlineData("'shop' has the key of another client", "ApiKeys:0=shop-key", "Clients:shop:KeyHash=HASH")]
     public void Wrong_clients_are_refused_without_showing_their_keys(string problem, params string[] settings)
