@@ -18,6 +18,7 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
         _model.Reset();
         _node.Refunds = 0;
         _node.Gate = new TaskCompletionSource();
+        _node.Called = new TaskCompletionSource();
     }
 
     [Fact]
@@ -89,14 +90,14 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
     [InlineData(true, "It may or may not have taken effect.")]
     public async Task A_stopped_call_is_uncertain_only_after_its_approval(bool isApproved, string result)
     {
-        var (conversation, called) = ($"support@approved-{isApproved}", _node.Called = new TaskCompletionSource());
+        var conversation = $"support@approved-{isApproved}";
         _model.Answer(_model.Call("approved-wait")).Answer("No.");
         var id = await _node.SendAsync(conversation, "Go.");
         await _node.ReadAsync(id, until: "paused");
         if (isApproved)
         {
             await _node.Inbox.AnswerAsync((await _node.Inbox.GetAsync(id)).Single().Id, "yes");
-            await called.Task.WaitAsync(TimeSpan.FromMinutes(1));
+            await _node.Called.Task.WaitAsync(TimeSpan.FromMinutes(1));
         }
 
         await _node.Tasks.CancelAsync(new CancelTasks { TaskId = id });
@@ -112,6 +113,7 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
         _model.Answer(_model.Call("wait"), _model.Call("refund")).Answer("Perhaps.");
         var id = await _node.SendAsync("support@running", "Go.");
         await _node.ReadAsync(id, until: "StepFinished");
+        await _node.Called.Task.WaitAsync(TimeSpan.FromMinutes(1));
 
         await _node.Tasks.CancelAsync(new CancelTasks { TaskId = id });
         await _node.SayAsync("support@running", "Done?");
