@@ -16,12 +16,12 @@ public sealed partial class DocsTests
         "docs/model-agents.md", "docs/workflows.md", "docs/resources.md", "README.md",
     ];
 
-    // These commands run until they are stopped, break what the others need, or need a task that has failed. Each has its own tests.
+    // These commands run until they are stopped, break what the others need, or need a failed task or a standby. Each has its own tests.
     private static readonly string[] Apart =
     [
         "agentnet node", "agentnet dev --join", "agentnet logs n1 --follow", "agentnet mcp", "agentnet kill", "agentnet restore",
         "agentnet audit verify --head", "agentnet connect learn", "agentnet connect --url", "agentnet clients block", "agentnet clients unblock",
-        "agentnet retry ID",
+        "agentnet retry ID", "agentnet standby",
     ];
 
     /// <summary>One network serves all pages, with the options of every `agentnet dev` that they show. The last page kills a node.</summary>
