@@ -12,20 +12,21 @@ internal static partial class McpAudit
     private const string Action = "mcp.tools.call";
 
     public static IServiceCollection AddMcpAudit(this IServiceCollection services) => services.AddOptions<McpServerOptions>()
-        .PostConfigure<AuditLog, ThreatMonitor>((server, audit, threats) => server.Filters.Request.CallToolWithAlternateFilters.Insert(0, async (call, next, cancellationToken) =>
-        {
-            var answer = await next(call, cancellationToken);
-
-            // MCP has no codes for refusals. Models read them at the end of the text.
-            if (answer.Result is { IsError: true, Content: [TextContentBlock { Text: var text }] } && Code().Match(text) is { Success: true } code
-                && RequestAudit.IsRefusal(code.Value))
+        .PostConfigure<AuditLog, ThreatMonitor>((server, audit, threats) =>
+            server.Filters.Request.CallToolWithAlternateFilters.Insert(0, async (call, next, cancellationToken) =>
             {
-                audit.Record(call.User, Action, call.Params.Name, code.Value);
-                threats.CountRefusal(call.User, code.Value);
-            }
+                var answer = await next(call, cancellationToken);
 
-            return answer;
-        })).Services;
+                // MCP has no codes for refusals. Models read them at the end of the text.
+                if (answer.Result is { IsError: true, Content: [TextContentBlock { Text: var text }] } && Code().Match(text) is { Success: true } code
+                    && RequestAudit.IsRefusal(code.Value))
+                {
+                    audit.Record(call.User, Action, call.Params.Name, code.Value);
+                    threats.CountRefusal(call.User, code.Value);
+                }
+
+                return answer;
+            })).Services;
 
     [GeneratedRegex(@"(?<=\()[a-z-]+(?=\)$)")]
     private static partial Regex Code();

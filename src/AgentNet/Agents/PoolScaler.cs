@@ -41,7 +41,7 @@ internal sealed class PoolScaler(
             }
             catch (Exception failure) when (failure is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
             {
-                logger.LogWarning("The pool {Pool} keeps its size for now: {Reason}", pool.Name, failure.Message);
+                logger.LogWarning("The pool {Pool} could not be resized. Trying again: {Reason}", pool.Name, failure.Message);
             }
         }
     }

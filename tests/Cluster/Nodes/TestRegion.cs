@@ -15,7 +15,7 @@ internal sealed class TestRegion : IDisposable
         Cluster = new TestCluster(Path.Combine(folder, name), $"{postgres.ConnectionString};Username=shop;Database=shop", hasCertificate: false, size: 2);
     }
 
-    /// <summary>Also the name of its replication slot.</summary>
+    /// <summary>The name of the region and of its replication slot.</summary>
     public string Name { get; }
 
     public PostgresServer Postgres { get; }

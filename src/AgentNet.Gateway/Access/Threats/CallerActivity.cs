@@ -42,7 +42,7 @@ internal sealed class CallerActivity(ThreatOptions options, TimeSpan firstSeen)
         }
     }
 
-    /// <summary>Also resets the counts, so that the surge is not learned as usual, and a caller that continues is suspended again.</summary>
+    /// <summary>Suspends the caller and resets its counts. The surge is then not learned as usual, and suspends it again if it continues.</summary>
     public void SuspendUntil(TimeSpan end)
     {
         lock (_lock)
