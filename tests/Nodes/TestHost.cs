@@ -36,9 +36,7 @@ internal static class TestHost
 
         // A node is ready with one agent of each pool, but tests name the others too.
         var registry = host.Services.GetRequiredService<AgentRegistry>();
-        await Wait.UntilAsync(
-            () => registry.View,
-            view => view.Agents.All(agent => view.SizeOf(agent.Name) is var size && (agent.IsWorker || size > 0) && view.GetPool(agent.Name).Count() >= size));
+        await Wait.UntilAsync(() => FindIncompletePools(registry.View), incomplete => incomplete.Count == 0);
 
         async Task<List<string>> FindProblemsAsync()
         {
@@ -47,6 +45,16 @@ internal static class TestHost
             return [.. report.Entries.Where(check => check.Value.Status == HealthStatus.Unhealthy).Select(check => $"{check.Key}: {check.Value.Description}")];
         }
     }
+
+    private static List<string> FindIncompletePools(RegistryView view) =>
+    [
+        .. from agent in view.Agents
+           where !agent.IsWorker
+           group agent.Id by agent.Name into pool
+           let size = view.SizeOf(pool.Key)
+           where size == 0 || pool.Count() < size
+           select $"{string.Join(' ', pool.Order())} of {size}",
+    ];
 
     private static T Configure<T>(T builder, string folder, (string Key, string Value)[] settings)
         where T : IHostApplicationBuilder

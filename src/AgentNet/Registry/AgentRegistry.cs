@@ -223,7 +223,10 @@ public sealed class AgentRegistry(ActorSystem system, AgentNetOptions options, T
         // If no node remembers it, the last change is known.
         var entry = agent.Clone();
         entry.SeenAt = LastSeenOf(agent)?.ToUnixTimeMilliseconds() ?? agent.Revision;
-        Write(entry, agent.Node);
+
+        // The view may be outdated, as on a leader that has just joined. So this entry is dated back, and loses to every later change.
+        var writtenAt = DateTimeOffset.FromUnixTimeMilliseconds(agent.Revision);
+        Update(agent.Id, bucket => bucket.Entries.GetValueOrDefault(agent.Id)?.Revision > agent.Revision ? bucket : bucket.With(entry, writtenAt));
     }
 
     /// <summary>Marks an agent as removed. The entry itself is kept for a while, so that an older one cannot return from another node.</summary>
@@ -238,9 +241,9 @@ public sealed class AgentRegistry(ActorSystem system, AgentNetOptions options, T
 
     private string Self => NodeId.Of(Cluster.Get(system).SelfUniqueAddress);
 
-    private void Write(RegisteredAgent entry, string? node = null)
+    private void Write(RegisteredAgent entry)
     {
-        entry.Node = node ?? Self;
+        entry.Node = Self;
         if (_isAlone)
         {
             lock (_viewLock) _view = _view.With(entry, clock.GetUtcNow());
@@ -248,12 +251,11 @@ public sealed class AgentRegistry(ActorSystem system, AgentNetOptions options, T
             return;
         }
 
-        DistributedData.Get(system).Replicator.Tell(Dsl.Update(
-            BucketKey<AgentBucket>.For(entry.Id),
-            AgentBucket.Empty,
-            WriteLocal.Instance,
-            bucket => bucket.With(entry, clock.GetUtcNow())));
+        Update(entry.Id, bucket => bucket.With(entry, clock.GetUtcNow()));
     }
+
+    private void Update(string id, Func<AgentBucket, AgentBucket> change) =>
+        DistributedData.Get(system).Replicator.Tell(Dsl.Update(BucketKey<AgentBucket>.For(id), AgentBucket.Empty, WriteLocal.Instance, change));
 
     private Nodes CurrentNodes()
     {

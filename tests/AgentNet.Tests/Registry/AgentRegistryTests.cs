@@ -32,6 +32,21 @@ public sealed class AgentRegistryTests
     }
 
     [Fact]
+    public async Task A_leader_with_an_outdated_view_does_not_bring_back_a_removed_agent()
+    {
+        await using var network = await LocalCluster.StartAsync(1, _ => { });
+        var registry = network.Get<AgentRegistry>();
+        registry.Publish(new RegisteredAgent { Id = "baker-1", Name = "baker", Service = "bakery" });
+        var outdated = (await Wait.UntilAsync(() => registry.View.Find("baker-1"), found => found is not null))!;
+        registry.Remove("baker-1");
+
+        registry.SaveLastSeen(outdated);
+
+        await registry.RefreshAsync(CancellationToken.None);
+        registry.View.Find("baker-1")!.Status.ShouldBe(AgentStatus.Removed);
+    }
+
+    [Fact]
     public async Task Callers_wait_for_an_agent_until_it_registers_or_their_time_is_over()
     {
         var registry = new AgentRegistry(null!, new AgentNetOptions());
