@@ -111,6 +111,7 @@ internal static class CommandLine
             ConfigCommand.Create(),
             CertificatesCommand.Create(),
             ClientsCommand.Create(),
+            SealCommand.Create(),
             DoctorCommand.Create(),
             CostsCommand.Create(),
             ReplayCommand.Create(),

@@ -44,6 +44,15 @@ public sealed class ChangingValueTests
     public Task Correct_code_gets_no_finding(string code) => Code.CheckAsync(Rule, code);
 
     [Fact]
+    public Task A_value_is_sealed_differently_in_each_run() => Code.CheckAsync(
+        Rule,
+        """
+        await context.CallAsync<int>("charge", new { card = «sealer.Seal(id, "billing")» });
+        await context.CallAsync<int>("charge", await context.Steps.OnceAsync("card", () => Task.FromResult(sealer.Seal(id, "billing"))));
+        """,
+        "Sealer sealer = null!;");
+
+    [Fact]
     public Task Typed_calls_have_inputs_keys_and_options() => Code.CheckAsync(
         Rule,
         """

@@ -1,6 +1,6 @@
 namespace AgentNet.Analyzers.Reading;
 
-/// <summary>An expression that has another value in each run of a method: the clock, a new id or a random number.</summary>
+/// <summary>An expression that has another value in each run of a method: the clock, a new id, a random number or a sealed value.</summary>
 /// <param name="replacement">The member of TaskContext that gives the same value in each run, if there is one.</param>
 internal sealed class ChangingValue(IOperation operation, string? replacement)
 {
@@ -39,6 +39,9 @@ internal sealed class ChangingValue(IOperation operation, string? replacement)
     public static ChangingValue? From(IOperation operation, SourceCode source)
     {
         if (IsRandomWithoutSeed(operation)) return new ChangingValue(operation, null);
+
+        if (operation is IInvocationOperation { TargetMethod: { Name: "Seal" } method } && method.ContainingType.Is("AgentNet.Sealer"))
+            return new ChangingValue(operation, null);
 
         // A static generator has gone on since the last run, also if it has a seed.
         if (operation is IFieldReferenceOperation { Field: var field } && field.Type.Is("System.Random"))

@@ -15,7 +15,7 @@ namespace AgentNet.Cli.Commands;
 internal static class ConfigCommand
 {
     // The values of these settings are keys, or may contain passwords.
-    private static readonly string[] Secrets = ["Database", "JoinKey", "ApiKeys", "ReadOnlyKeys", "Key", "KeyHash", "Keys", "Secret", "PreviousSecret"];
+    private static readonly string[] Secrets = ["Database", "JoinKey", "ApiKeys", "ReadOnlyKeys", "Key", "KeyHash", "Keys", "PrivateKeys", "Secret", "PreviousSecret"];
 
     public static CliCommand Create()
     {

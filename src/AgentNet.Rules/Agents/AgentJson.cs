@@ -9,6 +9,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using AgentNet.Schemas;
+using AgentNet.Sealing;
 
 namespace AgentNet.Agents;
 
@@ -72,7 +73,7 @@ public static class AgentJson
         }
     }
 
-    internal static bool IsText(Type type) => WrittenAsText.Contains(type);
+    internal static bool IsText(Type type) => WrittenAsText.Contains(type) || SealedConverter.IsSealed(type);
 
     private static bool HasWholeNumbersWithPoint(ReadOnlySpan<byte> json, out byte[] plain)
     {

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Globalization;
+using AgentNet.Sealing;
 using Json.Schema;
 
 namespace AgentNet.Schemas;
@@ -13,6 +14,7 @@ internal static class TypeFormats
     public const string Time = "iso-time";
     public const string Address = "iri-reference";
     public const string Bytes = "byte";
+    public const string Sealed = "sealed-value";
 
     private static readonly Dictionary<Type, (string Name, Int128 Min, Int128 Max)> Integers = new()
     {
@@ -33,6 +35,7 @@ internal static class TypeFormats
         : type == typeof(TimeOnly) ? Time
         : type == typeof(Uri) ? Address
         : type == typeof(byte[]) || type == typeof(Memory<byte>) || type == typeof(ReadOnlyMemory<byte>) ? Bytes
+        : SealedConverter.IsSealed(type) ? Sealed
         : null;
 
     public static FormatRegistry CreateRegistry()
@@ -48,6 +51,7 @@ internal static class TypeFormats
         RegisterText(Time, value => TimeOnly.TryParseExact(value.GetString(), ["HH:mm", "HH:mm:ss", "HH:mm:ss.FFFFFFF"], CultureInfo.InvariantCulture, DateTimeStyles.None, out _));
         RegisterText(Address, value => Uri.TryCreate(value.GetString(), UriKind.RelativeOrAbsolute, out _));
         RegisterText(Bytes, value => Base64.IsValid(value.GetString()));
+        RegisterText(Sealed, value => Jwe.IsValid(value.GetString()!));
         return formats;
 
         void RegisterText(string name, Func<JsonElement, bool> isValid) =>

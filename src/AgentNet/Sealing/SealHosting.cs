@@ -4,5 +4,6 @@ internal static class SealHosting
 {
     public static IServiceCollection AddSealing(this IServiceCollection services) => services
         .AddSingleton<PayloadSeal>()
+        .AddSingleton(provider => new Sealer(provider.GetRequiredService<AgentNetOptions>()))
         .AddAkkaSetup((akka, provider) => akka.AddStartup((system, _) => provider.GetRequiredService<PayloadSeal>().Follow(Cluster.Get(system))));
 }

@@ -1,13 +1,31 @@
 namespace AgentNet.Sealing;
 
-/// <summary>The keys with which the network encrypts inputs, results and conversations before they are stored.</summary>
+/// <summary>The keys with which the network encrypts inputs, results and conversations before they are stored, and those of sealed values.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SealOptions
 {
     /// <summary>Keys of 32 bytes in base64. One of them encrypts, until you remove it. All nodes need the same keys. Without a key, nothing is encrypted.</summary>
     public string[] Keys { get; set; } = [];
 
+    /// <summary>The keys that open values which are sealed for this service. Only its own nodes may have them. `agentnet seal keys` creates one.</summary>
+    public string[] PrivateKeys { get; set; } = [];
+
+    /// <summary>The public key of each service for which this program seals values, by the name of that service.</summary>
+    public Dictionary<string, string> PublicKeys { get; set; } = [];
+
     /// <exception cref="AgentNetException">A key is invalid.</exception>
+    internal void Check()
+    {
+        ReadKeys();
+        ReadPrivateKeys();
+        ReadPublicKeys();
+    }
+
+    internal List<ServiceKey> ReadPrivateKeys() => [.. PrivateKeys.Select((text, index) => ServiceKey.ReadPrivate(text, $"AgentNet:Seal:PrivateKeys:{index}"))];
+
+    internal NamedSettings<ServiceKey> ReadPublicKeys() =>
+        new(PublicKeys.ToDictionary(key => key.Key, key => ServiceKey.ReadPublic(key.Value, $"AgentNet:Seal:PublicKeys:{key.Key}")));
+
     internal List<SealKey> ReadKeys() => [.. Keys.Select(Read).DistinctBy(key => key.Name)];
 
     private static SealKey Read(string text, int index)

@@ -196,7 +196,7 @@ public sealed class AgentNetOptions
         CheckLocation(nameof(Region), options.Region);
         CheckLocation(nameof(Zone), options.Zone);
         foreach (var (name, tenant) in options.Tenants) CheckLocation($"Tenants:{name}:Region", tenant.Region);
-        options.Seal.ReadKeys();
+        options.Seal.Check();
         options.ReadResources();
         options.Uplink?.Check();
         foreach (var (name, cap) in options.Caps) cap.Check(name);

@@ -37,6 +37,9 @@ internal sealed class NodeProcess(string name, string host, string log, IReadOnl
     /// <summary>The exit code of the last process.</summary>
     public int ExitCode => _process!.ExitCode;
 
+    /// <summary>The id of the last process.</summary>
+    public int ProcessId => _process!.Id;
+
     /// <summary>Returns the resources that the last process uses.</summary>
     public Task<Footprint> GetFootprintAsync() => Footprint.OfAsync(_process!.Id, Http);
 

@@ -76,6 +76,8 @@ internal static class NodeProgram
         "clerk" => net.AddAgent<Clerk>(),
         "press" => net.AddAgent<Press>(),
         "traveller" => net.AddAgent<Traveller>(),
+        "cashier" => net.AddAgent<Cashier>(),
+        "vault" => net.AddAgent<Vault>(),
         "draw" => net.AddAgent<Painter>(),
 
         // These two run in different programs: the greeter calls the announcer, which calls an agent in the greeter's program.

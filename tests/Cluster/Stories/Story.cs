@@ -15,6 +15,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("full-disk", FullDiskStory.RunAsync, Setup.Sqlite),
         new("hosted-workers", HostedWorkersStory.RunAsync, Setup.Sqlite),
         new("uplink", UplinkStory.RunAsync, Setup.Sqlite),
+        new("sealed-values", SealedValuesStory.RunAsync, Setup.Sqlite),
         new("orders", OrdersStory.RunAsync, Setup.Sqlite),
         new("messages", MessagesStory.RunAsync, Setup.Sqlite, IsLong: true),
         new("pools", PoolsStory.RunAsync, Setup.Sqlite, IsLong: true),

@@ -7,7 +7,7 @@ public sealed class CodeTests
 {
     private const string Usings = """
         global using System; global using System.Threading.Tasks; global using Microsoft.AspNetCore.Builder; global using Microsoft.Extensions.AI;
-        global using AgentNet;
+        global using System.IO; global using AgentNet;
         """;
 
     // Each page is compiled against the same files, which are read once.
@@ -29,6 +29,7 @@ public sealed class CodeTests
     [InlineData("docs/existing-app.md")]
     [InlineData("docs/models.md")]
     [InlineData("docs/outbox.md")]
+    [InlineData("docs/sealed-values.md")]
     [InlineData("docs/tutorial.md")]
     [InlineData("src/AgentNet/README.md")]
     [InlineData("src/AgentNet.Agents/README.md")]
