@@ -12,12 +12,15 @@ namespace AgentNet.Gateway.Tests;
 /// <summary>A node with its HTTP interface, on a free port, and a client of it.</summary>
 public sealed class GatewayNode : NodeFixture
 {
+    // The leader forgets programs that have left, and a node that joins may become the leader.
+    private static readonly (string Key, string Value) ForgetSoon = ("AgentNet:Health:ForgetAfter", "00:00:01");
+
     public HttpClient Http { get; private set; } = null!;
 
     /// <summary>The settings with which another node joins this one.</summary>
     public (string Key, string Value)[] JoinSettings => Services.GetRequiredService<AgentNetOptions>() is { Database: { } database, DatabaseSchema: { } schema }
-        ? [("AgentNet:Join", Url), ("AgentNet:Database", database), ("AgentNet:DatabaseSchema", schema)]
-        : [("AgentNet:Join", Url)];
+        ? [("AgentNet:Join", Url), ("AgentNet:Database", database), ("AgentNet:DatabaseSchema", schema), ForgetSoon]
+        : [("AgentNet:Join", Url), ForgetSoon];
 
     public override async Task InitializeAsync()
     {
@@ -75,7 +78,7 @@ public sealed class GatewayNode : NodeFixture
         DataFolder,
         net => net.AddAgent<TestAgent>().AddAgent<SickAgent>().ConfigureAkka(AddParrot),
         ("AgentNet:Health:Interval", "00:00:00.05"),
-        ("AgentNet:Health:ForgetAfter", "00:00:01"),
+        ForgetSoon,
         ("AgentNet:TimeToFinish", "1s"),
         ("AgentNet:PrivateHosts:0", "127.0.0.1"),
         ("AgentNet:Tenants:crowd:MaxRunning", "1"),

@@ -1,3 +1,4 @@
+using AgentNet;
 using AgentNet.Registry;
 using AgentNet.Tenants;
 using Microsoft.AspNetCore.Builder;
@@ -36,7 +37,8 @@ internal static class TestHost
 
         // A node is ready with one agent of each pool, but tests name the others too.
         var registry = host.Services.GetRequiredService<AgentRegistry>();
-        await Wait.UntilAsync(() => FindIncompletePools(registry.View), incomplete => incomplete.Count == 0);
+        var service = host.Services.GetRequiredService<AgentNetOptions>().Service;
+        await Wait.UntilAsync(() => FindIncompletePools(registry.View, service), incomplete => incomplete.Count == 0);
 
         async Task<List<string>> FindProblemsAsync()
         {
@@ -46,10 +48,11 @@ internal static class TestHost
         }
     }
 
-    private static List<string> FindIncompletePools(RegistryView view) =>
+    // Only those of the node's own service: another one may have left a part of a pool behind, until it is forgotten.
+    private static List<string> FindIncompletePools(RegistryView view, string service) =>
     [
         .. from agent in view.Agents
-           where !agent.IsWorker
+           where !agent.IsWorker && agent.Service == service
            group agent.Id by agent.Name into pool
            let size = view.SizeOf(pool.Key)
            where size == 0 || pool.Count() < size
