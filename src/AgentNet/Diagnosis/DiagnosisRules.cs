@@ -16,7 +16,7 @@ internal static class DiagnosisRules
 
     private static readonly Func<NetworkHealth, IEnumerable<Finding>>[] Checks =
     [
-        CheckCoordinator, CheckNodes, CheckReplicas, ZoneFindings.Find, CheckQueues, CheckHeld, CheckFailures, CheckWarnings,
+        CheckCoordinator, CheckNodes, CheckReplicas, ZoneFindings.Find, CheckQueues, StrandedTasks.Find, CheckHeld, CheckFailures, CheckWarnings,
         CheckCaps, CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find, CheckSealKeys,
     ];
 

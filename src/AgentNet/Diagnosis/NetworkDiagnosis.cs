@@ -44,8 +44,8 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
     internal async Task<NetworkHealth> ReadAsync(CancellationToken cancellationToken, bool withFailures = true)
     {
         var (last, (statistics, problem)) = (_last, await AskCoordinatorAsync(cancellationToken));
-        var (failures, crashing, held) = !withFailures || problem is not null || statistics!.LastTurn == _searchedTurn
-            ? (last.Failures, last.Crashing, last.Held)
+        var found = !withFailures || problem is not null || statistics!.LastTurn == _searchedTurn
+            ? last
             : await FindTasksAsync(last, statistics, cancellationToken);
         var state = Cluster.Get(system).State;
         return _last = new NetworkHealth(
@@ -55,10 +55,11 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             statistics,
             problem,
             _history,
-            failures,
-            crashing)
+            found.Failures,
+            found.Crashing)
         {
-            Held = held,
+            Held = found.Held,
+            Pending = found.Pending,
             Replicas = _database?.Replication?.Members ?? [],
             Schedules = withFailures && problem is null && schedules is not null ? await FindSchedulesAsync(schedules, cancellationToken) : last.Schedules,
         };
@@ -129,8 +130,8 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
         }
     }
 
-    private async Task<(IReadOnlyList<TaskInfo> Failures, IReadOnlyList<TaskInfo> Crashing, IReadOnlyList<HeldTasks> Held)> FindTasksAsync(
-        NetworkHealth last, Statistics statistics, CancellationToken cancellationToken)
+    /// <summary>Returns the last reading with new lists of tasks.</summary>
+    private async Task<NetworkHealth> FindTasksAsync(NetworkHealth last, Statistics statistics, CancellationToken cancellationToken)
     {
         try
         {
@@ -138,12 +139,18 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             var open = await tasks.FindAsync(new FindTasks { States = { TaskState.Pending, TaskState.Assigned, TaskState.InProgress }, Limit = MaxOpenTasks }, cancellationToken);
             var held = statistics.Sleeping == 0 ? [] : await HeldTasks.FindAsync(tasks, cancellationToken);
             _searchedTurn = statistics.LastTurn;
-            return (failures, [.. open.Where(task => task.Crashes >= ManyCrashes)], held);
+            return last with
+            {
+                Failures = failures,
+                Crashing = [.. open.Where(task => task.Crashes >= ManyCrashes)],
+                Pending = [.. open.Where(task => task.State == TaskState.Pending)],
+                Held = held,
+            };
         }
         catch (Exception unavailable) when (unavailable is AgentNetException or DbException)
         {
             // The other findings do not need the database.
-            return (last.Failures, last.Crashing, last.Held);
+            return last;
         }
     }
 }

@@ -28,6 +28,9 @@ internal sealed record NetworkHealth(
 
     public IReadOnlyList<HeldTasks> Held { get; init; } = [];
 
+    /// <summary>The pending ones among the newest open tasks.</summary>
+    public IReadOnlyList<TaskInfo> Pending { get; init; } = [];
+
     /// <summary>The replicas of a replicated store.</summary>
     public IReadOnlyList<ReplicaMember> Replicas { get; init; } = [];
 

@@ -11,8 +11,12 @@ internal sealed class SettingWarnings(
 {
     public void Log()
     {
-        foreach (var warning in FindMisplacedSections().Concat(FindMisspeltCapabilities()).Concat(FindUnknownPools()).Concat(FindFreeOutput()))
-            logger.LogWarning("{Warning}", warning);
+        string[] warnings =
+        [
+            .. FindMisplacedSections(), .. FindMisspeltCapabilities(), .. FindMisspeltResources(), .. FindMisspeltTenants(), .. FindUnknownPools(),
+            .. FindFreeOutput(),
+        ];
+        foreach (var warning in warnings) logger.LogWarning("{Warning}", warning);
     }
 
     /// <summary>Whether a section has settings, and all of them are known. Otherwise it belongs to the application.</summary>
@@ -39,6 +43,34 @@ internal sealed class SettingWarnings(
             let near = own.Find(name => NearestName.IsNear(one.Name, name))
             where near is not null
             select $"{one.Place} names the capability '{one.Name}', which this program does not have. Did you mean '{near}'?";
+    }
+
+    // Other nodes may have the resource.
+    private IEnumerable<string> FindMisspeltResources()
+    {
+        var known = options.ReadResources().Concat(catalog.Agents.SelectMany(agent => agent.Needs)).Select(resource => resource.Name).ToList();
+        return
+            from cap in options.Caps
+            from name in cap.Value.Resources.Keys
+            where !known.Contains(name, StringComparer.OrdinalIgnoreCase)
+            let near = known.Find(other => NearestName.IsNear(name, other))
+            where near is not null
+            select $"The cap '{cap.Key}' names the resource '{name}', which this program neither has nor needs. Did you mean '{near}'?";
+    }
+
+    // Tenants may also come from tokens, so only a name that is nearly that of a client's tenant without such settings counts.
+    private IEnumerable<string> FindMisspeltTenants()
+    {
+        var known = configuration.GetSection("Gateway:Clients").GetChildren().Select(client => client["Tenant"]).OfType<string>().ToHashSet();
+        var named = options.Tenants.Keys.Select(name => (Place: "AgentNet:Tenants", Name: name))
+            .Concat(options.Caps.Where(cap => cap.Value.Tenant != "").Select(cap => (Place: "AgentNet:Caps", Name: cap.Value.Tenant)))
+            .ToHashSet();
+        return
+            from one in named
+            where !known.Contains(one.Name)
+            let near = known.FirstOrDefault(name => !named.Contains((one.Place, name)) && NearestName.IsNear(one.Name, name))
+            where near is not null
+            select $"'{one.Place}' names the tenant '{one.Name}', which no client in Gateway:Clients has. Did you mean '{near}'?";
     }
 
     private IEnumerable<string> FindUnknownPools()

@@ -17,12 +17,17 @@ public sealed class SettingWarningsTests : IDisposable
     [InlineData("Tasks:Retention=1d", "move it to 'AgentNet:Tasks'")]
     [InlineData("AgentNet:Caps:one:For=person AgentNet:Caps:one:Running=1 AgentNet:Caps:one:Capability=suport", "The cap 'one' names the capability 'suport'")]
     [InlineData("AgentNet:Tasks:KeepVersion=suport", "Did you mean 'support'?")]
+    [InlineData("AgentNet:Resources:gpu=1 AgentNet:Caps:a:For=tenant AgentNet:Caps:a:AtLimit=wait AgentNet:Caps:a:Resources:gpus=1", "Did you mean 'gpu'?")]
+    [InlineData("Gateway:Clients:shop:Tenant=acme AgentNet:Tenants:acmee:Region=eu", "Did you mean 'acme'?")]
+    [InlineData("Gateway:Clients:shop:Tenant=acme AgentNet:Caps:a:For=person AgentNet:Caps:a:Running=1 AgentNet:Caps:a:Tenant=acne", "Did you mean 'acme'?")]
     [InlineData("Models:default:InputPrice=2", "'Models:default' has an InputPrice and no OutputPrice")]
     public void A_setting_that_would_do_nothing_is_named_at_the_start(string settings, string warning) => Check(settings).ShouldContain(warning);
 
     [Theory]
     [InlineData("Caps:red:Size=58 Tasks:Retention=1d Tasks:Own=1 Version=2")]
     [InlineData("AgentNet:Tasks:KeepVersion:0=support AgentNet:Tasks:KeepVersion:1=elsewhere")]
+    [InlineData("AgentNet:Resources:gpu=1 AgentNet:Caps:a:For=tenant AgentNet:Caps:a:AtLimit=wait AgentNet:Caps:a:Resources:GPU=1")]
+    [InlineData("Gateway:Clients:shop:Tenant=shop1 AgentNet:Tenants:shop1:Region=eu AgentNet:Tenants:shop2:Region=us")]
     [InlineData("Models:default:InputPrice=2 Models:default:OutputPrice=0 Models:free:InputPrice=0")]
     public void Settings_that_can_be_right_get_no_warning(string settings) => Check(settings).ShouldBeEmpty();
 

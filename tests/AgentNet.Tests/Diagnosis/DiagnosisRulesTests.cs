@@ -39,6 +39,35 @@ public sealed class DiagnosisRulesTests
         Find().Select(finding => finding.Subject).SingleOrDefault().ShouldBe(subject);
     }
 
+    [Theory]
+    [InlineData("ue", "region-missing")]
+    [InlineData("eu", null)]
+    [InlineData("edge", null)]
+    [InlineData("", null)]
+    public void A_task_for_a_region_without_nodes_or_workers_is_stuck(string region, string? rule)
+    {
+        _network = _network with
+        {
+            Nodes = [Node("n1") with { Location = new("eu", "") }],
+            Agents = [(new RegisteredAgent { Id = "camera", Tags = { "region:edge" } }, AgentStatus.Active)],
+            Pending = [new TaskInfo { Request = new TaskRequest { Id = "17", Capability = "greet", Region = region } }],
+        };
+
+        Find().Select(finding => finding.Rule).SingleOrDefault().ShouldBe(rule);
+    }
+
+    [Theory]
+    [InlineData("greeter-3", "receiver-missing")]
+    [InlineData("greeter-2", null)]
+    [InlineData("greeter", null)]
+    [InlineData("greeter@ada", null)]
+    public void A_durable_message_for_a_removed_agent_is_stuck(string receiver, string? rule)
+    {
+        _network = _network with { Pending = [new TaskInfo { Request = new TaskRequest { Id = "17", Capability = ".message", Agent = receiver } }] };
+
+        Find().Select(finding => finding.Rule).SingleOrDefault().ShouldBe(rule);
+    }
+
     [Fact]
     public void Replicas_show_their_copies_and_warn_before_a_copy_no_longer_fits()
     {
