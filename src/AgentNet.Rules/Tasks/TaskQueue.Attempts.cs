@@ -285,8 +285,8 @@ public sealed partial class TaskQueue
             if (task.IsAsleep) Decide(task.Id, null, new TaskEvent { Woken = new TaskWoken() });
 
             if (task.Request.Deadline > 0 && task.Request.Deadline <= now)
-                End(task, TaskState.TimedOut, new Problem("deadline-passed", task.IsQuestion
-                    ? "No person answered before the deadline."
+                End(task, TaskState.TimedOut, new Problem("deadline-passed", task.IsQuestion ? "No person answered before the deadline."
+                    : DurableMessage.Is(task.Request) ? "The message has expired before its receiver could handle it. Give it a longer time to live."
                     : "The deadline has passed before an agent started the task. Submit it earlier, or with a higher priority."));
             else
                 Wait(task);

@@ -44,7 +44,7 @@ public sealed partial class TaskQueue
         : null;
 
     private static string? ExplainReceiver(OpenTask task) =>
-        task.Request.Capability == DurableMessage.Capability ? "Its receiver is busy, paused or not running. See `agentnet agents`." : null;
+        task.Request.Capability == DurableMessage.Capability ? "Its receiver is busy, paused, not running or removed. See `agentnet agents`." : null;
 
     private AttemptAssigned? ChooseAgent(OpenTask task, HashSet<string>? taken, RegisteredAgent? freed)
     {

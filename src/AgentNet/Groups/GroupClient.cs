@@ -28,7 +28,9 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
     public Task<Group> JoinAsync(string id, string agent, CancellationToken cancellationToken = default) =>
         messages.Choose(agent) == agent
             ? ChangeAsync(new GroupEvent { GroupId = id, Change = GroupChange.Joined, AgentId = agent }, cancellationToken)
-            : throw new AgentNetException("unknown-agent", $"There is no agent '{agent}'. Name one such as writer-1; `agentnet agents` lists them.");
+            : throw new AgentNetException("unknown-agent", messages.Choose(agent) is { } one
+                ? $"'{agent}' is a pool. Name one of its agents, such as {one}."
+                : $"There is no agent '{agent}'. Name one such as writer-1; `agentnet agents` lists them.");
 
     public Task<Group> LeaveAsync(string id, string agent, string reason = "", CancellationToken cancellationToken = default) =>
         ChangeAsync(new GroupEvent { GroupId = id, Change = GroupChange.Left, AgentId = agent, Reason = reason }, cancellationToken);

@@ -1,5 +1,6 @@
 using AgentNet.History;
 using AgentNet.Messages;
+using AgentNet.Messaging;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -160,6 +161,8 @@ public sealed class RetryClient
             throw new AgentNetException(NotRetryable, $"Task '{id}' is a sub-task, and its result would reach no task. Retry its root: agentnet retry {root}");
         }
 
+        if (task.Request.Capability == DurableMessage.Capability)
+            throw new AgentNetException(NotRetryable, $"'{id}' is a durable message. An operator can send it again with: agentnet deadletters resend {id}");
         if (task.Request.Capability.StartsWith('.'))
             throw new AgentNetException(NotRetryable, $"Task '{id}' belongs to the network itself, and cannot be retried.");
         if (options.Reuse || options.Again)

@@ -32,6 +32,18 @@ public sealed class MessageCommandTests(TestNode node)
     }
 
     [Fact]
+    public async Task A_failed_durable_message_names_the_command_that_sends_it_again()
+    {
+        await node.RunAsync("send", "tester-2", "dance", "--durable", "--id", "dance-1");
+
+        await Wait.UntilAsync(() => node.RunAsync("deadletters", "--json"), letters => letters.Output.Contains("dance-1"));
+
+        (await node.RunAsync("task", "dance-1")).Output.ShouldContain("agentnet deadletters resend dance-1");
+        (await node.RunAsync("retry", "dance-1")).Error.ShouldContain("agentnet deadletters resend dance-1");
+        (await node.RunAsync("deadletters", "delete", "dance-1")).Output.ShouldBe("Deleted 1.\n");
+    }
+
+    [Fact]
     public async Task Dead_letters_are_listed_with_the_reason()
     {
         (await node.RunAsync("send", "testor", "greet")).ShouldBe(new Outcome(4, "", "There is no agent 'testor'; did you mean 'tester'? (unknown-agent)\n"));

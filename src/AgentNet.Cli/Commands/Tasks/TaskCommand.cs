@@ -127,6 +127,8 @@ internal static class TaskCommand
         ("next", task switch
         {
             { IsHeld: true } => $"update the program, or: agentnet retry {task.Id}, with --reuse or --again if a call has changed",
+            { Capability: ".message", State: TaskState.Failed or TaskState.TimedOut } => $"agentnet deadletters resend {task.Id}",
+            { Capability: ['.', ..] } => null,
             { ParentId: null, RetriedAs: null } when TaskOutput.HasFailed(task) => $"agentnet retry {task.Id}",
             _ => null,
         }),
