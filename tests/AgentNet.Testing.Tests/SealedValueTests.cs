@@ -31,7 +31,7 @@ public sealed class SealedValueTests
         var refused = await Should.ThrowAsync<AgentNetException>(() => network.SubmitAsync<string>("charge", Number));
 
         refused.Code.ShouldBe("schema-violation");
-        refused.Message.ShouldContain("sealed-value");
+        refused.Message.ShouldContain("Seal it with Sealer.Seal");
         refused.Message.ShouldNotContain(Number);
     }
 

@@ -37,15 +37,18 @@ internal static class SealCommand
     private static CliCommand CreateValue()
     {
         var service = new Argument<string>("SERVICE") { Description = "The service that will open the value: a name in AgentNet:Seal:PublicKeys" };
-        var input = JsonInput.CreateArgument();
+        var input = new Argument<string>("INPUT") { Description = "@FILE with the JSON of the value, or - for standard input" };
         var command = new CliCommand("value", "Seals a value for a service, and prints the text to use in an input", "agentnet seal value billing @card.json")
         {
             service, input,
         };
         command.SetAction(async context =>
         {
-            var content = await JsonInput.ReadAsync(context.Get(input), () => Task.FromResult(""))
-                ?? throw new AgentNetException("invalid-input", "Name the value to seal, such as @card.json, or - for standard input.");
+            // Other users can see a command line, and the sender cannot check afterwards what was sealed.
+            if (context.Get(input) is not ("-" or ['@', _, ..]))
+                throw new AgentNetException("invalid-input", "Name a file with the value, such as @card.json, or - for standard input.");
+
+            var content = (await JsonInput.ReadAsync([context.Get(input)], () => Task.FromResult("")))!;
             var text = new Sealer(context.Options).Seal(JsonElement.Parse(content.Utf8.Span), context.Get(service)).ToString();
             context.Print(text, forPeople: text);
         });

@@ -1,3 +1,4 @@
+using AgentNet.Sealing;
 using Json.Pointer;
 using Json.Schema;
 
@@ -56,6 +57,8 @@ internal sealed class CompleteSchema(string text)
 
     private string Explain(string keyword, string problem, EvaluationResults detail)
     {
+        if (keyword == "format" && problem.Contains(TypeFormats.Sealed, StringComparison.Ordinal)) return Jwe.Advice;
+
         // Violations without a keyword are fields that the schema does not have.
         if (keyword is not ("" or "enum")) return problem;
 

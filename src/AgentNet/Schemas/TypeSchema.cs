@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using AgentNet.Agents;
+using AgentNet.Sealing;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Schemas;
@@ -77,8 +78,26 @@ internal sealed class TypeSchema
         if (type.IsAssignableTo(typeof(ITuple))) schema["required"] = new JsonArray([.. context.TypeInfo.Properties.Select(property => (JsonNode)property.Name)]);
         if (context.TypeInfo.Properties.Any(property => property.IsExtensionData)) schema.Remove("additionalProperties");
         if (GeneratorTypes.IsShownAsNullable(context.TypeInfo.Type, member)) schema["type"] = schema["type"]![0]!.DeepClone();
+        DescribeSealedParts(schema, context.TypeInfo);
         if (member is PropertyInfo declared) AllowNullItems(schema, new NullabilityInfoContext().Create(declared));
         return schema;
+    }
+
+    /// <summary>The generator skips items and optional members that have a custom converter. Plain text would be accepted there, and stored.</summary>
+    private void DescribeSealedParts(JsonObject schema, JsonTypeInfo info)
+    {
+        if (info.Kind != JsonTypeInfoKind.None && info.ElementType is { } item && SealedConverter.IsSealed(item))
+            schema[info.Kind == JsonTypeInfoKind.Dictionary ? "additionalProperties" : "items"] = Describe([], mayBeNull: false);
+
+        foreach (var property in info.Properties.Where(property => SealedConverter.IsSealed(property.PropertyType)))
+            if (schema["properties"]?[property.Name] is JsonObject described) Describe(described, MayBeNull(property));
+
+        static JsonObject Describe(JsonObject part, bool mayBeNull)
+        {
+            part["type"] = mayBeNull ? new JsonArray("string", "null") : "string";
+            part["format"] = TypeFormats.Sealed;
+            return part;
+        }
     }
 
     /// <summary>Explains why the type cannot be read from or written to JSON; returns null if it can.</summary>

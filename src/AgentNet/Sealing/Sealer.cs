@@ -46,7 +46,8 @@ public sealed class Sealer
         catch (JsonException)
         {
             // Errors are stored as plain text, and that of the serializer can quote the content.
-            throw new PermanentTaskException("schema-violation", $"The content of a sealed value does not fit the type {typeof(T).Name}. Check what the sender seals.");
+            throw new PermanentTaskException(
+                "schema-violation", $"A sealed value does not fit the type {typeof(T).Name}. The sender must seal JSON with its required fields, and no others.");
         }
     }
 }

@@ -10,7 +10,11 @@ public sealed class SealCommandTests
     {
         using var folder = new TemporaryFolder();
         var keys = JsonElement.Parse((await Outcome.OfAsync("seal", "keys", "card-vault", "--json")).Output);
-        var made = await Outcome.OfAsync("seal", "value", "card-vault", "holder=Ada", "--set", $"AgentNet:Seal:PublicKeys:cardvault={keys.GetProperty("publicKey")}");
+        await File.WriteAllTextAsync(folder["card.json"], """{ "holder": "Ada" }""");
+        string[] seal = ["seal", "value", "card-vault", $"@{folder["card.json"]}"];
+        (await Outcome.OfAsync(seal)).Error.ShouldContain("(no-public-key)");
+
+        var made = await Outcome.OfAsync([.. seal, "--set", $"AgentNet:Seal:PublicKeys:cardvault={keys.GetProperty("publicKey")}"]);
 
         var builder = TestHost.CreateBuilder(folder.Path, ("AgentNet:Seal:PrivateKeys", $"{keys.GetProperty("privateKey")}"));
         builder.AddAgentNet(_ => { });
@@ -29,8 +33,8 @@ public sealed class SealCommandTests
     }
 
     [Theory]
-    [InlineData("no-public-key", "value", "billing", "holder=Ada")]
-    [InlineData("invalid-input", "value", "billing")]
+    [InlineData("invalid-input", "value", "billing", "holder=Ada")]
+    [InlineData("invalid-input", "value", "billing", "card.json")]
     [InlineData("invalid-request", "keys", "my billing")]
     public async Task Mistakes_are_refused(string code, params string[] arguments)
     {

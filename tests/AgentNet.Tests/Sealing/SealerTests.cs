@@ -100,6 +100,22 @@ public sealed class SealerTests
         foreach (var other in others) Check(other).ShouldNotBeNull().ShouldNotContain(Secret.Number);
     }
 
+    [Theory]
+    [InlineData("""{ "list": [CARD] }""")]
+    [InlineData("""{ "nested": [[CARD]] }""")]
+    [InlineData("""{ "named": { "a": CARD } }""")]
+    [InlineData("""{ "gaps": [null, CARD] }""")]
+    [InlineData("""{ "spare": CARD }""")]
+    public void Items_and_optional_fields_must_be_sealed_too(string input)
+    {
+        var schema = PayloadSchema.Of(typeof(Wallet));
+        string? Check(string card) => schema.FindViolation(Encoding.UTF8.GetBytes(input.Replace("CARD", card)));
+
+        Check($"\"{SealedByJose}\"").ShouldBeNull();
+        Check($"\"{Secret.Number}\"").ShouldNotBeNull().ShouldContain("not sealed");
+        (Check("null") is null).ShouldBe(input.Contains("gaps") || input.Contains("spare"));
+    }
+
     [Fact]
     public void Wrong_keys_stop_the_start_and_are_not_printed()
     {
@@ -137,4 +153,11 @@ public sealed class SealerTests
     private sealed record Card(string Number);
 
     private sealed record Charge(Sealed<Card>? Card);
+
+    private sealed record Wallet(
+        List<Sealed<Card>>? List = null,
+        Sealed<Card>[][]? Nested = null,
+        Dictionary<string, Sealed<Card>>? Named = null,
+        List<Sealed<Card>?>? Gaps = null,
+        Sealed<Card>? Spare = null);
 }
