@@ -30,6 +30,7 @@ public sealed class TenantTests : IAsyncLifetime
         _node = await GatewayNode.StartAsync(
             _folder.Path,
             net => net.AddAgent<TestAgent>(),
+            ("AgentNet:Tasks:Retention", "1d"),
             ("Gateway:ApiKeys:0", "operator-key"),
             ("Gateway:Clients:acme-shop:Key", "acme-key"),
             ("Gateway:Clients:acme-shop:Role", "full"),
@@ -149,11 +150,13 @@ public sealed class TenantTests : IAsyncLifetime
 
     private static async Task<string> ReadAsync(HttpClient client, string path)
     {
+        using var answer = await client.GetAsync(path, HttpCompletionOption.ResponseHeadersRead);
+        if (answer.Content.Headers.ContentType?.MediaType != "text/event-stream") return await answer.Content.ReadAsStringAsync();
+
         using var limit = new CancellationTokenSource(TimeForStreams);
         var (read, buffer) = (new StringBuilder(), new byte[1 << 16]);
         try
         {
-            using var answer = await client.GetAsync(path, HttpCompletionOption.ResponseHeadersRead, limit.Token);
             await using var content = await answer.Content.ReadAsStreamAsync(limit.Token);
             while (await content.ReadAsync(buffer, limit.Token) is > 0 and var count) read.Append(Encoding.UTF8.GetString(buffer, 0, count));
         }
