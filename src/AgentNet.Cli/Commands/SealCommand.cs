@@ -49,7 +49,11 @@ internal static class SealCommand
                 throw new AgentNetException("invalid-input", "Name a file with the value, such as @card.json, or - for standard input.");
 
             var content = (await JsonInput.ReadAsync([context.Get(input)], () => Task.FromResult("")))!;
-            var text = new Sealer(context.Options).Seal(JsonElement.Parse(content.Utf8.Span), context.Get(service)).ToString();
+            var value = JsonElement.Parse(content.Utf8.Span);
+            if (value.ValueKind == JsonValueKind.String && string.IsNullOrWhiteSpace(value.GetString()))
+                throw new AgentNetException("invalid-input", "The value is empty. Check the file, or the program that writes to standard input.");
+
+            var text = new Sealer(context.Options).Seal(value, context.Get(service)).ToString();
             context.Print(text, forPeople: text);
         });
         return command;

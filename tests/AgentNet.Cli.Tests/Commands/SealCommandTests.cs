@@ -32,6 +32,15 @@ public sealed class SealCommandTests
         shown.Output.ShouldContain("(hidden)");
     }
 
+    [Fact]
+    public async Task An_empty_file_is_refused()
+    {
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder["card.json"], "");
+
+        (await Outcome.OfAsync("seal", "value", "billing", $"@{folder["card.json"]}")).Error.ShouldContain("The value is empty.");
+    }
+
     [Theory]
     [InlineData("invalid-input", "value", "billing", "holder=Ada")]
     [InlineData("invalid-input", "value", "billing", "card.json")]
