@@ -54,9 +54,12 @@ internal sealed class Stories(Network network, Visitor visitor)
 
     private async Task FollowTaskAsync()
     {
-        var task = await network.Shop.Tasks.SubmitAsync(new TaskRequest { Capability = "write", Input = Payload.FromObject("parcels") });
+        var seen = new TaskCompletionSource();
+        Writer.Pauses["returns"] = seen.Task;
+        var task = await network.Shop.Tasks.SubmitAsync(new TaskRequest { Capability = "write", Input = Payload.FromObject("returns") });
         await visitor.GoToAsync(new Uri(network.Dashboard, $"tasks/{task.Id}"));
         await visitor.SeeAsync("in progress");
+        seen.SetResult();
         await visitor.Page.Locator("header .state.good").WaitForAsync();
         await visitor.SeeAsync("Kind regards, your support team");
     }

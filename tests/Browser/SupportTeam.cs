@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using AgentNet;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -51,6 +52,9 @@ internal sealed class Writer
 {
     private const string Letter = "Thank you for your question. Your parcel has left our warehouse on Friday and is on its way to you. It should be there within two days; if it is not, write to us again and we send another one at once. Kind regards, your support team";
 
+    /// <summary>A letter about one of these subjects stops after its first word, until its pause ends.</summary>
+    public static ConcurrentDictionary<string, Task> Pauses { get; } = [];
+
     [Capability("write", Description = "Writes a letter, word by word.")]
     public async Task<string> WriteAsync(string about, TaskContext context)
     {
@@ -58,6 +62,7 @@ internal sealed class Writer
         {
             await Task.Delay(60, context.CancellationToken);
             await context.PartialAsync($"{word} ");
+            if (Pauses.TryGetValue(about, out var pause)) await pause.WaitAsync(context.CancellationToken);
         }
 
         return Letter;

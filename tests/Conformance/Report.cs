@@ -36,7 +36,9 @@ internal sealed class Report
     /// <summary>Runs a program in a folder of this project. Returns whether it succeeded.</summary>
     public async Task<bool> RunAsync(string folder, string program, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { WorkingDirectory = PathOf(folder), RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = PathOf(folder), RedirectStandardOutput = true, RedirectStandardError = true };
+        using var process = Process.Start(start)!;
+        var errors = process.StandardError.ReadToEndAsync();
         var more = new List<string>();
         while (await process.StandardOutput.ReadLineAsync() is { } line)
         {
@@ -45,7 +47,7 @@ internal sealed class Report
         }
 
         await process.WaitForExitAsync();
-        if (process.ExitCode != 0) Tell($"FAILED  {program} {string.Join(' ', arguments)}: exit code {process.ExitCode}\n{string.Join('\n', more)}");
+        if (process.ExitCode != 0) Tell($"FAILED  {program} {string.Join(' ', arguments)}: exit code {process.ExitCode}\n{await errors}{string.Join('\n', more)}");
         return process.ExitCode == 0;
     }
 
