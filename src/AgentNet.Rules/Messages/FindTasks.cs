@@ -12,7 +12,8 @@ public sealed partial class FindTasks
 
         // A sub-task always has a higher number than its parent.
         var tree = BelowIds.ToHashSet();
-        return [.. tasks.OrderBy(task => task.Number).Where(task => tree.Contains(task.Request.ParentId) && tree.Add(task.Request.Id))];
+        var subTasks = tasks.Where(task => task.Request.ParentId != "");
+        return [.. subTasks.OrderBy(task => task.Number).Where(task => tree.Contains(task.Request.ParentId) && tree.Add(task.Request.Id))];
     }
 
     /// <summary>Whether a task matches the query. The store does the same in SQL for ended tasks, including ids and paging.</summary>

@@ -205,7 +205,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     }
 
     // Some indexes contain only the rows that meet a condition. SQLite uses them only if the query has the same condition.
-    private static IQueryable<TaskRow> Filter(DataConnection db, FindTasks query)
+    internal static IQueryable<TaskRow> Filter(DataConnection db, FindTasks query)
     {
         var rows = db.GetTable<TaskRow>().AsQueryable();
         if (query.Tenant != "") rows = rows.Where(row => row.Tenant == query.Tenant && row.Tenant != "");
@@ -223,7 +223,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         var ats = query.Agent.Count(c => c == '@');
         if (query.Agent.StartsWith('@'))
             rows = rows.Where(row => row.Agent.EndsWith(query.Agent, StringComparison.Ordinal) && row.Agent.Length - row.Agent.Replace("@", "").Length == ats);
-        else if (AgentId.IsConversation(query.Agent)) rows = rows.Where(row => row.Agent == query.Agent);
+        else if (AgentId.IsConversation(query.Agent)) rows = rows.Where(row => row.Agent == query.Agent && Sql.Like(row.Agent, "%@%"));
         else if (query.Agent != "") rows = rows.Where(row => row.Agent == query.Agent || IsOfPool(row.Agent, query.Agent));
         if (query.BatchId != "") rows = rows.Where(row => row.BatchId == query.BatchId && row.BatchId != "");
         if (query.ParentId != "") rows = rows.Where(row => row.ParentId == query.ParentId && row.ParentId != "");

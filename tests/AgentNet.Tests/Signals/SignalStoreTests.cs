@@ -4,8 +4,6 @@ using AgentNet.Signals;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tests.Storage;
-using LinqToDB.Data;
-using LinqToDB.Mapping;
 
 namespace AgentNet.Tests.Signals;
 
@@ -195,13 +193,9 @@ public sealed class SignalStoreTests : IDisposable
     [NotUnder(Profile.Postgres, "It reads SQLite's plan of a query.")]
     public async Task Looking_for_tasks_to_wake_reads_no_others()
     {
-        var plan = await _database.ReadAsync(async db =>
-        {
-            await SignalTables.FindWakingAsync(db, 1000);
-            return await db.QueryToListAsync<PlanStep>("EXPLAIN QUERY PLAN " + db.LastQuery);
-        });
+        var plan = await QueryPlan.ReadAsync(_database, db => SignalTables.FindWakingAsync(db, 1000));
 
-        plan.ShouldHaveSingleItem().Detail.ShouldEndWith("USING COVERING INDEX signal_waits_signal");
+        plan.ShouldHaveSingleItem().ShouldEndWith("USING COVERING INDEX signal_waits_signal");
     }
 
     private async Task<SignalRow> SendAsync(string id, string topic = "payment/17", bool forAll = false) =>
@@ -222,9 +216,4 @@ public sealed class SignalStoreTests : IDisposable
     private Task WakeAsync(params long[] numbers) => _database.WriteAsync([.. _tables.RemoveWaits(numbers)]);
 
     private async Task<List<long>> FindWakingAsync() => [.. (await _database.ReadAsync(db => SignalTables.FindWakingAsync(db, 1000))).Order()];
-
-    private sealed class PlanStep
-    {
-        [Column("detail")] public string Detail { get; init; } = "";
-    }
 }

@@ -1,6 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Storage;
 using LinqToDB;
+using LinqToDB.Async;
 using LinqToDB.Data;
 
 namespace AgentNet.Tests.Storage;
@@ -42,6 +43,23 @@ public sealed class TaskStoreTests : IDisposable
 
         (await _store.FindAsync("b")).ShouldBe(tasks[1]);
         (await _store.CountAsync(new FindTasks { BatchId = "nightly" })).ShouldBe(1);
+    }
+
+    /// <summary>Each answer of a chat looks for its sub-tasks, and the store may have millions of other tasks.</summary>
+    [Theory]
+    [InlineData("""{ "belowIds": ["order-17"] }""", "tasks_parent_id", 2)]
+    [InlineData("""{ "parentId": "order-17" }""", "tasks_parent_id", 1)]
+    [InlineData("""{ "batchId": "nightly" }""", "tasks_batch_id", 1)]
+    [InlineData("""{ "tenant": "acme" }""", "tasks_tenant", 1)]
+    [InlineData("""{ "person": "ada" }""", "tasks_person", 1)]
+    [InlineData("""{ "agent": "writer@ada" }""", "tasks_conversation", 1)]
+    [NotUnder(Profile.Postgres, "It reads SQLite's plan of a query.")]
+    public async Task A_search_reads_only_the_tasks_that_match(string query, string index, int uses)
+    {
+        var plan = await QueryPlan.ReadAsync(_database, db =>
+            TaskStore.Filter(db, FindTasks.Parser.ParseJson(query)).OrderByDescending(row => row.Number).Take(50).Select(row => row.Info).ToListAsync());
+
+        plan.Count(step => step.StartsWith("SEARCH") && step.Contains($"INDEX {index} ")).ShouldBe(uses, string.Join('\n', plan));
     }
 
     [Fact]
