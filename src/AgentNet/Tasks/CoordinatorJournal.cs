@@ -18,6 +18,8 @@ public sealed class CoordinatorJournal(Database database)
     /// <summary>The longest id of an agent that the journal takes. Akka.Persistence.Sql gives PostgreSQL a column of 255 characters.</summary>
     internal int MaxAgentIdLength => database.IsPostgres ? 255 - SystemNames.AgentJournalPrefix.Length : int.MaxValue;
 
+    private Batcher<long, List<Turn>> SharedReads => field ??= new(ReadAllAsync);
+
     /// <summary>Returns the next stored turns after this one, up to a gap. With 0, it begins after the last gap.</summary>
     public async Task<List<Turn>> ReadAsync(long after, CancellationToken cancellationToken = default)
     {
@@ -34,6 +36,9 @@ public sealed class CoordinatorJournal(Database database)
         return [.. turns.TakeWhile((turn, index) => turn.Sequence == turns[0].Sequence + index)];
     }
 
+    /// <summary>Like <see cref="ReadAsync"/>, but readers of the same moment share the turns. On an overloaded node, all streams fall behind together.</summary>
+    internal Task<List<Turn>> ReadSharedAsync(long after, CancellationToken cancellationToken) => SharedReads.SendAsync(after, cancellationToken);
+
     /// <summary>
     /// Deletes the turns before this one, except the first of each epoch: a frozen coordinator that wakes up fails to write a
     /// row with the same number, and learns that it has a successor. Akka's own deletion would remove that row too.
@@ -49,6 +54,19 @@ public sealed class CoordinatorJournal(Database database)
 
     /// <summary>Writes turns. Fails if one of them exists: another coordinator has written it.</summary>
     internal Task WriteAsync(IReadOnlyList<Turn> turns, CancellationToken cancellationToken) => database.WriteHereAsync([Insert(turns)], cancellationToken);
+
+    /// <summary>Returns the turns after each of these. A turn is parsed once, if several positions need it.</summary>
+    internal async Task<List<Turn>[]> ReadAllAsync(List<long> positions)
+    {
+        var (found, page) = (new Dictionary<long, List<Turn>>(), new List<Turn>());
+        foreach (var after in positions.Distinct().Order())
+        {
+            if (!page.Exists(turn => turn.Sequence == after + 1)) page = await ReadAsync(after);
+            found[after] = page.FindAll(turn => turn.Sequence > after);
+        }
+
+        return [.. positions.Select(after => found[after])];
+    }
 
     private static Statement Insert(IReadOnlyList<Turn> turns) =>
         $"""

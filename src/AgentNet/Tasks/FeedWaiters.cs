@@ -5,16 +5,7 @@ namespace AgentNet.Tasks;
 /// <summary>Readers that wait for the events of certain tasks. With a thousand streams open, a turn then wakes only the few that it concerns.</summary>
 internal sealed class FeedWaiters
 {
-    private const int MaxKeptTurns = 64;
-
     private readonly Dictionary<string, HashSet<Waiter>> _byTask = [];
-
-    // A reader returns a few turns after it was woken. RecentTurns would parse those again for each reader, unless their objects still exist.
-    private readonly Queue<Turn> _kept = [];
-
-    /// <summary>Whether a turn has an event of one of these tasks, or submits a task to one. An id can also be that of a conversation.</summary>
-    public static bool Concerns(Turn turn, IReadOnlySet<string> taskIds) => turn.Events.Any(happened =>
-        taskIds.Contains(happened.TaskId) || (happened.Submitted is { } request && (taskIds.Contains(request.ParentId) || taskIds.Contains(request.Agent))));
 
     public void Add(Waiter waiter)
     {
@@ -25,16 +16,9 @@ internal sealed class FeedWaiters
         }
     }
 
-    /// <summary>Removes and returns the readers that a turn concerns.</summary>
-    public List<Waiter> Take(Turn turn)
-    {
-        if (_byTask.Count == 0 || _kept.Count == MaxKeptTurns) _kept.TryDequeue(out _);
-        if (_byTask.Count == 0) return [];
-
-        _kept.Enqueue(turn);
-        return Remove(turn.Events.SelectMany(happened =>
-            Find(happened.TaskId).Concat(Find(happened.Submitted?.ParentId)).Concat(Find(happened.Submitted?.Agent))));
-    }
+    /// <summary>Removes and returns the readers that a turn concerns: it has an event of their task, or submits a task to it or to their conversation.</summary>
+    public List<Waiter> Take(Turn turn) => _byTask.Count == 0 ? [] : Remove(turn.Events.SelectMany(happened =>
+        Find(happened.TaskId).Concat(Find(happened.Submitted?.ParentId)).Concat(Find(happened.Submitted?.Agent))));
 
     public List<Waiter> Take(Func<Waiter, bool> isDue) => Remove(_byTask.Values.SelectMany(waiters => waiters).Where(isDue));
 

@@ -131,8 +131,9 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
         }
         else
         {
-            var read = new TurnsRead([.. _turns.After(waiter.After)], IsWhole: _turns.First <= waiter.After + 1, _sequence);
-            if (waiter.TaskIds is { } ids && read.IsWhole && !read.Turns.Any(turn => Concerns(turn, ids))) _waitingForTasks.Add(waiter);
+            List<Turn> turns = waiter.TaskIds is { } ids ? _turns.After(waiter.After, ids) : [.. _turns.After(waiter.After)];
+            var read = new TurnsRead(turns, IsWhole: _turns.First <= waiter.After + 1, _sequence);
+            if (waiter.TaskIds is not null && read is { IsWhole: true, Turns: [] }) _waitingForTasks.Add(waiter);
             else waiter.Recipient.Tell(read);
         }
     }

@@ -44,7 +44,7 @@ public sealed class TurnReader(IRequiredActor<TaskFeed> feed, CoordinatorJournal
         if (after.Turn == 0 || after.Turn >= (await GetLastEventIdAsync(cancellationToken)).Turn) return true;
 
         var next = await WaitForTurnsAsync(after.Turn, taskIds: [], cancellationToken);
-        return next.IsWhole || (await journal.ReadAsync(after.Turn, cancellationToken)).FirstOrDefault()?.Sequence == after.Turn + 1;
+        return next.IsWhole || (await journal.ReadSharedAsync(after.Turn, cancellationToken)).FirstOrDefault()?.Sequence == after.Turn + 1;
     }
 
     /// <summary>Returns turns, each with the events that were decided together.</summary>
@@ -54,7 +54,7 @@ public sealed class TurnReader(IRequiredActor<TaskFeed> feed, CoordinatorJournal
         while (true)
         {
             var next = await WaitForTurnsAsync(after, only?.Ids, cancellationToken);
-            IReadOnlyList<Turn> kept = next.IsWhole ? [] : await journal.ReadAsync(after, cancellationToken);
+            IReadOnlyList<Turn> kept = next.IsWhole ? [] : await journal.ReadSharedAsync(after, cancellationToken);
             if (after > 0 && kept.Count > 0 && kept[0].Sequence > after + 1) throw EventsExpired(after);
 
             foreach (var turn in kept.Count > 0 ? kept : next.Turns) yield return turn;
