@@ -34,6 +34,7 @@ internal static class TokenStreams
 
         // All clients repeat their requests, and start at different times. So answers begin and end during the round that counts.
         var (delays, length) = (new ConcurrentQueue<double>(), TimeSpan.FromSeconds(SecondsPerAnswer));
+        var interrupted = 0;
         var from = Stopwatch.GetTimestamp() + Ticks(WarmupRounds * length);
         var until = from + Ticks(length);
         var clients = Task.WhenAll(Enumerable.Range(0, answers).Select(ChatAsync));
@@ -47,6 +48,7 @@ internal static class TokenStreams
         Console.WriteLine($"{answers} answers at once, {sorted.Count / length.TotalSeconds:0} tokens per second, {cores:0.0} cores");
         Console.WriteLine($"from the model to the client: {sorted[sorted.Count / 2]:0.0} ms median, {sorted[sorted.Count * 99 / 100]:0.0} ms p99");
         Console.WriteLine($"writes to the journal: {turns / length.TotalSeconds:0} per second");
+        Console.WriteLine($"answers that were refused, interrupted or begun again, also while warming up: {interrupted}");
         await reader.StopAsync();
         await writer.StopAsync();
 
@@ -54,8 +56,18 @@ internal static class TokenStreams
         {
             await Task.Delay(length * client / answers);
             while (Stopwatch.GetTimestamp() < until)
-                await foreach (var made in ReadTokensAsync(http, $"user-{client}", SecondsPerAnswer * tokensPerSecond))
-                    if (made >= from && made < until) delays.Enqueue(Stopwatch.GetElapsedTime(made).TotalMilliseconds);
+            {
+                try
+                {
+                    await foreach (var made in ReadTokensAsync(http, $"user-{client}", SecondsPerAnswer * tokensPerSecond))
+                        if (made >= from && made < until) delays.Enqueue(Stopwatch.GetElapsedTime(made).TotalMilliseconds);
+                }
+                catch (HttpRequestException)
+                {
+                    Interlocked.Increment(ref interrupted);
+                    await Task.Delay(length);
+                }
+            }
         }
     }
 
@@ -92,6 +104,9 @@ internal static class TokenStreams
 
     private static string ReadDelta(ReadOnlySpan<byte> json)
     {
+        // A snapshot replaces the text of an attempt that has ended.
+        if (json.IndexOf("RUN_ERROR"u8) >= 0 || json.IndexOf("MESSAGES_SNAPSHOT"u8) >= 0) throw new HttpRequestException("The answer was interrupted.");
+
         for (var reader = new Utf8JsonReader(json); reader.Read();)
             if (reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals("delta"u8) && reader.Read()) return reader.GetString()!;
         return "";
