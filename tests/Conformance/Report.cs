@@ -47,7 +47,8 @@ internal sealed class Report
         }
 
         await process.WaitForExitAsync();
-        if (process.ExitCode != 0) Tell($"FAILED  {program} {string.Join(' ', arguments)}: exit code {process.ExitCode}\n{await errors}{string.Join('\n', more)}");
+        if (process.ExitCode != 0)
+            Tell($"FAILED  {program} {string.Join(' ', arguments)}: exit code {process.ExitCode}\n{await errors}{string.Join('\n', more)}");
         return process.ExitCode == 0;
     }
 

@@ -36,7 +36,7 @@ public sealed class CoordinatorJournal(Database database)
         return [.. turns.TakeWhile((turn, index) => turn.Sequence == turns[0].Sequence + index)];
     }
 
-    /// <summary>Like <see cref="ReadAsync"/>, but readers of the same moment share the turns. On an overloaded node, all streams fall behind together.</summary>
+    /// <summary>Like <see cref="ReadAsync"/>, but readers of the same moment share the turns. Under overload, all streams are behind.</summary>
     internal Task<List<Turn>> ReadSharedAsync(long after, CancellationToken cancellationToken) => SharedReads.SendAsync(after, cancellationToken);
 
     /// <summary>

@@ -16,7 +16,7 @@ internal sealed class FeedWaiters
         }
     }
 
-    /// <summary>Removes and returns the readers that a turn concerns: it has an event of their task, or submits a task to it or to their conversation.</summary>
+    /// <summary>Removes and returns the readers whose task has an event in a turn, or whose task or conversation gets a new task in it.</summary>
     public List<Waiter> Take(Turn turn) => _byTask.Count == 0 ? [] : Remove(turn.Events.SelectMany(happened =>
         Find(happened.TaskId).Concat(Find(happened.Submitted?.ParentId)).Concat(Find(happened.Submitted?.Agent))));
 
