@@ -37,10 +37,7 @@ internal static class KillStory
 
         var again = ended.Where(task => task.Attempts.Count > 1).ToList();
         stage.Tell($"{victim.Name} killed with {again.Count} long tasks");
-
-        // Replicas must elect a leader first.
-        var isReplicated = stage.Cluster.Store.Database == TestCluster.Replicated;
-        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(killedAt), promisedSeconds: isReplicated ? 8 : 3);
+        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(killedAt), promisedSeconds: 3);
         stage.Tell($"slowest acceptance {stage.Client.SlowestAcceptance.TotalSeconds:0.0} s");
         return again.Select(task => task.Attempts[^1].StartedAt!.Value.UtcDateTime).DefaultIfEmpty(killedAt).Max() - killedAt;
     }

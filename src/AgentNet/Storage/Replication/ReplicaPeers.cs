@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using AgentNet.Messages;
 using DotNext.Net.Cluster.Consensus.Raft;
 
@@ -48,12 +49,17 @@ internal sealed class ReplicaPeers(ReplicaSettings settings, ReplicaTransport tr
         }
     }
 
-    public Task WatchAsync(RaftCluster raft, CancellationToken cancellationToken) => Task.WhenAll(Addresses.Select(address => WatchAsync(address, raft, cancellationToken)));
+    public Task WatchAsync(RaftCluster raft, CancellationToken cancellationToken)
+    {
+        var election = new EarlyElection(raft);
+        return Task.WhenAll(Addresses.Select(address => WatchAsync(address, raft, election, cancellationToken)));
+    }
 
-    private async Task WatchAsync(string address, RaftCluster raft, CancellationToken cancellationToken)
+    private async Task WatchAsync(string address, RaftCluster raft, EarlyElection election, CancellationToken cancellationToken)
     {
         while (true)
         {
+            var hasAnswered = false;
             try
             {
                 await using var connection = await transport.ConnectAsync(address, cancellationToken);
@@ -63,13 +69,18 @@ internal sealed class ReplicaPeers(ReplicaSettings settings, ReplicaTransport tr
                     limit.CancelAfter(Patience);
                     var reply = await connection.AskAsync(new ReplicaRequest(), limit.Token);
                     _seen[address] = ReplicaMember.From(address, reply);
+                    hasAnswered = true;
                     await Task.Delay(AskAgainAfter, cancellationToken);
                 }
             }
-            catch (Exception) when (!cancellationToken.IsCancellationRequested)
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
                 _seen[address] = Find(address) with { IsReachable = false };
                 await DisconnectAsync(address, raft);
+
+                // A connection may break for many reasons. If the next one is refused, or closed by a proxy, the process has ended.
+                if (hasAnswered) continue;
+                if (failure is SocketException or IOException) await election.ReplaceAsync(address, cancellationToken);
             }
 
             await Task.Delay(AskAgainAfter, cancellationToken);

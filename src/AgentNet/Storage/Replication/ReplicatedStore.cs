@@ -219,7 +219,7 @@ internal sealed class ReplicatedStore(ReplicaSettings settings, ILogger log) : I
             ConfigurationStorage = _members!,
             ColdStart = false,
 
-            // A busy machine would lose its leader with shorter ones.
+            // A busy machine would lose its leader with shorter ones. A leader that has ended is replaced earlier, see EarlyElection.
             LowerElectionTimeout = 3000,
             UpperElectionTimeout = 5000,
             RequestTimeout = RequestTimeout,

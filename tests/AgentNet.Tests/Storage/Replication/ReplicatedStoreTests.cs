@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using AgentNet.Security;
@@ -79,6 +80,36 @@ public sealed class ReplicatedStoreTests : IAsyncLifetime
 
         await _stores[2]!.CatchUpAsync(_patience);
         Read(2, "SELECT group_concat(id) FROM items").ShouldBe("b");
+    }
+
+    [Fact]
+    public async Task A_leader_that_has_ended_is_replaced_before_the_usual_timeout_and_the_next_one_stays()
+    {
+        await StartAsync(0, 1, 2);
+        await AddTableAsync();
+
+        // The usual timeout is at least 3 s. On a busy machine, an early election may take that long too.
+        for (var id = 0; await ReplaceLeaderAsync(id) > TimeSpan.FromSeconds(2.5); id++) id.ShouldBeLessThan(4);
+
+        // An idle leader is silent for longer than the timeout of an early election.
+        var terms = _stores.Select(store => (store!.Status.Term, store.Status.Leader)).ToList();
+        for (var look = 0; look < 200; look++)
+        {
+            await Task.Delay(20);
+            _stores.Select(store => (store!.Status.Term, store.Status.Leader)).ShouldBe(terms);
+        }
+
+        async Task<TimeSpan> ReplaceLeaderAsync(int id)
+        {
+            var leader = Array.FindIndex(_stores, store => store!.Status.IsLeader);
+            await InsertAsync(leader, $"before {id}");
+            var clock = Stopwatch.StartNew();
+            await StopAsync(leader);
+            await InsertAsync((leader + 1) % 3, $"after {id}");
+            var took = clock.Elapsed;
+            await StartAsync(leader);
+            return took;
+        }
     }
 
     [Fact]
