@@ -13,6 +13,7 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan IntervalWhileUnreachable = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ConfirmationLifetime = TimeSpan.FromSeconds(2);
 
     // A minority without the database is most likely cut off from everything, and its tasks already run elsewhere.
     private static readonly TimeSpan MinorityTimeout = TimeSpan.FromSeconds(30);
@@ -27,6 +28,7 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
     private readonly ILogger<NodeRemover> _logger;
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly Stopwatch _undecided = new();
+    private readonly Dictionary<string, TimeSpan> _confirmedAt = [];
 
     /// <param name="margin">How long the removed nodes have to end, before their agents and singletons start on the others.</param>
     public NodeRemover(
@@ -34,6 +36,7 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
     {
         (_cluster, _settings, _margin, _unreachable, _nodes, _logger) = (cluster, settings, margin, unreachable, nodes, logger);
         Receive<ClusterEvent.UnreachableMember>(_ => Timers.StartSingleTimer("check", new Check(), TimeSpan.Zero));
+        Receive<string>(confirmed => _confirmedAt[confirmed] = _clock.Elapsed);
         ReceiveAsync<Check>(async _ =>
         {
             await CheckAsync();
@@ -46,6 +49,7 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Context.ActorOf(DependencyResolver.For(Context.System).Props<CrashWatcher>(), "crashes");
+        Context.ActorOf(Props.Create<GossipWitness>(_cluster), GossipWitness.Name);
         Context.System.EventStream.Subscribe(Self, typeof(ClusterEvent.UnreachableMember));
         StartTimer();
     }
@@ -56,8 +60,11 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
 
     private async Task CheckAsync()
     {
-        // Members with another status are leaving the cluster already.
         var state = _cluster.State;
+        if (state.Unreachable.IsEmpty) _confirmedAt.Clear();
+        else if (Equals(state.Leader, _cluster.SelfAddress)) AskWitness(state);
+
+        // Members with another status are leaving the cluster already.
         var members = state.Members.Where(member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting)).ToList();
         var ids = _unreachable.FindLost(state.Unreachable.IsEmpty ? [] : [.. members.Order(OldestFirst).Select(member => See(member, state))], _clock.Elapsed);
         var lost = members.FindAll(member => ids.Contains(IdOf(member)));
@@ -70,11 +77,20 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
         {
             _undecided.Reset();
         }
-        else if (Equals(state.Leader, _cluster.SelfAddress) && !lost.Contains(_cluster.SelfMember))
+        else if (Equals(state.Leader, _cluster.SelfAddress))
         {
             _undecided.Start();
             await RemoveAsync(members, lost);
         }
+    }
+
+    private void AskWitness(ClusterEvent.CurrentClusterState state)
+    {
+        var others = state.Members.Except(state.Unreachable).Remove(_cluster.SelfMember);
+        if (others.IsEmpty) return;
+
+        var witness = Context.ActorSelection((Self.Path / GossipWitness.Name).ToStringWithAddress(others[Random.Shared.Next(others.Count)].Address));
+        foreach (var member in state.Unreachable.Where(member => !state.SeenBy.Contains(member.Address))) witness.Tell(IdOf(member));
     }
 
     private async Task RemoveAsync(List<Member> members, List<Member> lost)
@@ -120,10 +136,13 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
     {
         // The state never lists this node as unreachable.
         var isReachable = member.Equals(_cluster.SelfMember)
-            ? state.Unreachable.All(other => !state.SeenBy.Contains(other.Address) || _cluster.FailureDetector.IsAvailable(other.Address))
+            ? state.Unreachable.All(other => !HasGossip(other, state) || _cluster.FailureDetector.IsAvailable(other.Address))
             : !state.Unreachable.Contains(member);
-        return new SeenNode(IdOf(member), isReachable, state.SeenBy.Contains(member.Address));
+        return new SeenNode(IdOf(member), isReachable, HasGossip(member, state));
     }
+
+    private bool HasGossip(Member member, ClusterEvent.CurrentClusterState state) =>
+        state.SeenBy.Contains(member.Address) || (_confirmedAt.TryGetValue(IdOf(member), out var at) && _clock.Elapsed - at < ConfirmationLifetime);
 
     private static string IdOf(Member member) => NodeId.Of(member.UniqueAddress);
 

@@ -5,6 +5,9 @@ namespace AgentNet.Joining;
 /// <param name="headStart">How much longer the smaller side of a partition waits, so that the larger one usually continues.</param>
 internal sealed class UnreachableNodes(TimeSpan stableAfter, TimeSpan headStart)
 {
+    // A node with gossip is alive. Often its accuser is only overloaded, for example just after its start.
+    private static readonly TimeSpan PatienceWithLiving = TimeSpan.FromSeconds(12);
+
     private HashSet<SeenNode> _unreachable = [];
     private TimeSpan _changedAt;
     private TimeSpan _unstableSince;
@@ -31,6 +34,7 @@ internal sealed class UnreachableNodes(TimeSpan stableAfter, TimeSpan headStart)
         if (now - _changedAt < stableAfter + (isSmallerSide ? headStart : TimeSpan.Zero)) return [];
 
         _unstableSince = _changedAt;
-        return silent.Count > 0 ? silent.ConvertAll(node => node.Id) : [unreachable[^1].Id];
+        if (silent.Count > 0) return silent.ConvertAll(node => node.Id);
+        return now - _changedAt < stableAfter + PatienceWithLiving ? [] : [unreachable[^1].Id];
     }
 }

@@ -54,7 +54,15 @@ public sealed class UnreachableNodesTests
     public void Of_two_living_nodes_that_cannot_reach_each_other_the_younger_one_is_lost()
     {
         FindLost(0, Alive("a"), Separated("b"), Separated("c"));
-        FindLost(5, Alive("a"), Separated("b"), Separated("c")).ShouldBe(["c"]);
+        FindLost(17, Alive("a"), Separated("b"), Separated("c")).ShouldBe(["c"]);
+    }
+
+    [Fact]
+    public void A_living_node_that_an_overloaded_one_cannot_reach_has_more_time_than_a_silent_one()
+    {
+        FindLost(0, Separated("a"), Alive("b"), Alive("c"));
+        FindLost(16, Separated("a"), Alive("b"), Alive("c")).ShouldBeEmpty();
+        FindLost(17, Separated("a"), Alive("b"), Alive("c")).ShouldBe(["a"]);
     }
 
     [Fact]
@@ -63,7 +71,7 @@ public sealed class UnreachableNodesTests
         FindLost(0, Separated("a"), Separated("b"), Silent("c"), Alive("d"));
         FindLost(5, Separated("a"), Separated("b"), Silent("c"), Alive("d")).ShouldBe(["c"]);
         FindLost(6, Separated("a"), Separated("b"), Alive("d")).ShouldBeEmpty();
-        FindLost(11, Separated("a"), Separated("b"), Alive("d")).ShouldBe(["b"]);
+        FindLost(23, Separated("a"), Separated("b"), Alive("d")).ShouldBe(["b"]);
     }
 
     [Fact]
@@ -72,7 +80,7 @@ public sealed class UnreachableNodesTests
         for (var second = 0; second <= 12; second += 4) FindLost(second, Alive("a"), Alive("b"), second % 8 == 0 ? Silent("c") : Separated("c"));
         _nodes.UnstableFor.ShouldBe(TimeSpan.FromSeconds(12));
 
-        FindLost(17, Alive("a"), Alive("b"), Separated("c")).ShouldBe(["c"]);
+        FindLost(17, Alive("a"), Alive("b"), Separated("c"));
         _nodes.UnstableFor.ShouldBe(TimeSpan.Zero);
     }
 

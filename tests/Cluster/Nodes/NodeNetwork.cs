@@ -16,6 +16,7 @@ internal sealed class NodeNetwork : IDisposable
 
     private readonly List<TcpListener> _listeners = [];
     private volatile string[] _cutOff = [];
+    private volatile string[] _separated = [];
     private volatile string? _refused;
     private volatile SlowLink? _slow;
 
@@ -37,6 +38,9 @@ internal sealed class NodeNetwork : IDisposable
     /// <summary>Stops all traffic of some nodes. Connections stay open, as when a cable is pulled.</summary>
     public void CutOff(params string[] hosts) => _cutOff = hosts;
 
+    /// <summary>Stops the traffic between two nodes. Both still reach the others.</summary>
+    public void Separate(string one, string other) => _separated = [one, other];
+
     /// <summary>Closes all connections to a node, as a firewall or a proxy that restarts does.</summary>
     public void Refuse(string host) => _refused = host;
 
@@ -46,6 +50,7 @@ internal sealed class NodeNetwork : IDisposable
     public void Heal()
     {
         _cutOff = [];
+        _separated = [];
         _refused = null;
         _slow = null;
     }
@@ -111,9 +116,12 @@ internal sealed class NodeNetwork : IDisposable
 
     private async Task PassAsync(string caller, string called)
     {
-        while (_cutOff is var cutOff && (cutOff.Contains(caller) || cutOff.Contains(called))) await Task.Delay(LookAgainAfter);
+        while (IsStopped(caller, called)) await Task.Delay(LookAgainAfter);
         if (called == _refused) throw new IOException("Refused.");
     }
+
+    private bool IsStopped(string caller, string called) =>
+        _cutOff.Contains(caller) || _cutOff.Contains(called) || (caller != called && _separated.Contains(caller) && _separated.Contains(called));
 
     private sealed class SlowLink(string host, int bytesPerSecond)
     {

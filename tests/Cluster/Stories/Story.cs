@@ -45,6 +45,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         new("blocked-threads", BlockedThreadsStory.RunAsync),
         new("partition", PartitionStory.RunAsync),
         new("silence", SilenceStory.RunAsync, IsLong: true),
+        new("broken-link", BrokenLinkStory.RunAsync, IsLong: true),
         new("survivor", SurvivorStory.RunAsync, IsLong: true),
         new("state", StateStory.RunAsync),
         new("freeze", FreezeStory.RunAsync),
