@@ -15,24 +15,30 @@ internal static class KillCommand
 
     public static CliCommand Create()
     {
-        var name = new Argument<string>("NODE") { Description = "Its name, as `agentnet cluster` shows it" };
+        var name = new Argument<string>("NODE") { Description = "The name of a node on the data folder. If the others have other folders, name one of those with --url" };
         var hard = new Option<bool>("--hard") { Description = "Required: the process ends at once, without telling the other nodes", Required = true };
         var command = new CliCommand("kill", "Kills a node, and prints how long the others take to replace it", "agentnet kill n1 --hard") { name, hard };
         command.SetAction(context => KillAsync(context, context.Get(name)));
         return command;
     }
 
+    /// <summary>Whether a task no longer waits for the killed node. It may run elsewhere for only a moment, and then sleep or wait for a retry.</summary>
+    internal static bool HasLeft(TaskResource task, string victim) =>
+        task.FinishedAt is not null || task.AsleepSince is not null || (task.Node != victim && task.State != TaskState.Assigned);
+
     private static async Task KillAsync(CommandContext context, string name)
     {
         var running = NodeFile.FindRunning(context.Options.DataFolder);
         var file = running.FirstOrDefault(node => node.Name == name)
-            ?? throw new AgentNetException("unknown-member", $"No node '{name}' runs on {context.Options.DataFolder}. See `agentnet cluster`.");
-        if (running.Count == 1)
-            throw new AgentNetException("no-node", $"'{name}' is the only node, so no other one could take over. Start several nodes with: agentnet dev --nodes 3");
+            ?? throw new AgentNetException("unknown-member", $"No node '{name}' runs on {context.Options.DataFolder}. Run this on the machine of that node, and name its folder with --data.");
+        if (running.Count == 1 && !context.IsNodeNamed) throw NoOtherNode(name, context);
 
         using var others = context.Connect(except: name);
-        var victim = await FindAsync(others, member => member.Name == name, context)
+        var cluster = await GetAsync<ClusterResource>(others, "/v1/cluster", context);
+        var victim = cluster.Members.FirstOrDefault(member => member.Name == name)
             ?? throw new AgentNetException("unknown-member", $"'{name}' is not in the cluster of the other nodes. See `agentnet cluster`.");
+        if (running.Count == 1 && cluster.Self == victim.Node) throw NoOtherNode(name, context);
+
         var tasks = (await GetAsync<TaskPageResource>(others, "/v1/tasks?state=assigned,in-progress&pageSize=1000", context))
             .Tasks.Where(task => task.Node == victim.Node).Select(task => task.Id).ToList();
         var count = tasks.Count;
@@ -64,6 +70,9 @@ internal static class KillCommand
         }
     }
 
+    private static AgentNetException NoOtherNode(string name, CommandContext context) => new("no-node",
+        $"'{name}' is the only node on {context.Options.DataFolder}, and another one must take over. Name that one with --url, or start several with: agentnet dev --nodes 3");
+
     private static async Task<MemberResource?> FindAsync(AgentNetHttpClient node, Func<MemberResource, bool> isWanted, CommandContext context) =>
         (await GetAsync<ClusterResource>(node, "/v1/cluster", context)).Members.FirstOrDefault(isWanted);
 
@@ -75,7 +84,7 @@ internal static class KillCommand
         while (tasks.Count > 0)
         {
             var task = await GetAsync<TaskResource>(node, $"/v1/tasks/{tasks[^1]}", context);
-            if (task.FinishedAt is null && (task.State != TaskState.InProgress || task.Node == victim)) return false;
+            if (!HasLeft(task, victim)) return false;
             tasks.RemoveAt(tasks.Count - 1);
         }
 

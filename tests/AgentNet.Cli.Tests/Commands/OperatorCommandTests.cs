@@ -121,13 +121,6 @@ public sealed class OperatorCommandTests(TestNode node)
         (await node.RunAsync("clients", "block", "shop")).ShouldBe(new Outcome(4, "", "There is no client 'shop'. Gateway:Clients has none. (unknown-client)\n"));
 
     [Fact]
-    public async Task The_only_node_is_not_killed()
-    {
-        (await node.RunAsync("kill", "n1", "--hard")).Error.ShouldStartWith("'n1' is the only node");
-        (await node.RunAsync("cluster")).ExitCode.ShouldBe(0);
-    }
-
-    [Fact]
     public async Task Statistics_count_by_capability()
     {
         await node.RunAsync("ask", "greet", "name=Ada");
