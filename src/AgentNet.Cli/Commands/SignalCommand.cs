@@ -30,7 +30,7 @@ internal static class SignalCommand
                 ["keepFor"] = context.Get(keep),
             });
             var sent = await context.PostAsync<SentSignal>(path, content);
-            context.Print(sent, $"{(sent.Existing ? "Sent before. " : "")}{Explain(sent)}");
+            context.Print(sent, sent.Existing ? "Sent before. It is not sent again." : Explain(sent));
         });
         return command;
     }

@@ -5,4 +5,4 @@ using AgentNet;
 [assembly: ErrorCode("unknown-signal", 404, "No signal with this id is kept",
     "List them with `agentnet signals`. A task may have taken it, or it has expired.")]
 [assembly: ErrorCode("signal-mismatch", 200, "The content of a signal does not fit the type that the agent expects",
-    "Correct the program that sends the signal: the message says what does not fit. Then submit the task again under another id.")]
+    "The message says what does not fit. Send a correct signal, and continue the task with `agentnet retry ID --from NAME/KEY`. Without --from, it gets the wrong signal again.")]

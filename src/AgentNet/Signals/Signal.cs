@@ -21,5 +21,5 @@ public sealed record Signal(string Id, string Topic, DateTimeOffset SentAt, Json
         }
     }
 
-    private PermanentTaskException Mismatch<T>(string problem) => new("signal-mismatch", $"The task waits for a {typeof(T).Name}, and the signal '{Topic}' with the id '{Id}' is none: {problem}");
+    private PermanentTaskException Mismatch<T>(string problem) => new("signal-mismatch", $"The signal '{Topic}' with the id '{Id}' does not fit the type {typeof(T).Name}: {problem}");
 }

@@ -100,6 +100,18 @@ public sealed class SignalTests(GatewayNode node)
         problem["message"]!.ToString().ShouldContain("/amount");
     }
 
+    [Fact]
+    public async Task A_retry_from_the_wait_takes_the_corrected_signal()
+    {
+        await SendAsync("/v1/signals/payment/corrected", new { amount = "a lot" });
+        var failed = await ShipAsync(new { id = "corrected" });
+        await SendAsync("/v1/signals/payment/corrected", new { amount = 80 });
+
+        var retry = await node.PostAsync($"/v1/tasks/{failed["id"]}/retry", new { from = "payment/corrected", confirm = true });
+
+        (await node.GetAsync($"/v1/tasks/{retry["retryId"]}?wait=20"))["result"]!.ToString().ShouldBe("80");
+    }
+
     private async Task SleepAsync(string taskId, string order, int payments = 1)
     {
         await node.PostAsync("/v1/tasks", new { id = taskId, capability = "ship", input = new { id = order, payments } });
