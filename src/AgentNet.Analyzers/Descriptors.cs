@@ -1,6 +1,6 @@
 namespace AgentNet.Analyzers;
 
-/// <summary>The rules of docs/analyzer.md. Users write their ids into their code, so an id never changes its meaning.</summary>
+/// <summary>The rules of docs/durable/analyzer.md. Users write their ids into their code, so an id never changes its meaning.</summary>
 internal static class Descriptors
 {
     /// <summary>The property of a finding that has the member of TaskContext which replaces the reported code, such as "NewGuid()".</summary>

@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace AgentNet.Analyzers;
 
-/// <summary>Finds code that goes wrong when the method of a task runs again. See docs/analyzer.md.</summary>
+/// <summary>Finds code that goes wrong when the method of a task runs again. See docs/durable/analyzer.md.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DurableCodeAnalyzer : DiagnosticAnalyzer
 {

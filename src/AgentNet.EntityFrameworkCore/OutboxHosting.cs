@@ -2,7 +2,7 @@ using AgentNet.EntityFrameworkCore;
 
 namespace AgentNet;
 
-/// <summary>Adds an outbox to a model of Entity Framework Core, and its relay to a node. See docs/outbox.md.</summary>
+/// <summary>Adds an outbox to a model of Entity Framework Core, and its relay to a node. See docs/durable/outbox.md.</summary>
 public static class OutboxHosting
 {
     /// <summary>Adds the table of the outbox to the model. Call it in OnModelCreating, and add a migration.</summary>

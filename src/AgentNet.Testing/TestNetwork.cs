@@ -8,7 +8,7 @@ namespace AgentNet.Testing;
 
 /// <summary>
 /// A network in the process of a test, with no ports and no files. Each of its methods returns when all tasks have ended or wait. Its clock stands still
-/// until the test waits for a result or a question, or calls <see cref="AdvanceAsync"/>. See docs/testing.md.
+/// until the test waits for a result or a question, or calls <see cref="AdvanceAsync"/>. See docs/durable/testing.md.
 /// </summary>
 public sealed partial class TestNetwork : IAsyncDisposable
 {

@@ -25,7 +25,7 @@ public sealed partial class RepositoryTests
     [Fact]
     public async Task Each_rule_has_a_section_whose_example_it_reports()
     {
-        var sections = Section().Matches(await File.ReadAllTextAsync(RepositoryRoot.Find("docs/analyzer.md")));
+        var sections = Section().Matches(await File.ReadAllTextAsync(RepositoryRoot.Find("docs/durable/analyzer.md")));
 
         sections.Select(section => section.Groups["id"].Value).ShouldBe(new DurableCodeAnalyzer().SupportedDiagnostics.Select(rule => rule.Id));
         foreach (Match section in sections)

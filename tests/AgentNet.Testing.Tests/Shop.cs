@@ -1,6 +1,6 @@
 namespace AgentNet.Testing.Tests;
 
-/// <summary>The order process of docs/testing.md.</summary>
+/// <summary>The order process of docs/durable/testing.md.</summary>
 [Agent("shop")]
 public sealed class Shop
 {

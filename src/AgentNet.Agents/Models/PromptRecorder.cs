@@ -11,7 +11,7 @@ using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models;
 
-/// <summary>Adds each request to the history of the task as the agent's own client gets it, and its failure. See docs/steps.md.</summary>
+/// <summary>Adds each request to the history of the task as the agent's own client gets it, and its failure. See docs/ai/steps.md.</summary>
 internal sealed class PromptRecorder(IChatClient model, TaskContext context, ModelFiles files, PromptStore store) : DelegatingChatClient(model)
 {
     private const int HashBytes = 4;

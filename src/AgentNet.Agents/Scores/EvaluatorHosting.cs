@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet;
 
-/// <summary>Adds evaluators of Microsoft.Extensions.AI.Evaluation, which score answers with a model. See docs/replay.md.</summary>
+/// <summary>Adds evaluators of Microsoft.Extensions.AI.Evaluation, which score answers with a model. See docs/ai/replay.md.</summary>
 public static class EvaluatorHosting
 {
     /// <summary>Adds an evaluator for the answers of a capability. Each of its metrics that has a number or a boolean becomes a score.</summary>

@@ -4,7 +4,7 @@ namespace AgentNet.Balancing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BalancingOptions
 {
-    /// <summary>The strategy of all capabilities that have none of their own. See docs/balancing.md.</summary>
+    /// <summary>The strategy of all capabilities that have none of their own. See docs/deploy/balancing.md.</summary>
     public string Default { get; set; } = LeastLoaded.StrategyName;
 
     /// <summary>Strategies for single capabilities, such as AgentNet:Balancing:Capabilities:translate=round-robin.</summary>

@@ -3,7 +3,7 @@ using AgentNet.Sealing;
 
 namespace AgentNet;
 
-/// <summary>A value that only one service can read. In JSON it is a text, which all other services pass on unchanged. See docs/sealed-values.md.</summary>
+/// <summary>A value that only one service can read. In JSON it is a text, which all other services pass on unchanged. See docs/secure/sealed-values.md.</summary>
 /// <typeparam name="T">The type of the value inside.</typeparam>
 [JsonConverter(typeof(SealedConverter))]
 public sealed record Sealed<T>

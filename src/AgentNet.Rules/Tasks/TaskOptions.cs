@@ -51,16 +51,16 @@ public sealed class TaskOptions
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan WorkerLease { get; set; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>What happens when the code of a task would repeat finished work or lose a result. See docs/durable-code.md.</summary>
+    /// <summary>What happens when the code of a task would repeat finished work or lose a result. See docs/durable/durable-code.md.</summary>
     public ChangedCalls ChangedCalls { get; set; }
 
-    /// <summary>The capabilities whose tasks stay on the version of the program that began them. See docs/versions.md.</summary>
+    /// <summary>The capabilities whose tasks stay on the version of the program that began them. See docs/deploy/versions.md.</summary>
     public string[] KeepVersion { get; set; } = [];
 
     /// <summary>Whether a task sleeps while it waits for the answer of a person. Its method then runs again after the answer.</summary>
     public bool SleepOnQuestions { get; set; }
 
-    /// <summary>Whether the prompts of models and the stack traces of failures are stored, for `agentnet task ID --steps`. See docs/steps.md.</summary>
+    /// <summary>Whether the prompts of models and the stack traces of failures are stored, for `agentnet task ID --steps`. See docs/ai/steps.md.</summary>
     public bool RecordSteps { get; set; } = true;
 
     /// <summary>How long ended tasks are stored.</summary>
@@ -70,7 +70,7 @@ public sealed class TaskOptions
     [Range(1, int.MaxValue)]
     public int EventsPerSnapshot { get; set; } = 500_000;
 
-    /// <summary>The number of nodes that receive the events of all tasks. The others ask one of them for what they need. See docs/scale.md.</summary>
+    /// <summary>The number of nodes that receive the events of all tasks. The others ask one of them for what they need. See docs/deploy/scale.md.</summary>
     [Range(1, int.MaxValue)]
     public int Relays { get; set; } = 5;
 }

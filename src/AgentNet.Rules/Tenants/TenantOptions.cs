@@ -18,6 +18,6 @@ public sealed class TenantOptions
     [Range(1, int.MaxValue)]
     public int? MaxOpen { get; set; }
 
-    /// <summary>The only region in which new tasks of the tenant may run. See docs/regions.md.</summary>
+    /// <summary>The only region in which new tasks of the tenant may run. See docs/deploy/regions.md.</summary>
     public string? Region { get; set; }
 }

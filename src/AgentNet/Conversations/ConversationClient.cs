@@ -38,7 +38,7 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
     public async Task<int> ForgetAsync(string conversation, CancellationToken cancellationToken = default) =>
         (await ForgetAndReportAsync(conversation, cancellationToken)).Turns;
 
-    /// <summary>Deletes a conversation such as "writer@alice" with its tasks, and returns what remains of it. See docs/forgetting.md.</summary>
+    /// <summary>Deletes a conversation such as "writer@alice" with its tasks, and returns what remains of it. See docs/secure/forgetting.md.</summary>
     public async Task<ForgetResult> ForgetAndReportAsync(string conversation, CancellationToken cancellationToken = default)
     {
         if (!AgentId.IsConversation(conversation) || conversation.StartsWith('@'))

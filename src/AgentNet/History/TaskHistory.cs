@@ -6,7 +6,7 @@ namespace AgentNet.History;
 
 /// <summary>
 /// The history of a task during one attempt. It recognizes the operations that the code begins, runs those that are new, and records them, so that
-/// the next attempt gets the same outcomes in the same order. See docs/durable-code.md.
+/// the next attempt gets the same outcomes in the same order. See docs/durable/durable-code.md.
 /// </summary>
 internal sealed partial class TaskHistory
 {

@@ -3,7 +3,7 @@ using AgentNet.Tenants;
 
 namespace AgentNet.Messaging;
 
-/// <summary>Messages that are not lost. See docs/messages.md.</summary>
+/// <summary>Messages that are not lost. See docs/agents/messages.md.</summary>
 public sealed partial class MessageClient
 {
     // The constructors are public, and cannot take this service.

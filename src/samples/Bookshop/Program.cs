@@ -1,4 +1,4 @@
-// The agents of docs/agents.md. A test compares the code on that page with these files.
+// The agents of docs/agents/agents.md. A test compares the code on that page with these files.
 using AgentNet;
 using Bookshop;
 

@@ -1,4 +1,4 @@
-// Agents in JavaScript for AkkaAgentNet. Copy this file beside your own: it needs only Node.js 20. See docs/workers.md.
+// Agents in JavaScript for AkkaAgentNet. Copy this file beside your own: it needs only Node.js 20. See docs/agents/workers.md.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setTimeout as pause } from "node:timers/promises";
 

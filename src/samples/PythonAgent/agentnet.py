@@ -1,4 +1,4 @@
-"""Agents in Python for AkkaAgentNet. Copy this file beside your own: it needs only Python 3.10. See docs/workers.md."""
+"""Agents in Python for AkkaAgentNet. Copy this file beside your own: it needs only Python 3.10. See docs/agents/workers.md."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-// A shop whose customers chat with an agent. docs/support-desk.md builds it step by step.
+// A shop whose customers chat with an agent. docs/start/support-desk.md builds it step by step.
 global using AgentNet;
 global using AgentNet.People;
 global using Microsoft.EntityFrameworkCore;

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace ClusterTests.Nodes;
 
-/// <summary>A PostgreSQL server and two nodes that know only each other. Their user has only the rights that docs/standby.md names.</summary>
+/// <summary>A PostgreSQL server and two nodes that know only each other. Their user has only the rights that docs/deploy/standby.md names.</summary>
 internal sealed class TestRegion : IDisposable
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(90);

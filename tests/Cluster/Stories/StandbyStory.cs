@@ -6,7 +6,7 @@ using ClusterTests.Nodes;
 namespace ClusterTests.Stories;
 
 /// <summary>
-/// Two regions take over from each other by the steps of docs/standby.md: after one is killed, as planned, and while one is cut off or frozen. Clients
+/// Two regions take over from each other by the steps of docs/deploy/standby.md: after one is killed, as planned, and while one is cut off or frozen. Clients
 /// submit tasks to both regions throughout each take-over.
 /// </summary>
 internal static class StandbyStory

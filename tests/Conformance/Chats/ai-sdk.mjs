@@ -15,7 +15,7 @@ const libraryOf = version => version === 7 ? version7 : version6;
  * Creates the class behind useChat, with its state in a plain object instead of React.
  * @param {number} version
  * @param {any[]} messages
- * @param {boolean} isDocumented Whether it has the setup of docs/chat.md. Otherwise it has that of the SDK's own guide.
+ * @param {boolean} isDocumented Whether it has the setup of docs/ai/chat.md. Otherwise it has that of the SDK's own guide.
  * @returns {Chat}
  */
 function connect(version, id = newId(), messages = [], isDocumented = false) {
@@ -43,7 +43,7 @@ function connect(version, id = newId(), messages = [], isDocumented = false) {
 }
 
 /**
- * Answers the first open approval in the way of docs/chat.md.
+ * Answers the first open approval in the way of docs/ai/chat.md.
  * @param {Chat} chat
  * @param {boolean} approved
  */

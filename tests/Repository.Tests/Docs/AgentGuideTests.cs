@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace AgentNet.Repository.Tests.Docs;
 
-/// <summary>Tests docs/agents.md against the sample whose code it shows.</summary>
+/// <summary>Tests docs/agents/agents.md against the sample whose code it shows.</summary>
 public sealed partial class AgentGuideTests
 {
-    private readonly Page _guide = new("docs/agents.md");
+    private readonly Page _guide = new("docs/agents/agents.md");
 
     [Fact]
     public void The_code_is_that_of_the_sample()

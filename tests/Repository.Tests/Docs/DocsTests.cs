@@ -10,10 +10,10 @@ public sealed partial class DocsTests
 {
     private static readonly string[] Pages =
     [
-        "docs/tutorial.md", "docs/connect.md", "docs/workers.md", "docs/uplink.md", "docs/waiting.md", "docs/pbm.md", "docs/architecture.md",
-        "docs/balancing.md", "docs/dependencies.md", "docs/messages.md", "docs/compare.md", "docs/operations.md", "docs/security.md", "docs/audit.md",
-        "docs/durable-code.md", "docs/retrying.md", "docs/threats.md", "docs/upgrading.md", "docs/observability/README.md", "k8s/README.md", "src/AgentNet.Agents/README.md",
-        "docs/model-agents.md", "docs/workflows.md", "docs/resources.md", "README.md",
+        "docs/start/tutorial.md", "docs/agents/connect.md", "docs/agents/workers.md", "docs/deploy/uplink.md", "docs/durable/waiting.md", "docs/reference/pbm.md", "docs/internals/architecture.md",
+        "docs/deploy/balancing.md", "docs/agents/dependencies.md", "docs/agents/messages.md", "docs/start/compare.md", "docs/operations.md", "docs/security.md", "docs/secure/audit.md",
+        "docs/durable/durable-code.md", "docs/durable/retrying.md", "docs/secure/threats.md", "docs/upgrading.md", "docs/deploy/observability/README.md", "k8s/README.md", "src/AgentNet.Agents/README.md",
+        "docs/ai/model-agents.md", "docs/durable/workflows.md", "docs/deploy/resources.md", "README.md",
     ];
 
     // These commands run until they are stopped, break what the others need, or need a failed task or a standby. Each has its own tests.
@@ -37,7 +37,7 @@ public sealed partial class DocsTests
             ModelServer.Say("Come to our street party on Sunday!"),
             ModelServer.Call("ask-person", new { text = "When is it?" }),
             ModelServer.Say("Come on the 3rd of May!"));
-        var pages = Pages.Append("docs/getting-started.md").Select(path => new Page(path)).ToList();
+        var pages = Pages.Append("docs/start/getting-started.md").Select(path => new Page(path)).ToList();
         var typed = pages.SelectMany(page => page.Commands).Select(shown => shown.Command).ToHashSet();
         var named = pages.SelectMany(page => page.NamedCommands).Distinct().Except(typed).Where(command => !Apart.Any(command.StartsWith)).ToList();
 

@@ -18,13 +18,13 @@ public sealed partial class LinkTests
         where !Exists(PathOf(named.Groups["file"].Value), named.Groups["anchor"].Value)
         select $"{NameOf(file)}: {named.Value}").ShouldBeEmpty();
 
-    /// <summary>The decisions are listed by docs/repository.md.</summary>
+    /// <summary>The decisions are listed by docs/internals/repository.md.</summary>
     [Theory]
     [InlineData("README.md")]
     [InlineData("docs/README.zh-CN.md")]
     public void The_table_of_contents_has_every_page(string readme)
     {
-        var listed = LinksOf(PathOf(readme)).Concat(LinksOf(PathOf("docs/repository.md")).Where(link => link.File.Contains("decisions")));
+        var listed = LinksOf(PathOf(readme)).Concat(LinksOf(PathOf("docs/internals/repository.md")).Where(link => link.File.Contains("decisions")));
 
         FindFiles("*.md", "docs").Except(listed.Select(link => link.File)).Select(NameOf).Except([readme]).ShouldBeEmpty();
     }

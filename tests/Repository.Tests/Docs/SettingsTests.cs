@@ -7,7 +7,7 @@ namespace AgentNet.Repository.Tests.Docs;
 public sealed partial class SettingsTests
 {
     [Theory]
-    [InlineData("docs/production.md")]
+    [InlineData("docs/deploy/production.md")]
     [InlineData("docs/security.md")]
     [InlineData("src/AgentNet.Templates/templates/agentnet/README.md")]
     public void A_node_accepts_the_variables_that_a_page_sets(string page)

@@ -1,6 +1,6 @@
 namespace AgentNet.Repository.Tests.Docs;
 
-/// <summary>Tests docs/support-desk.md against the sample whose code it shows.</summary>
+/// <summary>Tests docs/start/support-desk.md against the sample whose code it shows.</summary>
 public sealed class SupportDeskGuideTests
 {
     private const string Sample = "src/samples/SupportDesk";
@@ -11,7 +11,7 @@ public sealed class SupportDeskGuideTests
     public void The_code_is_that_of_the_sample_and_its_tests(string language)
     {
         var files = CodeIn(Sample).Concat(CodeIn("tests/SupportDesk.Tests")).Select(File.ReadAllText).Select(Unindent).ToList();
-        var blocks = new Page("docs/support-desk.md").Blocks(language).Select(Unindent).ToList();
+        var blocks = new Page("docs/start/support-desk.md").Blocks(language).Select(Unindent).ToList();
 
         blocks.ShouldNotBeEmpty();
         blocks.Where(block => !files.Exists(file => file.Contains(block, StringComparison.Ordinal))).ShouldBeEmpty();

@@ -22,7 +22,7 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
     private string _id = "";
     private string _token = "";
 
-    /// <summary>Starts a network with all options that `agentnet dev` has in these commands, and the service that docs/workers.md makes an agent.</summary>
+    /// <summary>Starts a network with all options that `agentnet dev` has in these commands, and the service that docs/agents/workers.md makes an agent.</summary>
     public async Task StartAsync(IEnumerable<string> commands)
     {
         _service.MapGet("/health", () => "");
@@ -165,7 +165,7 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
 
     private string SaveWorkflow(string name)
     {
-        File.WriteAllText(_documents[name], new Page("docs/workflows.md").Blocks("yaml").First());
+        File.WriteAllText(_documents[name], new Page("docs/durable/workflows.md").Blocks("yaml").First());
         return _documents[name];
     }
 

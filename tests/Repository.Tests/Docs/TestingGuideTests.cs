@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace AgentNet.Repository.Tests.Docs;
 
-/// <summary>Compiles the tests in docs/testing.md with the agents of the template, which that page is about.</summary>
+/// <summary>Compiles the tests in docs/durable/testing.md with the agents of the template, which that page is about.</summary>
 public sealed class TestingGuideTests
 {
     private const string Common = """
@@ -19,7 +19,7 @@ public sealed class TestingGuideTests
         string[] agents = [File.ReadAllText(Path.Combine(template, "Shop.cs")), File.ReadAllText(Path.Combine(template, "Mailer.cs"))];
 
         // WebApplicationTests runs the test of a whole application, which needs another package.
-        var tests = new Page("docs/testing.md").Blocks("csharp").Where(code => !code.StartsWith('[') && !code.Contains("WebApplicationFactory")).ToList();
+        var tests = new Page("docs/durable/testing.md").Blocks("csharp").Where(code => !code.StartsWith('[') && !code.Contains("WebApplicationFactory")).ToList();
         var classes = tests.Select((code, index) => $"class Test{index} {{ TestNetwork network = null!; async Task RunAsync() {{ {code} }} }}");
         var files = agents.Append(Common).Concat(classes).Select(text => CSharpSyntaxTree.ParseText(text));
         var compilation = CSharpCompilation.Create("page", files, CodeTests.References, new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));

@@ -3,7 +3,7 @@ using AgentNet.Tasks;
 
 namespace AgentNet.Repository.Tests.Source;
 
-/// <summary>A folder of src/AgentNet uses only the folders below it. The table in docs/architecture.md is their order.</summary>
+/// <summary>A folder of src/AgentNet uses only the folders below it. The table in docs/internals/architecture.md is their order.</summary>
 public sealed partial class LayerTests
 {
     /// <summary>Released types whose public members name types above them. This list may only shrink.</summary>
@@ -29,7 +29,7 @@ public sealed partial class LayerTests
     public void The_map_has_every_folder() =>
         Directory.GetDirectories(RepositoryRoot.Find("src/AgentNet"))
             .Where(folder => Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories).Any())
-            .Select(Path.GetFileName).Append("").ShouldBe(Heights.Keys, ignoreOrder: true, "Give each folder a row in docs/architecture.md.");
+            .Select(Path.GetFileName).Append("").ShouldBe(Heights.Keys, ignoreOrder: true, "Give each folder a row in docs/internals/architecture.md.");
 
     [Fact]
     public void A_folder_uses_only_those_below_it() =>
@@ -48,7 +48,7 @@ public sealed partial class LayerTests
     /// <summary>The first row is the lowest. The files beside the folders are above all of them.</summary>
     private static Dictionary<string, int> ReadHeights()
     {
-        var page = File.ReadAllText(RepositoryRoot.Find("docs/architecture.md"));
+        var page = File.ReadAllText(RepositoryRoot.Find("docs/internals/architecture.md"));
         var table = page[page.IndexOf("| `src/AgentNet/` |", StringComparison.Ordinal)..].Split("\n\n")[0];
         return FolderRow().Matches(table).Select(row => row.Groups[1].Value).Append("").Index().ToDictionary(row => row.Item, row => row.Index);
     }

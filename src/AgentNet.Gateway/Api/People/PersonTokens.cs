@@ -5,7 +5,7 @@ using Google.Protobuf;
 
 namespace AgentNet.People;
 
-/// <summary>Creates short tokens, with which the page of a person calls one agent on any node. See docs/people.md.</summary>
+/// <summary>Creates short tokens, with which the page of a person calls one agent on any node. See docs/secure/people.md.</summary>
 public sealed class PersonTokens
 {
     // A token must fit into a header. Proxies usually allow 8 KB.

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace AgentNet.Gateway.Workers;
 
-/// <summary>The protocol of workers, which run outside of the nodes and fetch their tasks by HTTP: see docs/workers.md.</summary>
+/// <summary>The protocol of workers, which run outside of the nodes and fetch their tasks by HTTP: see docs/agents/workers.md.</summary>
 internal static class WorkEndpoints
 {
     private static readonly TimeSpan TimeToAnswer = TimeSpan.FromMinutes(1);

@@ -12,7 +12,7 @@ using AgentNet.Workers;
 namespace AgentNet.Gateway.Uplink;
 
 /// <summary>
-/// Talks to the other network as any worker does: see docs/workers.md. A refused request throws an <see cref="AgentNetException"/>. If the same request may
+/// Talks to the other network as any worker does: see docs/agents/workers.md. A refused request throws an <see cref="AgentNetException"/>. If the same request may
 /// succeed later, it throws an <see cref="HttpRequestException"/>, whose message says what to do.
 /// </summary>
 internal sealed class UplinkClient : IDisposable

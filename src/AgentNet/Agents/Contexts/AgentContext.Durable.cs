@@ -3,7 +3,7 @@ using AgentNet.Tenants;
 
 namespace AgentNet;
 
-/// <summary>Messages that are not lost. See docs/messages.md.</summary>
+/// <summary>Messages that are not lost. See docs/agents/messages.md.</summary>
 public abstract partial class AgentContext
 {
     // Any agent of a pool may continue a task, and must keep the order of its messages.

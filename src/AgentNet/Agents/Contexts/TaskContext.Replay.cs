@@ -19,7 +19,7 @@ public sealed partial class TaskContext
 
     /// <summary>
     /// Waits for any time, also over restarts. For more than 10 s, the task sleeps: it needs no agent, and then this method runs again from its
-    /// beginning, where calls, steps and earlier delays return what they returned before. See docs/waiting.md.
+    /// beginning, where calls, steps and earlier delays return what they returned before. See docs/durable/waiting.md.
     /// </summary>
     /// <exception cref="TaskSleepsException">The task sleeps. Do not catch this exception, except to clean up.</exception>
     public Task DelayAsync(TimeSpan time) => DelayAsync(time, name: "");

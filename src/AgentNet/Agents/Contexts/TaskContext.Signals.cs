@@ -28,7 +28,7 @@ public sealed partial class TaskContext
 
     /// <summary>
     /// Waits for a signal, also for months and over restarts, and returns its content. The task sleeps meanwhile: it needs no agent, and its method runs
-    /// again from the beginning when the signal arrives. See docs/waiting.md.
+    /// again from the beginning when the signal arrives. See docs/durable/waiting.md.
     /// </summary>
     /// <param name="name">What is to happen, such as "payment".</param>
     /// <param name="key">What it concerns, such as the id of an order.</param>

@@ -6,7 +6,7 @@ using AgentNet.Storage;
 
 namespace AgentNet;
 
-/// <summary>What this attempt or an earlier one has done already, on whatever node. It is kept as long as the task. See docs/durable-code.md.</summary>
+/// <summary>What this attempt or an earlier one has done already, on whatever node. It is kept as long as the task. See docs/durable/durable-code.md.</summary>
 public sealed class TaskSteps(string taskId, PayloadStore payloads, CancellationToken cancellationToken)
 {
     private readonly ConcurrentDictionary<string, Task> _running = [];

@@ -7,14 +7,14 @@ using AgentNet.Registry;
 
 namespace AgentNet.Telemetry;
 
-/// <summary>The metrics of a node, see docs/observability. Only the coordinator's node reports those of the whole network, so that sums over all nodes are right.</summary>
+/// <summary>The metrics of a node, see docs/deploy/observability. Only the coordinator's node reports those of the whole network, so that sums over all nodes are right.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AgentNetMetrics
 {
     /// <summary>The name of the meter, and of the source of traces.</summary>
     public const string Name = "AgentNet";
 
-    /// <summary>The exported meters: AgentNet's own, and those of .NET that the dashboard in docs/observability shows.</summary>
+    /// <summary>The exported meters: AgentNet's own, and those of .NET that the dashboard in docs/deploy/observability shows.</summary>
     public static readonly string[] Meters = [Name, "Microsoft.AspNetCore.Hosting", "System.Runtime"];
 
     // In seconds: a task may take a millisecond or an hour.

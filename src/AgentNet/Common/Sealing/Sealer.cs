@@ -3,7 +3,7 @@ using AgentNet.Sealing;
 
 namespace AgentNet;
 
-/// <summary>Seals values for one service, and opens those that are sealed for this one. Get it from the services. See docs/sealed-values.md.</summary>
+/// <summary>Seals values for one service, and opens those that are sealed for this one. Get it from the services. See docs/secure/sealed-values.md.</summary>
 public sealed class Sealer
 {
     private readonly List<ServiceKey> _privateKeys;

@@ -40,7 +40,7 @@ public sealed class AgentNetOptions
     /// <summary>The name of this node.</summary>
     public string Name { get; set; } = "n1";
 
-    /// <summary>The region of this node, such as eu-west-1. Tasks and tenants can be bound to a region. See docs/regions.md.</summary>
+    /// <summary>The region of this node, such as eu-west-1. Tasks and tenants can be bound to a region. See docs/deploy/regions.md.</summary>
     public string? Region { get; set; }
 
     /// <summary>The zone of this node, such as eu-west-1a: nodes that may fail together. Pools spread over zones, and tasks prefer their own.</summary>

@@ -3,7 +3,7 @@ using AgentNet.People;
 
 namespace AgentNet.Tenants;
 
-/// <summary>The person for whom the current code works within its tenant. See docs/people.md.</summary>
+/// <summary>The person for whom the current code works within its tenant. See docs/secure/people.md.</summary>
 public sealed partial class Tenant
 {
     // Other messages may contain the text of an exception, or the name of a node.

@@ -4,7 +4,7 @@ using Microsoft.Extensions.AI;
 
 namespace AgentNet.Exchanges;
 
-/// <summary>Reads what was said in a conversation, on any node. See docs/conversations.md.</summary>
+/// <summary>Reads what was said in a conversation, on any node. See docs/ai/conversations.md.</summary>
 public sealed class TranscriptClient
 {
     internal const int MaxLimit = 100;

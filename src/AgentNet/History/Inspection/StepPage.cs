@@ -1,6 +1,6 @@
 namespace AgentNet.Steps;
 
-/// <summary>What a task has done, with its content. See docs/steps.md.</summary>
+/// <summary>What a task has done, with its content. See docs/ai/steps.md.</summary>
 /// <param name="IsRecording">The setting AgentNet:Tasks:RecordSteps of the node that answers.</param>
 /// <param name="NextPageToken">Null on the last page.</param>
 internal sealed record StepPage(string TaskId, bool IsRecording, IReadOnlyList<StepAttempt> Attempts, IReadOnlyList<StepDetails> Steps, string? NextPageToken);

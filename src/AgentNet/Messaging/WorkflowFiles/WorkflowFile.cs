@@ -5,7 +5,7 @@ using YamlDotNet.Core;
 namespace AgentNet.Workflows;
 
 /// <summary>
-/// A workflow in YAML or JSON. Each of its stages runs one task, or one for every item of a list; docs/workflows.md shows the format.
+/// A workflow in YAML or JSON. Each of its stages runs one task, or one for every item of a list; docs/durable/workflows.md shows the format.
 /// Errors in a file or its inputs throw an <see cref="AgentNetException"/> that names their position.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -9,7 +9,7 @@ namespace AgentNet.Retries;
 
 /// <summary>
 /// Continues tasks that have failed or are held, without repeating their finished work. A failed task stays failed: its retry is a new task.
-/// Refused requests throw an <see cref="AgentNetException"/>. See docs/retrying.md.
+/// Refused requests throw an <see cref="AgentNetException"/>. See docs/durable/retrying.md.
 /// </summary>
 public sealed class RetryClient
 {

@@ -74,7 +74,7 @@ internal sealed class AuditRow
 
     public bool IsIntact() => ComputeHash().AsSpan().SequenceEqual(Hash) && (Tasks is null || SHA256.HashData(Tasks).AsSpan().SequenceEqual(TasksHash));
 
-    /// <summary>Returns the hash of all fields, each on its own line. docs/audit.md describes it, so that other programs can verify the log too.</summary>
+    /// <summary>Returns the hash of all fields, each on its own line. docs/secure/audit.md describes it, so that other programs can verify the log too.</summary>
     public byte[] ComputeHash()
     {
         string[] fields = [Convert.ToHexStringLower(Previous), Write(Number), Write(At), Client, Tenant, Role, Action, Target, Outcome, Write(Count), Convert.ToHexStringLower(TasksHash)];

@@ -9,7 +9,7 @@ using AgentNet.Tenants;
 namespace AgentNet.Workers.Operations;
 
 /// <summary>
-/// Keeps the steps, calls and waits of workers in the histories of their tasks: see docs/workers.md. Each request can go to any node, and can be
+/// Keeps the steps, calls and waits of workers in the histories of their tasks: see docs/agents/workers.md. Each request can go to any node, and can be
 /// repeated. The <see cref="WorkerClient"/> of each method is that of the client which sent the request.
 /// </summary>
 internal sealed partial class WorkerOperations(TaskHistories services, AuditLog audit)

@@ -6,14 +6,14 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Gateway.Tests.Telemetry;
 
-/// <summary>What docs/observability promises.</summary>
+/// <summary>What docs/deploy/observability promises.</summary>
 [Collection(nameof(GatewayNode))]
 public sealed partial class ObservabilityTests(GatewayNode node)
 {
     [Fact]
     public async Task Every_metric_of_the_dashboard_and_the_alerts_exists()
     {
-        var used = Directory.GetFiles(FindDocs("observability")).SelectMany(file => MetricName().Matches(File.ReadAllText(file))).Select(name => name.Value).ToHashSet();
+        var used = Directory.GetFiles(FindDocs("deploy/observability")).SelectMany(file => MetricName().Matches(File.ReadAllText(file))).Select(name => name.Value).ToHashSet();
         await node.PostAsync("/v1/tasks?wait=true", new { capability = "greet", input = new { name = "Ada" } });
 
         // A task is counted just after its client has the answer.
@@ -53,7 +53,7 @@ public sealed partial class ObservabilityTests(GatewayNode node)
     [Fact]
     public void Every_alert_says_where_it_is_told_what_to_do()
     {
-        var alerts = File.ReadAllText(Path.Combine(FindDocs("observability"), "alerts.yaml")).Split("- alert: ").Skip(1).ToList();
+        var alerts = File.ReadAllText(Path.Combine(FindDocs("deploy/observability"), "alerts.yaml")).Split("- alert: ").Skip(1).ToList();
         var headings = File.ReadLines(FindDocs("operations.md")).Where(line => line.StartsWith("## ", StringComparison.Ordinal)).Select(line => line[3..].ToLowerInvariant().Replace(' ', '-')).ToList();
 
         alerts.ShouldNotBeEmpty();

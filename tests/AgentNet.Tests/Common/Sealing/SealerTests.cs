@@ -11,7 +11,7 @@ namespace AgentNet.Tests.Sealing;
 
 public sealed class SealerTests
 {
-    // The npm package jose 6.3.1 has sealed the card for this key, with the code in docs/sealed-values.md.
+    // The npm package jose 6.3.1 has sealed the card for this key, with the code in docs/secure/sealed-values.md.
     private const string KeyOfExample =
         "MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgw8VsgTLv1mPWr+7SeVt+gheNVmz4nIjUBXeJFyEhnYKhRANCAAT00xZPgbFDrC94FApxmE/kS46tmYhSP5"
         + "uff/MmwEyzcMbrGy/WAq4GXv+FZNMGMAKsGVn2SP4TAQ19vyfd3M+R";

@@ -153,7 +153,7 @@ public sealed class WorkflowFileTests
     [Fact]
     public void The_example_in_the_readme_is_a_workflow()
     {
-        var readme = File.ReadAllText(Path.Combine(Path.GetDirectoryName(ThisFile())!, "../../../../docs/workflows.md"));
+        var readme = File.ReadAllText(Path.Combine(Path.GetDirectoryName(ThisFile())!, "../../../../docs/durable/workflows.md"));
         WorkflowFile.Parse(readme.Split("```yaml")[1].Split("```")[0], "example.yaml").Name.ShouldBe("word-count");
     }
 

@@ -11,11 +11,11 @@ internal static class CommandsPage
         var commands = CommandLine.Root.Subcommands.OfType<CliCommand>().Where(command => !command.Hidden).ToList();
         var page = new Markdown()
             .Add("# Commands")
-            .Add("Each command shows the same with `--help`. [Getting started](../getting-started.md#install) shows how to install `agentnet`.")
+            .Add("Each command shows the same with `--help`. [Getting started](../start/getting-started.md#install) shows how to install `agentnet`.")
             .AddTable(["command", "what it does"], commands.Select(command => new[] { $"[{command.Name}](#agentnet-{command.Name})", Describe(command) }))
             .Add("## Exit codes")
             .AddTable(["code", "meaning"], ExitCode.Help.Split('\n').Skip(1).Select(line => line.Trim().Split(' ', 2, StringSplitOptions.TrimEntries)))
-            .Add("A node exits with 75 when it [must be restarted](../architecture.md#when-something-fails).")
+            .Add("A node exits with 75 when it [must be restarted](../internals/architecture.md#when-something-fails).")
             .Add("## Options of all commands")
             .AddTable(["option", "meaning"], GlobalOptions.All.Select(RowOf));
         foreach (var command in commands) Add(page, command, "agentnet");

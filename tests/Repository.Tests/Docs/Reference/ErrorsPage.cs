@@ -10,7 +10,7 @@ internal static class ErrorsPage
         .Add("# Error codes")
         .Add("""
             Each error has a message for people, and a code for programs that does not change. `agentnet explain CODE` prints the same as this page.
-            The HTTP status applies only where a request is refused with the code. Agents can also [fail with codes of their own](../agents.md#errors).
+            The HTTP status applies only where a request is refused with the code. Agents can also [fail with codes of their own](../agents/agents.md#errors).
             """)
         .AddTable(
             ["code", "HTTP", "meaning", "what to do"],

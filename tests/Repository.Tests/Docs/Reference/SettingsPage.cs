@@ -35,7 +35,7 @@ internal static partial class SettingsPage
         var page = new Markdown()
             .Add("# Settings")
             .Add("""
-                [Configuration](../configuration.md) explains where settings come from, and how to write durations and lists. `NAME` stands for a name that
+                [Configuration](configuration.md) explains where settings come from, and how to write durations and lists. `NAME` stands for a name that
                 you choose, and `:0` for the first item of a list. `agentnet config show` prints the values that are in effect.
                 """)
             .Add(string.Join(",\n", sections.Select(section => $"[{section.Path}](#{section.Path.Replace(":", "").ToLowerInvariant()})")));

@@ -1,6 +1,6 @@
 namespace AgentNet.Replays;
 
-/// <summary>What was recorded for the tasks of a capability, beside simulations of two strategies. See docs/replay.md.</summary>
+/// <summary>What was recorded for the tasks of a capability, beside simulations of two strategies. See docs/ai/replay.md.</summary>
 /// <param name="LeftOut">The tasks for which no strategy had a free choice, such as turns of conversations.</param>
 /// <param name="Present">The simulation of the capability's own strategy. Its distance from the record shows how far to trust the other one.</param>
 internal sealed record BalancingComparison(string Capability, int Tasks, int LeftOut, BalancingTimes Recorded, BalancingTimes Present, BalancingTimes Other)

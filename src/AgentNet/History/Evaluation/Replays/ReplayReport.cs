@@ -3,7 +3,7 @@ using AgentNet.Scores;
 
 namespace AgentNet.Replays;
 
-/// <summary>The result of a replay so far. See docs/replay.md.</summary>
+/// <summary>The result of a replay so far. See docs/ai/replay.md.</summary>
 /// <param name="Id">The id of the task that does the replay.</param>
 /// <param name="Version">The version of the program that runs the replay.</param>
 /// <param name="Problem">Why the replay has ended early.</param>
