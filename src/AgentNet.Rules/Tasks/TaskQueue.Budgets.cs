@@ -42,7 +42,10 @@ public sealed partial class TaskQueue
         foreach (var limited in task.Budgeted)
         {
             var (budget, used) = (limited.Budget!.Times(1 + limited.Info.BudgetExtensions), limited.Info.Usage ?? new Usage());
-            if (budget.Cost > 0 && step.IsUnpriced) return RefuseUnpriced("The task has a budget in money", step.What);
+
+            // A model without prices uses no money, so only a limit of tokens on the same work would stop it.
+            if (budget.Cost > 0 && step.IsUnpriced && !limited.Budgeted.Any(outer => outer.Budget!.Tokens > 0))
+                return RefuseUnpriced("The task has a budget in money without a limit of tokens", step.What);
 
             var time = Now - limited.Info.SubmittedAt - limited.Info.WaitedForPersonUntil(Now);
             if (budget.Tokens > 0) Limit(budget.Tokens - used.Tokens - usage.InputTokens);

@@ -121,6 +121,18 @@ public sealed class MeteringTests
         (await free.RunAsync(capability, "Hello", request => request.Budget = new Budget { Cost = 1 })).ShouldBe("completed");
     }
 
+    [Theory]
+    [InlineData("faq")]
+    [InlineData("ask")]
+    public async Task A_budget_of_tokens_and_money_limits_a_model_without_prices_by_its_tokens(string capability)
+    {
+        await using var network = await StartAsync(new CountingModel(), []);
+
+        (await network.RunAsync(capability, "Hello", request => request.Budget = new Budget { Cost = 1, Tokens = 5000 })).ShouldBe("completed");
+        (await network.RunAsync(capability, "Hello", request => request.Budget = new Budget { Cost = 1, Tokens = 1 })).ShouldBe("budget-exceeded");
+        (await network.ReadCostsAsync()).Total.UnpricedRequests.ShouldBe(1);
+    }
+
     [Fact]
     public async Task A_budget_limits_the_client_of_a_class_agent_and_can_ask_for_more()
     {
