@@ -37,9 +37,10 @@ internal sealed record FolderUse(string File, int Line, string Name, string Used
         Func<string, bool> IsWantedBy(string folder) => used => used != folder && isWanted(folder, used);
     }
 
-    public override string ToString() => $"{File}:{Line} uses {Name} of {UsedFolder}/";
+    /// <summary>The whole folder of a relative path, such as "Tasks/Client".</summary>
+    public static string FolderOf(string file) => Path.GetDirectoryName(file)!.Replace('\\', '/');
 
-    private static string FolderOf(string file) => file.Split('/', '\\') is [var folder, _, ..] ? folder : "";
+    public override string ToString() => $"{File}:{Line} uses {Name} of {UsedFolder}/";
 
     private static IEnumerable<string> DeclaredNames(SyntaxTree file) => file.GetRoot().DescendantNodes().Select(node => node switch
     {

@@ -3,22 +3,23 @@ using AgentNet.Tasks;
 
 namespace AgentNet.Repository.Tests.Source;
 
-/// <summary>A folder of src/AgentNet uses only the folders below it. The table in docs/internals/architecture.md is their order.</summary>
+/// <summary>A folder of src/AgentNet uses only its own layer and those below it. The table in docs/internals/architecture.md is their order.</summary>
 public sealed partial class LayerTests
 {
     /// <summary>Released types whose public members name types above them. This list may only shrink.</summary>
     private static readonly (string Folder, string Types, string Reason)[] Exceptions =
     [
-        ("Settings", @"\w+Options", "AgentNetOptions has a property for the options of each feature"),
-        ("Definitions", "TaskContext|MessageContext", "an AgentDefinition binds the parameters of methods"),
-        ("Definitions", "DeclaredSchedules", "AgentDefinition.Of refuses a wrong [Schedule]"),
-        ("Routing", "WorkerManager", "the constructor of AgentRegions takes its proxy"),
+        ("Common/Settings", @"\w+Options", "AgentNetOptions has a property for the options of each feature"),
+        ("Cluster/Definitions", "TaskContext|MessageContext", "an AgentDefinition binds the parameters of methods"),
+        ("Cluster/Definitions", "DeclaredSchedules", "AgentDefinition.Of refuses a wrong [Schedule]"),
+        ("Cluster/Routing", "WorkerManager", "the constructor of AgentRegions takes its proxy"),
         ("Workers", "WorkerInstance", "WorkerClient.For takes it"),
     ];
 
+    private static readonly string Library = RepositoryRoot.Find("src/AgentNet");
     private static readonly Dictionary<string, int> Heights = ReadHeights();
     private static readonly Lazy<IReadOnlyList<FolderUse>> UpwardUses = new(() =>
-        FolderUse.FindAll(RepositoryRoot.Find("src/AgentNet"), (user, used) => Heights[used] >= Heights[user]));
+        FolderUse.FindAll(Library, (user, used) => Heights[used] > Heights[user]));
 
     [Fact]
     public void The_rules_know_no_actors_no_host_and_no_database() =>
@@ -27,9 +28,13 @@ public sealed partial class LayerTests
 
     [Fact]
     public void The_map_has_every_folder() =>
-        Directory.GetDirectories(RepositoryRoot.Find("src/AgentNet"))
-            .Where(folder => Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories).Any())
-            .Select(Path.GetFileName).Append("").ShouldBe(Heights.Keys, ignoreOrder: true, "Give each folder a row in docs/internals/architecture.md.");
+        Directory.GetFiles(Library, "*.cs", SearchOption.AllDirectories).Select(file => FolderUse.FolderOf(Path.GetRelativePath(Library, file))).Distinct()
+            .ShouldBe(Heights.Keys, ignoreOrder: true, "Give each folder a row in docs/internals/architecture.md, or name it in the row of its parent.");
+
+    /// <summary>Otherwise two top folders could use each other.</summary>
+    [Fact]
+    public void The_layers_of_a_top_folder_are_adjacent() => Heights.GroupBy(folder => folder.Key.Split('/')[0], folder => folder.Value)
+        .Where(layers => layers.Max() - layers.Min() >= layers.Distinct().Count()).Select(layers => layers.Key).ShouldBeEmpty();
 
     [Fact]
     public void A_folder_uses_only_those_below_it() =>
@@ -45,14 +50,20 @@ public sealed partial class LayerTests
     private static bool Covers((string Folder, string Types, string Reason) exception, FolderUse use) =>
         use.Folder == exception.Folder && Regex.IsMatch(use.Name, $"^({exception.Types})$");
 
-    /// <summary>The first row is the lowest. The files beside the folders are above all of them.</summary>
+    /// <summary>The first row is the lowest. A row includes the subfolders that it names. The files beside the folders are above all of them.</summary>
     private static Dictionary<string, int> ReadHeights()
     {
         var page = File.ReadAllText(RepositoryRoot.Find("docs/internals/architecture.md"));
         var table = page[page.IndexOf("| `src/AgentNet/` |", StringComparison.Ordinal)..].Split("\n\n")[0];
-        return FolderRow().Matches(table).Select(row => row.Groups[1].Value).Append("").Index().ToDictionary(row => row.Item, row => row.Index);
+        var layers = FolderRow().Matches(table).Select(row => FoldersOf(row.Groups["folder"].Value, row.Groups["job"].Value)).Append([""]);
+        return layers.SelectMany((folders, height) => folders.Select(folder => (folder, height))).ToDictionary();
+
+        static string[] FoldersOf(string folder, string job) => [folder, .. Subfolder().Matches(job).Select(named => $"{folder}/{named.Groups[1]}")];
     }
 
-    [GeneratedRegex(@"^\| `(\w+)/` \|", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| `(?<folder>[A-Z][\w/]+)/` \|(?<job>.*)", RegexOptions.Multiline)]
     private static partial Regex FolderRow();
+
+    [GeneratedRegex(@"`(\w+)/`")]
+    private static partial Regex Subfolder();
 }
