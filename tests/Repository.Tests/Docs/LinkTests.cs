@@ -18,16 +18,21 @@ public sealed partial class LinkTests
         where !Exists(PathOf(named.Groups["file"].Value), named.Groups["anchor"].Value)
         select $"{NameOf(file)}: {named.Value}").ShouldBeEmpty();
 
-    /// <summary>The decisions are listed by docs/internals/repository.md.</summary>
+    [Fact]
+    public void The_index_has_one_line_for_each_page()
+    {
+        var index = PathOf("docs/README.md");
+        var listed = File.ReadLines(index).Where(line => line.StartsWith("* [", StringComparison.Ordinal))
+            .Select(line => Path.GetFullPath(Link().Match(line).Groups["file"].Value, PathOf("docs"))).ToList();
+
+        listed.ShouldBeUnique();
+        FindFiles("*.md", "docs").Except([index, .. listed]).Select(NameOf).ShouldBeEmpty("Give each page a line in docs/README.md.");
+    }
+
     [Theory]
     [InlineData("README.md")]
     [InlineData("docs/README.zh-CN.md")]
-    public void The_table_of_contents_has_every_page(string readme)
-    {
-        var listed = LinksOf(PathOf(readme)).Concat(LinksOf(PathOf("docs/internals/repository.md")).Where(link => link.File.Contains("decisions")));
-
-        FindFiles("*.md", "docs").Except(listed.Select(link => link.File)).Select(NameOf).Except([readme]).ShouldBeEmpty();
-    }
+    public void The_readme_leads_to_the_index(string readme) => LinksOf(PathOf(readme)).ShouldContain((PathOf("docs/README.md"), ""));
 
     private static string PathOf(string name) => Path.GetFullPath(name, RepositoryRoot.Path);
 
