@@ -9,8 +9,8 @@ namespace Samples.Tests;
 public sealed class WorkerTests
 {
     [TheoryIf(Has.Python | Has.Node)]
-    [InlineData("python3", "countdown.py")]
-    [InlineData("node", "countdown.mjs")]
+    [InlineData("python3", "samples/PythonAgent/countdown.py")]
+    [InlineData("node", "samples/NodeAgent/countdown.mjs")]
     public async Task A_worker_that_is_refused_says_why_and_ends(string language, string file)
     {
         var builder = WebApplication.CreateSlimBuilder();

@@ -1,6 +1,6 @@
 // A worker that needs only Node.js. Start as many as you like: node countdown.mjs http://localhost:8080 http://localhost:8081
 import { setTimeout as sleep } from "node:timers/promises";
-import { Worker } from "./agentnet.mjs";
+import { Worker } from "../../workers/agentnet.mjs";
 
 const worker = new Worker("countdown", process.argv.slice(2));
 const description = { description: "Counts down the seconds.", inputSchema: { type: "integer" }, outputSchema: { type: "string" } };

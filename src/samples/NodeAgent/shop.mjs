@@ -1,5 +1,5 @@
 // An order that is charged once, and waits for three days until it is packed: node shop.mjs http://localhost:8080
-import { Worker } from "./agentnet.mjs";
+import { Worker } from "../../workers/agentnet.mjs";
 
 const worker = new Worker("shop", process.argv.slice(2));
 const description = { description: "Charges an order, and ships it once it is packed.", inputSchema: { type: "string" } };

@@ -1,3 +1,3 @@
 FROM python:3.13-slim
-COPY agentnet.py countdown.py ./
+COPY workers/agentnet.py samples/PythonAgent/countdown.py ./
 CMD ["python3", "countdown.py"]

@@ -2,7 +2,9 @@
 
 import sys
 import time
+from pathlib import Path
 
+sys.path.append(str(Path(__file__).parent / "../../workers"))  # Not needed if agentnet.py is beside this file.
 from agentnet import Task, Worker
 
 worker = Worker("countdown", sys.argv[1:])

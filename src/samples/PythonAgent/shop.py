@@ -2,7 +2,9 @@
 
 import sys
 from datetime import timedelta
+from pathlib import Path
 
+sys.path.append(str(Path(__file__).parent / "../../workers"))  # Not needed if agentnet.py is beside this file.
 from agentnet import Task, Worker
 
 worker = Worker("shop", sys.argv[1:])

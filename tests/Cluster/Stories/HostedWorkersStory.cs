@@ -19,7 +19,7 @@ internal static class HostedWorkersStory
             node.Program =
             [
                 "--AgentNet:HostedWorkers:countdown:Command", "python3 countdown.py", "--AgentNet:HostedWorkers:countdown:Instances", $"{Instances}",
-                "--AgentNet:HostedWorkers:countdown:Folder", Path.Combine(AppContext.BaseDirectory, "PythonAgent"),
+                "--AgentNet:HostedWorkers:countdown:Folder", Path.Combine(AppContext.BaseDirectory, "samples/PythonAgent"),
             ];
         }
 

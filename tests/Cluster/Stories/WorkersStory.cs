@@ -7,7 +7,7 @@ namespace ClusterTests.Stories;
 /// <summary>Agents in Python and JavaScript fetch their tasks by HTTP. Their node is killed, and later one of them freezes.</summary>
 internal static class WorkersStory
 {
-    private const string Python = "PythonAgent/countdown.py";
+    private const string Python = "samples/PythonAgent/countdown.py";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     public static async Task RunAsync(Stage stage)
@@ -18,7 +18,7 @@ internal static class WorkersStory
         var nodes = cluster.Nodes.OrderByDescending(node => node == victim).ToList();
         var log = Path.Combine(cluster.Folder, "workers.log");
         using var first = new WorkerProcess("python3", Python, log, nodes);
-        using (new WorkerProcess("node", "NodeAgent/countdown.mjs", log, nodes))
+        using (new WorkerProcess("node", "samples/NodeAgent/countdown.mjs", log, nodes))
         {
             await UntilKnownAsync(stage, workers: 2);
             var tasks = new[] { Countdown(stage, 5), Countdown(stage, 5) };

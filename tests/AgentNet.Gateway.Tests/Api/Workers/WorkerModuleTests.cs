@@ -12,7 +12,7 @@ public sealed class WorkerModuleTests(WorkerModuleTests.Node node) : IClassFixtu
     private const Has Needs = Has.Unix | Has.Python | Has.Node;
 
     private static readonly string Agents = RepositoryRoot.Find("tests/AgentNet.Gateway.Tests/Api/Workers");
-    private static readonly string PythonModule = RepositoryRoot.Find("src/samples/PythonAgent");
+    private static readonly string PythonModule = RepositoryRoot.Find("src/workers");
 
     public static TheoryData<string> Languages => ["python", "javascript"];
 

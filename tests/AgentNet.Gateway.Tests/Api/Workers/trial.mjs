@@ -1,6 +1,6 @@
 // The agent of WorkerModuleTests. trial.py is the same in Python.
 import { appendFileSync, existsSync } from "node:fs";
-import { TaskError, Worker, call, delay, signal } from "../../../../src/samples/NodeAgent/agentnet.mjs";
+import { TaskError, Worker, call, delay, signal } from "../../../../src/workers/agentnet.mjs";
 
 /**
  * @param {string} order
@@ -21,7 +21,7 @@ async function codeOf(work) {
   }
 }
 
-/** @type {Record<string, (order: string, task: import("../../../../src/samples/NodeAgent/agentnet.mjs").Task) => unknown>} */
+/** @type {Record<string, (order: string, task: import("../../../../src/workers/agentnet.mjs").Task) => unknown>} */
 const cases = {
   echo: (order) => order,
 
