@@ -66,6 +66,27 @@ public sealed class GuestTests(GuestApplication shop) : IClassFixture<GuestAppli
         ChecksOf(shop.Services).ShouldBe(["node", "coordinator", "agentnet-database", "database"], ignoreOrder: true);
 
     [Fact]
+    public async Task Without_routes_of_the_node_a_probe_waits_for_its_start_and_ignores_later_faults()
+    {
+        // The start lasts until the second node has joined.
+        await using var app = Build(_ => { }, ("akka:cluster:min-nr-of-members", "2"));
+        app.MapHealthChecks("/healthz");
+        await app.StartNodeAsync();
+        using var http = new HttpClient { BaseAddress = new Uri(app.Urls.First()) };
+        var seed = Akka.Cluster.Cluster.Get(app.Services.GetRequiredService<Akka.Actor.ActorSystem>()).SelfAddress;
+
+        (await http.GetAsync("/healthz")).StatusCode.ShouldBe(HttpStatusCode.ServiceUnavailable);
+
+        await using var second = Build(_ => { }, ("AgentNet:Name", "n2"), ("AgentNet:Seeds:0", $"{seed.Host}:{seed.Port}"));
+        await second.StartNodeAsync();
+        await Wait.UntilAsync(() => http.GetAsync("/healthz"), answer => answer.IsSuccessStatusCode);
+
+        await second.StopAsync();
+        await app.StopAsync();
+        (await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
+    }
+
+    [Fact]
     public async Task The_client_workers_and_joining_nodes_work_below_a_prefix()
     {
         await using var app = Build(_ => { });

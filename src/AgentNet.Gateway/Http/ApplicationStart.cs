@@ -14,8 +14,13 @@ internal sealed class ApplicationStart(MappedRoutes mapped, AgentNetOptions node
         next(app);
         ShutdownTimeout.Check(app.ApplicationServices.GetRequiredService<IOptions<HostOptions>>().Value, node, log);
 
-        // Without the node's probes, the health of the application is its own.
-        if (!mapped.Parts.HasFlag(AgentNetRoutes.Health) && node.ManagementPort is null) NodeChecks.RemoveFrom(health.Value);
+        // Without the node's probes, a fault of the network must not restart the application. Unless it has opted out, it waits for the node's start.
+        if (!mapped.Parts.HasFlag(AgentNetRoutes.Health) && node.ManagementPort is null)
+        {
+            if (mapped.Group is null) NodeChecks.LimitToStartup(health.Value);
+            else NodeChecks.RemoveFrom(health.Value);
+        }
+
         if (!mapped.Parts.HasFlag(AgentNetRoutes.Api)) NodeFile.KeepWhileRunning(app.ApplicationServices, mapped);
         if (mapped.Group is null) return;
 

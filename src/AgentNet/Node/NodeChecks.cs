@@ -21,6 +21,17 @@ internal static class NodeChecks
         foreach (var check in options.Registrations.Where(IsOurs).ToList()) options.Registrations.Remove(check);
     }
 
+    /// <summary>Runs each check of the node only until it has passed, so that a later fault of the network neither fails nor delays a probe.</summary>
+    public static void LimitToStartup(HealthCheckServiceOptions options)
+    {
+        foreach (var check in options.Registrations.Where(IsOurs))
+        {
+            var create = check.Factory;
+            StartupCheck? limited = null;
+            check.Factory = services => LazyInitializer.EnsureInitialized(ref limited, () => new StartupCheck(create(services)));
+        }
+    }
+
     // Names must be unique, and many applications have a check named "database".
     private static void AvoidTakenNames(HealthCheckServiceOptions options)
     {
@@ -31,4 +42,18 @@ internal static class NodeChecks
     private static bool IsOurs(HealthCheckRegistration check) => check.Factory.Method.DeclaringType == typeof(NodeChecks);
 
     private static TCheck Create<TCheck>(IServiceProvider services) => ActivatorUtilities.GetServiceOrCreateInstance<TCheck>(services);
+
+    private sealed class StartupCheck(IHealthCheck inner) : IHealthCheck
+    {
+        private volatile bool _hasPassed;
+
+        public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+        {
+            if (_hasPassed) return HealthCheckResult.Healthy();
+
+            var result = await inner.CheckHealthAsync(context, cancellationToken);
+            if (result.Status != HealthStatus.Unhealthy) _hasPassed = true;
+            return result;
+        }
+    }
 }
