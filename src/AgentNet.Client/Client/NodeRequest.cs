@@ -7,6 +7,9 @@ internal sealed record NodeRequest(HttpMethod Method, string Path, byte[]? Json 
 {
     private const int LargeBody = 1 << 20;
 
+    // Nodes of later releases can tell from it which answers this client reads.
+    private static readonly ProductInfoHeaderValue Product = new("agentnet", typeof(NodeRequest).Assembly.GetName().Version?.ToString(2));
+
     /// <summary>Whether the request can be sent to a second node when the first one dies before it answers.</summary>
     public bool MayRepeat { get; init; } = true;
 
@@ -19,6 +22,7 @@ internal sealed record NodeRequest(HttpMethod Method, string Path, byte[]? Json 
     {
         // Behind a proxy, the address of the node may have a path.
         var message = new HttpRequestMessage(Method, new Uri(node.AbsoluteUri.TrimEnd('/') + Path));
+        message.Headers.UserAgent.Add(Product);
         foreach (var (name, value) in Headers) message.Headers.Add(name, value);
         if (apiKey is not null) message.Headers.Authorization = new AuthenticationHeaderValue("Bearer", apiKey);
         if (Json is not null) message.Content = new ByteArrayContent(Json) { Headers = { ContentType = new("application/json") } };

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace AgentNet.Cli.Tests.Commands;
 
 [Collection(nameof(TestNode))]
@@ -41,6 +43,23 @@ public sealed class GroupsCommandTests(TestNode node)
         await node.RunUntilAsync("Its work is done.", "groups", "show", "sums");
 
         Task<Outcome> GroupsAsync(string command) => node.RunAsync(["groups", .. command.Split(' ')]);
+    }
+
+    [Fact]
+    public async Task A_command_from_before_calls_for_bids_gets_only_changes_that_it_can_read()
+    {
+        foreach (var command in (string[])["create old", "join old calculator-1", "set old round 1", "call old first calculate expression=1 --timeout 600"])
+            (await node.RunAsync(["groups", .. command.Split(' ')])).ExitCode.ShouldBe(0);
+        using var earlier = new HttpClient { BaseAddress = new Uri(node.Url) };
+        using var other = new HttpClient { BaseAddress = new Uri(node.Url), DefaultRequestHeaders = { { "Accept", "*/*" } } };
+
+        (await ChangesAsync(earlier.GetAsync("/v1/groups/old"))).ShouldBe(["created", "joined"]);
+        (await ChangesAsync(other.GetAsync("/v1/groups/old"))).ShouldBe(["created", "joined", "called"]);
+        (await node.RunAsync("groups", "show", "old")).Output.ShouldContain("called first");
+        (await ChangesAsync(earlier.PostAsync("/v1/groups/old/end", null))).ShouldBe(["created", "joined", "ended"]);
+
+        static async Task<IEnumerable<string>> ChangesAsync(Task<HttpResponseMessage> request) =>
+            JsonNode.Parse(await (await request).Content.ReadAsStringAsync())!["history"]!.AsArray().Select(happened => $"{happened!["change"]}");
     }
 
     [Theory]

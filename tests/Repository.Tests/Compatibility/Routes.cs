@@ -14,6 +14,8 @@ internal sealed class Routes(JsonNode document)
     /// <summary>What requests contain. Only there does a required field demand something of the client.</summary>
     private readonly HashSet<string> _sent = [];
 
+    private readonly HashSet<string> _answered = [];
+
     public static IEnumerable<string> List(JsonNode document, EndpointDataSource endpoints) =>
     [
         .. new Routes(document).Describe(),
@@ -28,7 +30,7 @@ internal sealed class Routes(JsonNode document)
     private List<string> Describe()
     {
         var operations = document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject().SelectMany(operation => Describe(operation.Value!, $"{operation.Key.ToUpperInvariant()} {path.Key}"))).ToList();
-        return [.. operations, .. _schemas.SelectMany(schema => Describe(schema.Value!, schema.Key, _sent.Contains(schema.Key)))];
+        return [.. operations, .. _schemas.SelectMany(schema => Describe(schema.Value!, schema.Key, _sent.Contains(schema.Key), _answered.Contains(schema.Key)))];
     }
 
     private IEnumerable<string> Describe(JsonNode operation, string path)
@@ -43,32 +45,41 @@ internal sealed class Routes(JsonNode document)
         if (operation["requestBody"] is { } body)
         {
             var schema = body["content"]!["application/json"]!["schema"];
-            AddSent(schema);
+            Collect(schema, _sent);
             yield return $"{path} takes {TypeOf(schema)}";
             if (body["required"]?.GetValue<bool>() == true) yield return $"{path} requires a body";
         }
 
+        Collect(operation["responses"], _answered);
         foreach (var (status, answer) in operation["responses"]!.AsObject().Where(answer => answer.Key.StartsWith('2')))
             yield return $"{path} answers {status} {TypeOf(answer!["content"]?.AsObject().First().Value!["schema"])}".TrimEnd();
     }
 
-    private static IEnumerable<string> Describe(JsonNode schema, string name, bool isSent)
+    private static IEnumerable<string> Describe(JsonNode schema, string name, bool isSent, bool isAnswered)
     {
         foreach (var value in isSent ? schema["enum"]?.AsArray() ?? [] : []) yield return $"{name}={value}";
+
+        // A released client fails on a value that its enum lacks, so a new value in an answer is a new requirement.
+        if (schema["enum"] is JsonArray values && isAnswered)
+        {
+            yield return $"reading {name}";
+            foreach (var value in values.OfType<JsonNode>()) yield return $"reading {name} requires {value}";
+        }
+
         foreach (var (field, type) in schema["properties"]?.AsObject() ?? []) yield return $"{name}.{field}: {TypeOf(type)}";
         foreach (var field in isSent ? schema["required"]?.AsArray() ?? [] : []) yield return $"{name} requires {field}";
     }
 
-    private void AddSent(JsonNode? schema)
+    private void Collect(JsonNode? schema, HashSet<string> names)
     {
         if (schema is JsonArray several)
         {
-            foreach (var one in several) AddSent(one);
+            foreach (var one in several) Collect(one, names);
         }
         else if (schema is JsonObject parts)
         {
-            if (NameOf(parts) is { } name && _sent.Add(name)) AddSent(_schemas[name]);
-            foreach (var part in parts) AddSent(part.Value);
+            if (NameOf(parts) is { } name && names.Add(name)) Collect(_schemas[name], names);
+            foreach (var part in parts) Collect(part.Value, names);
         }
     }
 

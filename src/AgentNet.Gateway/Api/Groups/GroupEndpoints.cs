@@ -12,7 +12,7 @@ internal static class GroupEndpoints
 {
     public static void MapGroups(this IEndpointRouteBuilder routes)
     {
-        var api = routes.MapTopic("groups", Permission.Use).ForTenants();
+        var api = routes.MapTopic("groups", Permission.Use).ForTenants().AddEndpointFilter(HideBidsFromEarlierCommandsAsync);
         api.MapGet("/groups", async (GroupClient groups, CancellationToken stop) => (await groups.GetAllAsync(stop)).Select(GroupResource.Of))
             .WithSummary("Lists all groups, without their histories.");
         api.MapGet("/groups/{id}", async (string id, GroupClient groups, CancellationToken stop) => GroupResource.Of(await groups.GetAsync(id, stop)))
@@ -35,6 +35,18 @@ internal static class GroupEndpoints
         api.MapPut("/groups/{id}/state/{key}", SetStateAsync)
             .WithSummary("Stores a value in the state of a group. Null deletes the key.").Accepts<GroupValueBody>("application/json");
         routes.MapCalls();
+    }
+
+    /// <summary>
+    /// The commands of releases 0.2a and 0.2b fail on a change that they do not know. They send neither User-Agent nor Accept, so such requests get
+    /// the bids only in <see cref="GroupResource.Calls"/>.
+    /// </summary>
+    private static async ValueTask<object?> HideBidsFromEarlierCommandsAsync(EndpointFilterInvocationContext call, EndpointFilterDelegate next)
+    {
+        var answer = await next(call);
+        return answer is GroupResource { History: { } history } group && call.HttpContext.Request.Headers is { UserAgent.Count: 0, Accept.Count: 0 }
+            ? group with { History = [.. history.Where(happened => happened.Change <= GroupChange.Ended)] }
+            : answer;
     }
 
     private static async Task<IEnumerable<MessageResource>> SendAsync(string id, HttpContext http, GroupClient groups)
