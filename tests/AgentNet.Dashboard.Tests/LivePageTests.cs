@@ -12,7 +12,7 @@ namespace AgentNet.Dashboard.Tests;
 public sealed class LivePageTests : BunitContext
 {
     public LivePageTests() => Services
-        .AddSingleton(new NetworkMonitor(null!, null!, null!, null!, null!, null!, null!))
+        .AddSingleton(new NetworkMonitor(null!, null!, null!, null!, null!, null!, null!, null!))
         .AddSingleton(new Operator(null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!))
         .AddSingleton(new Browser(JSInterop.JSRuntime));
 

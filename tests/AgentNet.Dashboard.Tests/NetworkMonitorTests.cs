@@ -10,7 +10,7 @@ public sealed class NetworkMonitorTests
     public async Task A_network_that_cannot_be_read_is_not_read_again_at_once()
     {
         var clock = new FakeTimeProvider();
-        var monitor = new NetworkMonitor(null!, null!, null!, new AgentNetOptions(), new ClusterLog(clock), clock, NullLogger<NetworkMonitor>.Instance);
+        var monitor = new NetworkMonitor(null!, null!, null!, new AgentNetOptions(), null!, new ClusterLog(clock), clock, NullLogger<NetworkMonitor>.Instance);
         using var stop = new CancellationTokenSource();
 
         // Time stands still, so this returns only if it waits.

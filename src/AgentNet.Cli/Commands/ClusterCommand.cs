@@ -1,5 +1,6 @@
 using AgentNet.Cli.Output;
 using AgentNet.Gateway.Cluster;
+using AgentNet.Storage;
 using AgentNet.Storage.Replication;
 
 namespace AgentNet.Cli.Commands;
@@ -29,7 +30,9 @@ internal static class ClusterCommand
                 if (cluster.EarliestRelease is not { } release) return;
 
                 context.Out.WriteLine();
-                context.Out.WriteLine(release == "" ? "No earlier release can read the store." : $"The store can go back to release {release}; see docs/upgrading.md.");
+                context.Out.WriteLine(release == ""
+                    ? "No earlier release can read the store."
+                    : $"The store can go back to release {Releases.NameOf(release)}; see docs/upgrading.md.");
             });
             return cluster.Members.All(member => member.IsReachable) ? ExitCode.Done : ExitCode.Failed;
         });
@@ -40,6 +43,7 @@ internal static class ClusterCommand
     {
         List<(Column Column, Func<MemberResource, string?> Read)> extras =
         [
+            ("RELEASE", member => member.Release),
             ("REGION", member => member.Region),
             ("ZONE", member => member.Zone),
             ("RESOURCES", member => NodeResource.Describe(member.Resources)),

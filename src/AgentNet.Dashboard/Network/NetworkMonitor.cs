@@ -1,6 +1,7 @@
 using AgentNet.Diagnosis;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Cluster;
+using AgentNet.Node;
 using AgentNet.Registry;
 using Akka.Actor;
 using Akka.Cluster;
@@ -10,7 +11,8 @@ namespace AgentNet.Dashboard.Network;
 
 /// <summary>Reads what all pages show, once for all of them: every second while a page is open, and every five otherwise.</summary>
 internal sealed class NetworkMonitor(
-    ActorSystem system, AgentRegistry registry, NetworkDiagnosis diagnosis, AgentNetOptions node, ClusterLog log, TimeProvider clock, ILogger<NetworkMonitor> logger)
+    ActorSystem system, AgentRegistry registry, NetworkDiagnosis diagnosis, AgentNetOptions node, NodeReleases nodes, ClusterLog log, TimeProvider clock,
+    ILogger<NetworkMonitor> logger)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TimeBetweenIdleReadings = TimeSpan.FromSeconds(5);
@@ -54,7 +56,9 @@ internal sealed class NetworkMonitor(
     private async Task<NetworkView> ReadAsync(CancellationToken stopping)
     {
         var health = await diagnosis.ReadAsync(stopping, withFailures: Changed is not null);
+        var releases = await nodes.FindAsync(TimeSpan.Zero, stopping);
         var members = ClusterEndpoints.View(Akka.Cluster.Cluster.Get(system), registry).Members
+            .Select(member => member with { Release = releases.GetValueOrDefault(member.Node) })
             .Select(member => member.WithDrained(health.Statistics?.DrainedNodes ?? []).WithUse(health.Statistics?.Resources ?? [])).OrderBy(member => member.Name, StringComparer.Ordinal).ToList();
         if (health.Statistics is { } statistics && statistics.Epoch != Now.Statistics?.Epoch) log.AddCoordinator(statistics, members);
 

@@ -50,28 +50,28 @@ internal static class Formats
 
     public static IReadOnlyList<Format> All { get; } =
     [
-        new(3, ChangesData: true, new Release("f8bfa30", ReadsSealed: false)),
+        new(3, ChangesData: true, new Release("0.2a", "f8bfa30", ReadsSealed: false)),
         new(4, ChangesData: false),
         new(5, ChangesData: false),
         new(6, ChangesData: true),
         new(7, ChangesData: false),
-        new(8, ChangesData: false, new Release("df7b3496")),
+        new(8, ChangesData: false, new Release("0.2b", "df7b3496")),
         new(9, ChangesData: false),
-        new(10, ChangesData: true),
+        new(10, ChangesData: true, new Release("0.2c", "6e5884f5")),
     ];
 
     /// <summary>The formats that a store records. Builds that do not know such a format refuse to open the store.</summary>
     public static int[] OfData { get; } = [.. All.Where(format => format.ChangesData).Select(format => format.Number)];
 
     /// <summary>Each release with the newest format of data that it opens, the oldest first.</summary>
-    public static IEnumerable<(string Name, int DataFormat, bool ReadsSealed)> Releases =>
+    public static IEnumerable<(string Name, string Commit, int DataFormat, bool ReadsSealed)> Releases =>
         from format in All
         from release in format.Releases
-        select (release.Name, OfData.Last(number => number <= format.Number), release.ReadsSealed);
+        select (release.Name, release.Commit, OfData.Last(number => number <= format.Number), release.ReadsSealed);
 
     /// <param name="ChangesData">False if the format concerns only running nodes, so that earlier builds can still open the store.</param>
     /// <param name="Releases">The releases whose newest format this is.</param>
     public sealed record Format(int Number, bool ChangesData, params Release[] Releases);
 
-    public sealed record Release(string Name, bool ReadsSealed = true);
+    public sealed record Release(string Name, string Commit, bool ReadsSealed = true);
 }

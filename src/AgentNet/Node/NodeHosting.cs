@@ -27,6 +27,7 @@ internal static class NodeHosting
 
         services.AddNodeChecks();
         return services
+            .AddSingleton<NodeReleases>()
             .AddAkka("agentnet", (akka, provider) =>
             {
                 akka.WithNode(provider, configuration);
@@ -52,6 +53,7 @@ internal static class NodeHosting
         invitation?.CheckStore(database.StoreId);
         akka
             .WithJournals(database)
+            .WithActors((system, _) => NodeReleases.Announce(system))
             .WithFeatures(services)
             .AddStartup((system, _) => SetExitCode(system, services.GetRequiredService<IHostApplicationLifetime>()));
     }

@@ -104,7 +104,15 @@ public sealed class OperatorCommandTests(TestNode node)
         var output = "";
         for (var tries = 0; tries < 100 && !output.Contains("The store"); tries++) output = (await node.RunAsync("cluster")).Output;
 
-        output.ShouldMatch("The store can go back to release (f8bfa30|df7b3496);");
+        output.ShouldMatch("The store can go back to release 0.2[ab];");
+    }
+
+    [Fact]
+    public async Task The_cluster_shows_the_release_of_the_package()
+    {
+        var release = System.Diagnostics.FileVersionInfo.GetVersionInfo(typeof(AgentNetOptions).Assembly.Location).ProductVersion!.Split('+')[0];
+
+        (await node.RunAsync("cluster")).Output.ShouldMatch($" RELEASE .*\n.* {release} ");
     }
 
     [Theory]

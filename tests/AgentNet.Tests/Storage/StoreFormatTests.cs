@@ -56,7 +56,8 @@ public sealed class StoreFormatTests : IDisposable
     [InlineData(3, false, "f8bfa30")]
     [InlineData(3, true, "df7b3496")]
     [InlineData(6, false, "df7b3496")]
-    [InlineData(7, false, "")]
+    [InlineData(10, true, "6e5884f5")]
+    [InlineData(11, false, "")]
     [NotUnder(Profile.Postgres, "No release can use a store that shares its database with others.")]
     public async Task The_earliest_release_follows_what_any_node_has_stored(int format, bool isSealed, string release)
     {

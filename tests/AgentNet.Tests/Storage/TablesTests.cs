@@ -11,7 +11,7 @@ public sealed class TablesTests
 {
     private static readonly string Compatibility = RepositoryRoot.Find("tests/Compatibility");
 
-    public static TheoryData<string> ReleaseNames { get; } = [.. Formats.Releases.Select(release => release.Name)];
+    public static TheoryData<string> ReleaseCommits { get; } = [.. Formats.Releases.Select(release => release.Commit)];
 
     [Fact]
     public void Each_step_has_a_number_of_its_own()
@@ -21,7 +21,7 @@ public sealed class TablesTests
     }
 
     [Theory]
-    [MemberData(nameof(ReleaseNames))]
+    [MemberData(nameof(ReleaseCommits))]
     public void The_store_of_a_release_gets_the_same_schema_as_a_new_one(string release)
     {
         using var newFolder = new StoreFolder();
@@ -42,7 +42,7 @@ public sealed class TablesTests
     [Fact]
     public void Each_release_in_the_list_of_formats_has_its_folder() =>
         Directory.GetFiles(Compatibility, "AgentNet.dll", SearchOption.AllDirectories).Select(file => Directory.GetParent(file)!.Name)
-            .ShouldBe(Formats.Releases.Select(release => release.Name), ignoreOrder: true);
+            .ShouldBe(Formats.Releases.Select(release => release.Commit), ignoreOrder: true);
 
     [Fact]
     public void The_steps_create_the_columns_of_all_row_classes()

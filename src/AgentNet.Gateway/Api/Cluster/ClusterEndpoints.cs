@@ -1,6 +1,7 @@
 using System.Data.Common;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Tenants;
+using AgentNet.Node;
 using AgentNet.Storage.Replication;
 using AgentNet.Telemetry;
 using AgentNet.Versions;
@@ -13,6 +14,7 @@ namespace AgentNet.Gateway.Cluster;
 internal static class ClusterEndpoints
 {
     private static readonly TimeSpan TimeForDrained = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromMilliseconds(500);
 
     internal static readonly ApiParameter LogLimit = ApiParameter.Number("limit", "The number of lines of each node, from 1 to 1000.");
 
@@ -21,18 +23,7 @@ internal static class ClusterEndpoints
     public static void MapCluster(this IEndpointRouteBuilder routes)
     {
         var api = routes.MapTopic("cluster", Permission.Operate);
-        api.MapGet("/cluster", async (ActorSystem system, AgentRegistry registry, TaskClient tasks, Database database, CancellationToken stop) =>
-            {
-                var release = FindEarliestReleaseAsync(database, stop);
-                var (cluster, statistics) = (View(Akka.Cluster.Cluster.Get(system), registry), await FindStatisticsAsync(tasks, TimeForDrained, stop));
-                return cluster with
-                {
-                    Members = [.. cluster.Members.Select(member => member.WithUse(statistics?.Resources ?? []) with { IsDrained = statistics?.DrainedNodes.Contains(member.Node) })],
-                    EarliestRelease = await release,
-                    VersionNotes = VersionInfo.FindNotes(statistics),
-                    Store = database.Replication is { } store ? new(store.Term, store.Leader, [.. store.Members.Select(ReplicaResource.From)]) : null,
-                };
-            })
+        api.MapGet("/cluster", ReadClusterAsync)
             .ForTenants()
             .WithSummary("Lists the nodes with their status, and shows where the coordinator runs.");
         api.MapGet("/cluster/logs", ReadLogsAsync)
@@ -91,6 +82,27 @@ internal static class ClusterEndpoints
         {
             return null;
         }
+    }
+
+    private static async Task<ClusterResource> ReadClusterAsync(
+        ActorSystem system, AgentRegistry registry, TaskClient tasks, Database database, NodeReleases nodes, CancellationToken stop)
+    {
+        var earliest = FindEarliestReleaseAsync(database, stop);
+        var asking = nodes.FindAsync(ReleaseTimeout, stop);
+        var cluster = View(Akka.Cluster.Cluster.Get(system), registry);
+        var statistics = await FindStatisticsAsync(tasks, TimeForDrained, stop);
+        var releases = await asking;
+        return cluster with
+        {
+            Members = [.. cluster.Members.Select(member => member.WithUse(statistics?.Resources ?? []) with
+            {
+                IsDrained = statistics?.DrainedNodes.Contains(member.Node),
+                Release = releases.GetValueOrDefault(member.Node),
+            })],
+            EarliestRelease = await earliest,
+            VersionNotes = VersionInfo.FindNotes(statistics),
+            Store = database.Replication is { } store ? new(store.Term, store.Leader, [.. store.Members.Select(ReplicaResource.From)]) : null,
+        };
     }
 
     /// <summary>Returns null if the database does not answer at once: operators need the list of nodes most when something is down.</summary>
@@ -164,7 +176,7 @@ public sealed record ClusterResource(string Self, string? Leader, IReadOnlyList<
     /// <summary>The store, if the nodes keep it themselves.</summary>
     public StoreResource? Store { get; init; }
 
-    /// <summary>The earliest release that can still read the store, or empty if none can. Unknown while the database does not answer.</summary>
+    /// <summary>The commit of the earliest release that can still read the store, or empty if none can. Unknown while the database does not answer.</summary>
     public string? EarliestRelease { get; init; }
 
     /// <summary>Which versions of programs are still needed, have a share or are withdrawn, in words.</summary>

@@ -5,6 +5,9 @@ namespace AgentNet.Gateway.Cluster;
 public sealed record MemberResource(
     string Name, string Node, string Address, string Service, string Version, string Status, bool IsReachable, bool IsCoordinator, int Agents)
 {
+    /// <summary>The release of AkkaAgentNet that the node runs, while Version is that of its program. Unknown until the node has answered.</summary>
+    public string? Release { get; init; }
+
     /// <summary>Whether the node gets no new tasks until it is started again. Unknown while the coordinator does not answer.</summary>
     public bool? IsDrained { get; init; }
 

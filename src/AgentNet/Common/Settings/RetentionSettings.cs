@@ -3,7 +3,7 @@ using System.Globalization;
 namespace AgentNet;
 
 /// <summary>
-/// The settings after which data is deleted. The release f8bfa30 read them with TimeSpan.Parse, for which "30" is 30 days and "72:00:00" is 72 days.
+/// The settings after which data is deleted. Release 0.2a read them with TimeSpan.Parse, for which "30" is 30 days and "72:00:00" is 72 days.
 /// </summary>
 internal static class RetentionSettings
 {
@@ -31,8 +31,8 @@ internal static class RetentionSettings
             }
             else if (duration < earlier)
             {
-                yield return $"'{key}' is '{value}', so data is deleted after {(int)duration.TotalHours} hours. The release f8bfa30 read this as {earlier.Days} days. "
-                    + $"Write {earlier.Days}d to keep data for so long, or {(int)duration.TotalHours}h.";
+                yield return $"'{key}' is '{value}', so data is deleted after {(int)duration.TotalHours} hours. "
+                    + $"Release 0.2a read this as {earlier.Days} days. Write {earlier.Days}d to keep data for so long, or {(int)duration.TotalHours}h.";
             }
         }
     }

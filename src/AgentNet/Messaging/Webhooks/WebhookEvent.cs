@@ -14,7 +14,7 @@ internal sealed record WebhookEvent(string Webhook, string Id, string Type, Json
 {
     private const int MaxTypeLength = 200;
 
-    /// <summary>The id that the release df7b3496 gave the same event, if that is another one.</summary>
+    /// <summary>The id that release 0.2b gave the same event, if that is another one.</summary>
     public string? EarlierId { get; init; }
 
     /// <param name="header">Returns a header of the request, or an empty text.</param>

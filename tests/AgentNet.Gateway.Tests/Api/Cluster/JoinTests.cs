@@ -34,6 +34,9 @@ public sealed class JoinTests(GatewayNode node)
             await Wait.UntilAsync(() => node.GetAsync("/v1/agents?capability=sing"), found => found["agents"]!.AsArray().Count > 0);
 
             (await node.PostAsync("/v1/tasks?wait=true", new { capability = "sing", input = "la" }))["result"]!.ToString().ShouldBe("La la");
+            await Wait.UntilAsync(
+                () => node.GetAsync("/v1/cluster"),
+                cluster => cluster["members"]!.AsArray().Any(one => $"{one!["version"]} {one["release"]}" == $"99.0.0 {Node.NodeReleases.Own}"));
             await newer.StopAsync();
         }
 
