@@ -10,33 +10,45 @@ if (args is ["node", .. var settings])
     return Environment.ExitCode;
 }
 
-var budget = new Option<double>("--budget") { Description = "Minutes that all stories may take together.", DefaultValueFactory = _ => 8 };
+var part = new Option<string>("--part") { Description = "Runs the stories of this part of .ci/run. The part 'gate' judges no times, and has a fixed seed." };
+part.AcceptOnlyFromAmong([.. Story.Parts.Keys]);
+var large = new Option<bool>("--large") { Description = "Runs the stories with more clients, tasks and faults." };
+var faults = new Option<int?>("--faults") { Description = "The number of faults in the story 'wear'." };
 var name = new Option<string[]>("--story") { Description = "Runs these only.", AllowMultipleArgumentsPerToken = true };
 name.AcceptOnlyFromAmong([.. Story.All.Select(story => story.Name).Distinct()]);
-var seed = new Option<int>("--seed") { Description = "Repeats the choices of a run, though not its timing.", DefaultValueFactory = _ => Random.Shared.Next(1000) };
-var keep = new Option<bool>("--keep") { Description = "Keeps logs and databases." };
+var seed = new Option<int?>("--seed") { Description = "Repeats the choices of a run, though not its timing." };
+var keep = new Option<bool>("--keep") { Description = "Keeps logs and databases even if no story fails." };
 var replicated = new Option<bool>("--replicated") { Description = "Runs the stories on nodes that store everything themselves. Those that need PostgreSQL or a fourth node fail." };
-var command = new RootCommand("Kills, freezes and cuts off nodes while clients use them, and judges what the clients saw.") { budget, name, seed, keep, replicated };
+var command = new RootCommand("Kills, freezes and cuts off nodes while clients use them, and judges what the clients saw.")
+{
+    part, name, large, faults, seed, keep, replicated,
+};
 command.SetAction(async (options, stop) =>
 {
-    // Other users need access to the folder, since PostgreSQL runs as another user.
-    var time = TimeSpan.FromMinutes(options.GetValue(budget));
-    var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"agentnet-cluster-{Path.GetRandomFileName()}"));
-    Console.WriteLine($"seed {options.GetValue(seed)}, files in {folder}{(options.GetValue(keep) ? "" : " until the end")}");
-    try
+    var stories = options.GetValue(part) is { } partName ? Story.Parts[partName] : Story.All;
+    if (options.GetValue(name) is { Length: > 0 } names) stories = [.. stories.Where(story => names.Contains(story.Name))];
+    if (options.GetValue(large)) stories = [.. stories.Select(story => story with { IsLarge = true })];
+    if (options.GetValue(replicated))
     {
-        var stories = Story.All.Where(story => options.GetValue(name) is { Length: > 0 } names ? names.Contains(story.Name) : !story.IsLong || time > Stage.LongRun).ToList();
-        if (options.GetValue(replicated))
-        {
-            var moved = stories.Select(story => story.Setup is Setup.FiveReplicas or Setup.LargeReplicas ? story : story with { Setup = Setup.Replicated });
-            stories = [.. moved.DistinctBy(story => (story.Name, story.Setup))];
-        }
+        var moved = stories.Select(story => story.Setup is Setup.FiveReplicas or Setup.LargeReplicas ? story : story with { Setup = Setup.Replicated });
+        stories = [.. moved.DistinctBy(story => (story.Name, story.Setup))];
+    }
 
-        return await new Run(stories, time, new Random(options.GetValue(seed)), folder.FullName).RunAsync(stop);
-    }
-    finally
+    if (stories.Count == 0)
     {
-        if (!options.GetValue(keep)) folder.Delete(recursive: true);
+        Console.Error.WriteLine("This part has none of these stories. Leave out --part.");
+        return 2;
     }
+
+    var isGate = options.GetValue(part) == "gate";
+    var chosenSeed = options.GetValue(seed) ?? (isGate ? 1 : Random.Shared.Next(1000));
+    WaitLimit.IgnoresTimes = isGate;
+
+    // Other users need access to the folder, since PostgreSQL runs as another user.
+    var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"agentnet-cluster-{Path.GetRandomFileName()}"));
+    Console.WriteLine($"seed {chosenSeed}, files in {folder}");
+    var exitCode = await new Run(stories, chosenSeed, options.GetValue(faults), folder.FullName).RunAsync(stop);
+    if (exitCode == 0 && !options.GetValue(keep)) folder.Delete(recursive: true);
+    return exitCode;
 });
 return await command.Parse(args).InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(10) });

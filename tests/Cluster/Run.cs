@@ -7,16 +7,15 @@ using ClusterTests.Stories;
 namespace ClusterTests;
 
 /// <summary>Runs stories, each with the nodes that its setup requires. Those that share nodes run one after the other.</summary>
-internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random random, string folder)
+internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, string folder)
 {
     private const int MistakesToShow = 10;
-    private static readonly TimeSpan TimeForLastStory = TimeSpan.FromSeconds(30);
+    private const int LogLinesToShow = 30;
+    private static readonly bool NeedsAllStories = Environment.GetEnvironmentVariable("AGENTNET_ALL_TESTS") is { Length: > 0 };
     private static readonly Dictionary<Setup, EarlierBuild> EarlierBuilds =
         new() { [Setup.Earlier] = EarlierBuild.Oldest, [Setup.WithoutHistory] = EarlierBuild.WithoutHistory };
 
-    private readonly DateTime _startedAt = DateTime.UtcNow;
-
-    // Built while other stories run, since these leave a part of the machine idle.
+    // Built before the first story, since a compiler would disturb the times that stories judge.
     private readonly Dictionary<Setup, Task<string?>> _earlierBuilds = EarlierBuilds.Where(earlier => stories.Any(story => story.Setup == earlier.Key))
         .ToDictionary(earlier => earlier.Key, earlier => earlier.Value.MakeAsync(Path.Combine(folder, $"build-{earlier.Value.Commit[..8]}")));
 
@@ -29,6 +28,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
     public async Task<int> RunAsync(CancellationToken stop)
     {
         OracleProof.Run();
+        await Task.WhenAny(Task.WhenAll(_earlierBuilds.Values)).WaitAsync(stop);
         await RunAsync(Setup.Sqlite, postgres: null, stop);
         await RunAsync(Setup.Replicated, postgres: null, stop);
         await RunAsync(Setup.FiveReplicas, postgres: null, stop);
@@ -48,6 +48,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
             }
         }
 
+        if (_failed > 0) Console.WriteLine($"== Logs and databases are kept in {folder}");
         Console.WriteLine($"{_passed} passed, {_failed} failed");
         return _failed == 0 ? 0 : 1;
     }
@@ -56,29 +57,34 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
     private async Task RunAsync(Setup setup, PostgresServer? postgres, CancellationToken stop)
     {
         var name = $"{setup}".ToLowerInvariant();
-        await RunAsync(setup, name, [.. stories.Where(story => story.Setup == setup)], postgres, stop);
-        await RunAsync(setup, $"{name}_2", [.. _late.Where(story => story.Setup == setup)], postgres, stop);
+        var clusters = 0;
+        foreach (var round in new[] { stories, _late })
+        {
+            var waiting = new Queue<Story>(round.Where(story => story.Setup == setup));
+            while (waiting.Count > 0) await RunAsync(setup, ++clusters == 1 ? name : $"{name}_{clusters}", waiting, postgres, stop);
+        }
     }
 
-    private async Task RunAsync(Setup setup, string name, List<Story> chosen, PostgresServer? postgres, CancellationToken stop)
+    /// <summary>Runs stories on one cluster until one fails, since that may leave nodes frozen or cut off.</summary>
+    private async Task RunAsync(Setup setup, string name, Queue<Story> waiting, PostgresServer? postgres, CancellationToken stop)
     {
-        if (chosen.Count == 0) return;
+        if (postgres is { IsRunning: false }) await postgres.StartAsync();
 
         var isReplicated = setup is Setup.Replicated or Setup.FiveReplicas or Setup.LargeReplicas;
         var database = isReplicated ? TestCluster.Replicated : postgres is null ? null : await postgres.CreateDatabaseAsync($"{name}_nodes");
         using var cluster = new TestCluster(Path.Combine(folder, name), database, hasCertificate: isReplicated || setup == Setup.Postgres, size: setup == Setup.FiveReplicas ? 5 : 3);
-        if (EarlierBuilds.ContainsKey(setup) && !await UseEarlierBuildAsync(cluster, setup)) return;
-
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var history = new History { Streams = [new EventStream("The first reader"), new EventStream("The second reader")] };
         var readers = Task.CompletedTask;
         var known = new HashSet<string>();
         var background = new List<Task>();
-        foreach (var story in chosen)
+        while (waiting.TryDequeue(out var story))
         {
             var clock = Stopwatch.StartNew();
             using var client = new Client(cluster, history);
-            var stage = new Stage(story.Name, cluster, client, random, postgres, _startedAt + budget - TimeForLastStory);
+
+            // A story makes the same choices alone as among others.
+            var stage = new Stage(story, cluster, client, new Random(seed + story.Name.Sum(letter => letter)), postgres, faults);
             if (story.IsInBackground)
             {
                 background.Add(RunInBackgroundAsync(story, name, stage, stop));
@@ -87,24 +93,27 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
 
             try
             {
+                if (EarlierBuilds.ContainsKey(setup)) await UseEarlierBuildAsync(cluster, setup);
                 await cluster.StartAsync().WaitAsync(stop);
                 if (readers.IsCompleted) readers = Task.WhenAll(history.Streams.Select(stream => EventReader.ReadAsync(cluster, stream, reading.Token)));
                 await story.RunAsync(stage).WaitAsync(stop);
                 await cluster.StartAsync().WaitAsync(stop);
                 await LookAtAllAsync(stage, history).WaitAsync(stop);
             }
-            catch (StoryLeftOutException reason)
+            catch (StoryLeftOutException reason) when (!NeedsAllStories)
             {
                 Console.WriteLine($"left out {name}  {story.Name}, since {reason.Message}");
                 continue;
             }
-            catch (Exception failure) when (!stop.IsCancellationRequested)
+            catch (Exception failure)
             {
                 stage.Fail(failure);
             }
 
             stage.Mistakes.AddRange(Oracle.Judge(history).Where(known.Add));
             Report(story, name, clock.Elapsed, stage);
+            stop.ThrowIfCancellationRequested();
+            if (stage.Mistakes.Count > 0) break;
         }
 
         await reading.CancelAsync();
@@ -126,27 +135,11 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         Report(story, setup, clock.Elapsed, stage);
     }
 
-    /// <summary>Returns false if there is no earlier build, so the story must be skipped.</summary>
-    private async Task<bool> UseEarlierBuildAsync(TestCluster cluster, Setup setup)
+    private async Task UseEarlierBuildAsync(TestCluster cluster, Setup setup)
     {
-        try
-        {
-            if (await _earlierBuilds[setup] is not { } build)
-            {
-                var commit = EarlierBuilds[setup].Commit;
-                Console.WriteLine($"This copy of the repository has no commit {commit}, so its nodes were not updated. Get it with: git fetch --unshallow");
-                return false;
-            }
-
-            foreach (var node in cluster.Nodes) (node.Build, node.Program) = (build, ["--Agents", EarlierBuilds[setup].Agents]);
-            return true;
-        }
-        catch (StoryFailedException failure)
-        {
-            Console.WriteLine($"FAILED  {failure.Message}");
-            _failed++;
-            return false;
-        }
+        var build = await _earlierBuilds[setup]
+            ?? throw new StoryLeftOutException($"this copy of the repository has no commit {EarlierBuilds[setup].Commit}. Get it with: git fetch --unshallow");
+        foreach (var node in cluster.Nodes) (node.Build, node.Program) = (build, ["--Agents", EarlierBuilds[setup].Agents]);
     }
 
     /// <summary>Asks every node for every task, and waits until the clients that follow the events have caught up.</summary>
@@ -170,5 +163,15 @@ internal sealed class Run(IReadOnlyList<Story> stories, TimeSpan budget, Random 
         Console.WriteLine($"{(isRight ? "passed" : runsAgain ? "late  " : "FAILED")}  {setup,-14}  {story.Name,-16}  {took.TotalSeconds,3:0} s  {string.Join(", ", stage.Facts)}");
         foreach (var mistake in stage.Mistakes.Take(MistakesToShow)) Console.WriteLine($"        {mistake}");
         if (stage.Mistakes.Count > MistakesToShow) Console.WriteLine($"        and {stage.Mistakes.Count - MistakesToShow} more");
+        if (!isRight && !runsAgain) PrintLogs(stage.Cluster.Folder);
+    }
+
+    private static void PrintLogs(string clusterFolder)
+    {
+        foreach (var log in Directory.GetFiles(clusterFolder, "*.log", new EnumerationOptions { RecurseSubdirectories = true }).Order())
+        {
+            Console.WriteLine($"== The end of {log}");
+            foreach (var line in File.ReadLines(log).TakeLast(LogLinesToShow)) Console.WriteLine($"    {line}");
+        }
     }
 }

@@ -14,13 +14,15 @@ namespace ClusterTests.Clients;
 internal sealed class Client(TestCluster cluster, History history) : IDisposable
 {
     private const int PageSize = 1000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan EndLimit = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _closing = new();
     private readonly ConcurrentDictionary<string, TestTask> _accepted = [];
     private readonly ConcurrentQueue<(DateTime Began, TimeSpan Took)> _acceptances = [];
+
+    private static TimeSpan Patience => WaitLimit.Of(TimeSpan.FromSeconds(90));
+
+    private static TimeSpan EndLimit => WaitLimit.Of(TimeSpan.FromMinutes(2));
 
     /// <summary>The longest time until a task was accepted.</summary>
     public TimeSpan SlowestAcceptance => _acceptances.Max(acceptance => acceptance.Took);
@@ -56,9 +58,11 @@ internal sealed class Client(TestCluster cluster, History history) : IDisposable
     /// <summary>Returns when the task has ended.</summary>
     public async Task<SeenTask> WaitAsync(string taskId)
     {
+        var last = "";
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < EndLimit;)
         {
             var (node, task) = await RepeatAsync<SeenTask>(TimeSpan.FromSeconds(15), (http, stop) => http.GetAsync($"/v1/tasks/{taskId}?wait=10", stop));
+            last = $"{task.State} at {node.Name}";
             if (task.FinishedAt is null) continue;
 
             // The node may die before it has sent a large result.
@@ -66,7 +70,7 @@ internal sealed class Client(TestCluster cluster, History history) : IDisposable
             return task;
         }
 
-        throw new StoryFailedException($"{taskId} has not ended within {EndLimit.TotalSeconds} s.");
+        throw new StoryFailedException($"{taskId} has not ended within {EndLimit.TotalSeconds} s. Its last state was {last}.");
     }
 
     public async Task<SeenTask> RunAsync(TestTask task)

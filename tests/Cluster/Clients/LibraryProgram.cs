@@ -11,7 +11,7 @@ internal sealed class LibraryProgram : IDisposable
     private const int Milliseconds = 5000;
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
-    private readonly CancellationTokenSource _closing = new(Limit);
+    private readonly CancellationTokenSource _closing = new(WaitLimit.Of(Limit));
     private readonly AgentNetHttpClient _network;
     private readonly Task<int[]> _results;
     private readonly Task<List<RemoteTaskEvent>> _events;

@@ -15,13 +15,13 @@ internal sealed class Traffic
     private readonly Task _people;
     private int _tasks;
 
-    public Traffic(Client client, string name, int submitters, int speakers)
+    public Traffic(Client client, string name, int submitters, int speakers, Random seeds)
     {
         (_client, _name) = (client, name);
         _people = Task.WhenAll(
         [
-            .. Enumerable.Range(1, submitters).Select(_ => RepeatAsync(SubmitAsync)),
-            .. Enumerable.Range(1, speakers).Select(_ => RepeatAsync(SpeakAsync)),
+            .. Enumerable.Range(1, submitters).Select(_ => RepeatAsync(SubmitAsync, seeds.Next())),
+            .. Enumerable.Range(1, speakers).Select(_ => RepeatAsync(SpeakAsync, seeds.Next())),
         ]);
     }
 
@@ -35,9 +35,9 @@ internal sealed class Traffic
         await _people;
     }
 
-    private async Task RepeatAsync(Func<Random, string, Task> act)
+    private async Task RepeatAsync(Func<Random, string, Task> act, int seed)
     {
-        var random = new Random();
+        var random = new Random(seed);
         while (!_stopping.IsCancellationRequested)
         {
             await act(random, $"{_name}-{Guid.NewGuid():n}");

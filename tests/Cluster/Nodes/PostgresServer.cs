@@ -17,6 +17,8 @@ internal sealed class PostgresServer : IDisposable
 
     public int Port => _port;
 
+    public bool IsRunning => _server is { HasExited: false };
+
     public string ConnectionString => $"Host=127.0.0.1;Port={_port};Username={User};Database={User}";
 
     /// <summary>Starts a server. Returns null if PostgreSQL is not installed.</summary>

@@ -124,13 +124,14 @@ internal sealed class TestCluster : IDisposable
         var running = _all.FindAll(node => node.IsRunning);
         foreach (var node in running)
         {
-            if (!await node.CheckReadyAsync()) return false;
+            if (!await node.CheckReadyAsync()) return $"{node.Name} is not ready";
             var members = await GetMembersAsync(node);
-            if (members.Count != running.Count || members.Any(member => member is not { Status: "up", IsReachable: true })) return false;
+            if (members.Count != running.Count || members.Any(member => member is not { Status: "up", IsReachable: true }))
+                return $"{node.Name} sees {string.Join(", ", members)}";
         }
 
-        return true;
-    });
+        return "";
+    }, problem => problem == "");
 
     /// <summary>Waits until all nodes know the same agents, and where each of them is. Gossip takes a moment.</summary>
     public Task AgreeOnAgentsAsync() => UntilAsync("all nodes know the same agents", StartLimit, async () =>
@@ -151,27 +152,35 @@ internal sealed class TestCluster : IDisposable
 
     public static async Task<List<ClusterMember>> GetMembersAsync(NodeProcess node)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(5));
+        using var limit = new CancellationTokenSource(WaitLimit.Of(TimeSpan.FromSeconds(5)));
         var cluster = await node.Http.GetFromJsonAsync<JsonElement>("/v1/cluster", limit.Token);
         return cluster.GetProperty("members").Deserialize<List<ClusterMember>>(JsonSerializerOptions.Web)!;
     }
 
     /// <summary>Waits until a condition holds. Returns how long that took.</summary>
-    public static async Task<TimeSpan> UntilAsync(string what, TimeSpan limit, Func<Task<bool>> holds)
+    public static Task<TimeSpan> UntilAsync(string what, TimeSpan limit, Func<Task<bool>> holds) => UntilAsync(what, limit, holds, isTrue => isTrue);
+
+    /// <summary>Reads a value until it meets the condition. A failure shows the last value.</summary>
+    public static async Task<TimeSpan> UntilAsync<T>(string what, TimeSpan limit, Func<Task<T>> read, Func<T, bool> holds)
     {
+        limit = WaitLimit.Of(limit);
         var clock = Stopwatch.StartNew();
         while (true)
         {
+            string last;
             try
             {
-                if (await holds()) return clock.Elapsed;
+                var value = await read();
+                if (holds(value)) return clock.Elapsed;
+                last = $"{value}";
             }
             catch (Exception silence) when (silence is HttpRequestException or OperationCanceledException)
             {
                 // The node does not answer yet.
+                last = silence.Message;
             }
 
-            if (clock.Elapsed > limit) throw new StoryFailedException($"not within {limit.TotalSeconds:0} s: {what}");
+            if (clock.Elapsed > limit) throw new StoryFailedException($"not within {limit.TotalSeconds:0} s: {what}. The last value was: {last}");
             await Task.Delay(LookAgainAfter);
         }
     }

@@ -18,7 +18,7 @@ internal static class HistoryStory
             ("frozen", node => node.Freeze(), node => node.Thaw()),
             ("cut off", node => cluster.Network.CutOff(node.Host), _ => cluster.Network.Heal()),
         ];
-        foreach (var (name, begin, end) in Enumerable.Repeat(faults, stage.IsLong ? 5 : 1).SelectMany(round => round))
+        foreach (var (name, begin, end) in Enumerable.Repeat(faults, stage.IsLarge ? 5 : 1).SelectMany(round => round))
         {
             var (node, time) = (cluster.Nodes[stage.Random.Next(cluster.Nodes.Count)], TimeSpan.FromSeconds(stage.Random.NextDouble() * MaxSeconds));
             begin(node);

@@ -5,7 +5,7 @@ namespace ClusterTests.Stories;
 
 /// <summary>
 /// Tasks wait for the limit of their capability, for another tenant and for a GPU. The node of the coordinator is killed, and the next
-/// coordinator continues with the same limits. A long run has a backlog of 50,000 tasks.
+/// coordinator continues with the same limits. A large run has a backlog of 50,000 tasks.
 /// </summary>
 internal static class LimitsStory
 {
@@ -27,7 +27,7 @@ internal static class LimitsStory
         // Each node has one GPU, so the last drawing waits.
         var drawings = await SubmitAsync(stage, cluster.Nodes.Count + 1, TestTask.Draw);
         await TestCluster.UntilAsync("all GPUs are in use", TimeSpan.FromSeconds(30), () => Task.FromResult(CountRuns(cluster, drawings) == cluster.Nodes.Count));
-        var backlog = await SubmitAsync(stage, stage.IsLong ? 50_000 : 600, id => TestTask.Work($"large~{id}", stage.IsLong ? 1 : 50));
+        var backlog = await SubmitAsync(stage, stage.IsLarge ? 50_000 : 600, id => TestTask.Work($"large~{id}", stage.IsLarge ? 1 : 50));
         var victim = await cluster.FindCoordinatorAsync();
         victim.Kill();
         var few = await WaitAsync(stage, await SubmitAsync(stage, 10, id => TestTask.Work($"small~{id}", 50)));

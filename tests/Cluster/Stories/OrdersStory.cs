@@ -26,7 +26,7 @@ internal static class OrdersStory
             await client.PostAsync("/v1/tasks?wait=10", new { id = control, capability = "reserve", input = "control" });
             await RunOrdersAsync(stage, orders);
 
-            await TestCluster.UntilAsync("a task has expired", Patience, async () => await client.CountTasksAsync("capability=reserve") == 0);
+            await TestCluster.UntilAsync("a task has expired", Patience, () => client.CountTasksAsync("capability=reserve"), left => left == 0);
             var kept = await client.CountTasksAsync("capability=charge");
             stage.Expect(kept == Orders, $"{Orders - kept} charges were deleted while their orders slept");
 
@@ -35,8 +35,8 @@ internal static class OrdersStory
             (await cluster.FindCoordinatorAsync()).Kill();
             await Task.WhenAll(SignalAsync(stage, "closed", orders[(Orders / 2)..]), cluster.StartAsync());
             await UntilAsync(stage, "all orders have sent their mail", orders, Orders, "mail");
-            await TestCluster.UntilAsync("all orders have ended", Patience, async () =>
-                await client.CountTasksAsync("capability=order&state=pending,assigned,in-progress") == 0);
+            await TestCluster.UntilAsync("all orders have ended", Patience,
+                () => client.CountTasksAsync("capability=order&state=pending,assigned,in-progress"), open => open == 0);
             stage.Expect(await client.CountTasksAsync("capability=order&state=failed") == 0, "orders have failed");
             Judge(stage, orders, before);
         }
@@ -72,8 +72,8 @@ internal static class OrdersStory
         await TestCluster.UntilAsync("all orders wait to be closed", Patience, async () =>
         {
             await Task.Delay(TimeSpan.FromSeconds(1));
-            return (await client.FindWaitingAsync("closed")).Count == Orders;
-        });
+            return (await client.FindWaitingAsync("closed")).Count;
+        }, waiting => waiting == Orders);
     }
 
     /// <param name="before">The effects when all orders slept. A sub-task may run twice if its node is killed, but not after it has ended.</param>
@@ -97,8 +97,8 @@ internal static class OrdersStory
         TestCluster.UntilAsync(what, Patience, () =>
         {
             var effects = Shop.ReadEffects(stage.Cluster.RunsFolder);
-            return Task.FromResult(orders.Count(order => effects[order].Any(one => anyOf.Contains(one.Effect))) >= count);
-        });
+            return Task.FromResult(orders.Count(order => effects[order].Any(one => anyOf.Contains(one.Effect))));
+        }, found => found >= count);
 
     private static Task SignalAsync(Stage stage, string name, IEnumerable<string> orders) =>
         ForEachAsync(orders, order => stage.Client.SignalAsync(name, order));

@@ -4,7 +4,9 @@ using ClusterTests.Nodes;
 
 namespace ClusterTests.Stories;
 
-/// <summary>A schedule is due every second while its manager is killed or frozen. Each due time must get exactly one task. A long run takes ten minutes.</summary>
+/// <summary>
+/// A schedule is due every second while its manager is killed or frozen. Each due time must get exactly one task. A large run takes ten minutes.
+/// </summary>
 internal static class ScheduleStory
 {
     private const string Name = "tick";
@@ -13,7 +15,7 @@ internal static class ScheduleStory
     public static async Task RunAsync(Stage stage)
     {
         var (cluster, began) = (stage.Cluster, DateTime.UtcNow);
-        var until = began + (stage.IsLong ? TimeSpan.FromMinutes(10) : TimeSpan.Zero);
+        var until = began + (stage.IsLarge ? TimeSpan.FromMinutes(10) : TimeSpan.Zero);
         var schedule = new { cron = "* * * * * *", overlap = "allow", task = new { capability = "echo", input = "tick" } };
         using (var answer = await cluster.Nodes[0].Http.PutAsJsonAsync($"/v1/schedules/{Name}", schedule)) answer.EnsureSuccessStatusCode();
 

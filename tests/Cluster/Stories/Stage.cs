@@ -4,10 +4,8 @@ using ClusterTests.Nodes;
 namespace ClusterTests.Stories;
 
 /// <summary>The cluster, client and other tools of a story, which also reports here what happened.</summary>
-internal sealed class Stage(string story, TestCluster cluster, Client client, Random random, PostgresServer? postgres, DateTime until)
+internal sealed class Stage(Story story, TestCluster cluster, Client client, Random random, PostgresServer? postgres, int? faults)
 {
-    public static readonly TimeSpan LongRun = TimeSpan.FromMinutes(20);
-
     private int _lastTask;
 
     public TestCluster Cluster => cluster;
@@ -19,11 +17,10 @@ internal sealed class Stage(string story, TestCluster cluster, Client client, Ra
     /// <summary>The database server; null if the nodes share a folder.</summary>
     public PostgresServer? Postgres => postgres;
 
-    /// <summary>The time at which a story stops that would otherwise never end.</summary>
-    public DateTime Until => until;
+    /// <summary>The number of faults in the story "wear"; null for its default.</summary>
+    public int? Faults => faults;
 
-    /// <summary>Whether there is much time, so that a story can do more than in CI: `--budget` is above 20 minutes.</summary>
-    public bool IsLong { get; } = until - DateTime.UtcNow > LongRun;
+    public bool IsLarge => story.IsLarge;
 
     public List<string> Facts { get; } = [];
 
@@ -32,10 +29,11 @@ internal sealed class Stage(string story, TestCluster cluster, Client client, Ra
     /// <summary>How many of the mistakes only say that something took too long.</summary>
     public int MissedTimes { get; private set; }
 
-    public string NextId() => $"{story}-{Interlocked.Increment(ref _lastTask)}";
+    public string NextId() => $"{story.Name}-{Interlocked.Increment(ref _lastTask)}";
 
-    /// <summary>Starts clients that submit tasks and have conversations. By default there are few in CI, where nodes that start need the processor.</summary>
-    public Traffic StartTraffic(int? submitters = null, int? speakers = null) => new(client, story, submitters ?? (IsLong ? 16 : 8), speakers ?? (IsLong ? 4 : 2));
+    /// <summary>Starts clients that submit tasks and have conversations. By default there are few, since nodes that start need the processor.</summary>
+    public Traffic StartTraffic(int? submitters = null, int? speakers = null) =>
+        new(client, story.Name, submitters ?? (IsLarge ? 16 : 8), speakers ?? (IsLarge ? 4 : 2), random);
 
     public void Tell(string fact) => Facts.Add(fact);
 
@@ -44,13 +42,13 @@ internal sealed class Stage(string story, TestCluster cluster, Client client, Ra
         if (!holds) Mistakes.Add(otherwise);
     }
 
-    public void Fail(Exception failure) => Mistakes.Add(failure is StoryFailedException ? failure.Message : $"{failure}");
+    public void Fail(Exception failure) => Mistakes.Add(failure is StoryFailedException or StoryLeftOutException ? failure.Message : $"{failure}");
 
-    /// <summary>Reports how long something took. Machines are busy, so only twice the promised time is a failure.</summary>
+    /// <summary>Reports how long something took. Machines are busy, so only twice the promised time is a failure, and none in the gate.</summary>
     public void Time(string what, TimeSpan took, double promisedSeconds)
     {
         Tell($"{what} {took.TotalSeconds:0.0} s");
-        if (took.TotalSeconds <= 2 * promisedSeconds) return;
+        if (WaitLimit.IgnoresTimes || took.TotalSeconds <= 2 * promisedSeconds) return;
 
         Mistakes.Add($"{what} {took.TotalSeconds:0.0} s, and {promisedSeconds} s are promised");
         MissedTimes++;

@@ -1,67 +1,103 @@
 namespace ClusterTests.Stories;
 
 /// <summary>A fault, and the checks of what must survive it. Afterwards three nodes are running, or can at least be restarted.</summary>
-/// <param name="IsLong">Whether it runs only by its name, or if there is much time.</param>
+/// <param name="IsLarge">Whether it has more clients, and in some stories more tasks or faults.</param>
 /// <param name="IsInBackground">Whether the next stories run meanwhile, because it only waits for a node of its own.</param>
-internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setup = Setup.Postgres, bool IsLong = false, bool IsInBackground = false)
+internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setup = Setup.Postgres, bool IsLarge = false, bool IsInBackground = false)
 {
-    /// <summary>All stories in the order in which they run, grouped by setup.</summary>
+    /// <summary>The stories of each part of .ci/run, in the order in which they run. Those of the gate are also in a part that judges their times.</summary>
+    public static OrderedDictionary<string, Story[]> Parts { get; } = new()
+    {
+        ["stories-1"] =
+        [
+            new("limits", LimitsStory.RunAsync, Setup.Sqlite),
+            new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Sqlite, IsLarge: true),
+            new("kill-all", KillAllStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("power-failure", PowerFailureStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("full-disk", FullDiskStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("hosted-workers", HostedWorkersStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("uplink", UplinkStory.RunAsync, Setup.Sqlite),
+            new("sealed-values", SealedValuesStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("orders", OrdersStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("messages", MessagesStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("pools", PoolsStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("bidding", BiddingStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("caps", CapsStory.RunAsync, Setup.Sqlite, IsLarge: true),
+        ],
+        ["stories-2"] =
+        [
+            new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Replicated, IsLarge: true),
+            new("replicas", ReplicasStory.RunAsync, Setup.Replicated, IsLarge: true),
+            new("power-failure", PowerFailureStory.RunAsync, Setup.Replicated, IsLarge: true),
+            new("full-disk", FullDiskStory.RunAsync, Setup.Replicated, IsLarge: true),
+            new("history", HistoryStory.RunAsync, Setup.Replicated, IsLarge: true),
+            new("orders", OrdersStory.RunAsync, Setup.Replicated, IsLarge: true),
+            new("zones", ZonesStory.RunAsync, Setup.Replicated, IsLarge: true),
+            new("five-replicas", FiveReplicasStory.RunAsync, Setup.FiveReplicas, IsLarge: true),
+            new("slow-copy", SlowCopyStory.RunAsync, Setup.LargeReplicas, IsLarge: true),
+        ],
+        ["stories-3"] =
+        [
+            new("load", LoadStory.RunAsync),
+            new("stored-texts", StoredTextsStory.RunAsync),
+            new("kill-node", KillStory.KillNodeAsync),
+            new("kill-coordinator", KillStory.KillCoordinatorAsync),
+            new("conversation", ConversationStory.RunAsync),
+            new("protocol", ProtocolStory.RunAsync),
+            new("rolling-update", RollingUpdateStory.RunAsync),
+            new("network", NetworkStory.RunAsync),
+            new("moving-agents", MovingAgentsStory.RunAsync),
+            new("lonely-node", BootstrapStory.RunAloneAsync, IsInBackground: true),
+            new("workers", WorkersStory.RunAsync),
+            new("blocked-threads", BlockedThreadsStory.RunAsync),
+            new("partition", PartitionStory.RunAsync),
+            new("silence", SilenceStory.RunAsync),
+            new("broken-link", BrokenLinkStory.RunAsync),
+            new("survivor", SurvivorStory.RunAsync),
+            new("state", StateStory.RunAsync),
+            new("freeze", FreezeStory.RunAsync),
+            new("schedule", ScheduleStory.RunAsync),
+            new("no-database", DatabaseStory.RunAsync),
+            new("failover", FailoverStory.RunAsync),
+            new("lost-rows", LostRowsStory.RunAsync),
+            new("backup", BackupStory.RunAsync),
+            new("shared-database", SharedDatabaseStory.RunAsync),
+            new("restore", RestoreStory.RunAsync),
+            new("pooler", PoolerStory.RunAsync),
+            new("bootstrap", BootstrapStory.RunAsync),
+            new("messages", MessagesStory.RunAsync),
+            new("orders", OrdersStory.RunAsync),
+        ],
+        ["stories-4"] =
+        [
+            new("limits", LimitsStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("uplink", UplinkStory.RunAsync, Setup.Sqlite, IsLarge: true),
+        ],
+        ["stories-5"] =
+        [
+            new("load", LoadStory.RunAsync, IsLarge: true),
+            new("schedule", ScheduleStory.RunAsync, IsLarge: true),
+            new("standby", StandbyStory.RunAsync, Setup.TwoRegions, IsInBackground: true),
+        ],
+        ["wear"] =
+        [
+            new("wear", WearStory.RunAsync, IsLarge: true),
+        ],
+        ["upgrade"] =
+        [
+            new("upgrade", UpgradeStory.RunAsync, Setup.Earlier),
+            new("sleepers", SleepersStory.RunAsync, Setup.WithoutHistory),
+        ],
+        ["gate"] =
+        [
+            new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Sqlite),
+            new("orders", OrdersStory.RunAsync, Setup.Sqlite),
+            new("replicas", ReplicasStory.RunAsync, Setup.Replicated),
+            new("partition", PartitionStory.RunAsync),
+        ],
+    };
+
+    /// <summary>Each story once for each of its setups, in the usual size.</summary>
     public static IReadOnlyList<Story> All { get; } =
-    [
-        new("limits", LimitsStory.RunAsync, Setup.Sqlite),
-        new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Sqlite),
-        new("kill-all", KillAllStory.RunAsync, Setup.Sqlite),
-        new("power-failure", PowerFailureStory.RunAsync, Setup.Sqlite),
-        new("full-disk", FullDiskStory.RunAsync, Setup.Sqlite),
-        new("hosted-workers", HostedWorkersStory.RunAsync, Setup.Sqlite),
-        new("uplink", UplinkStory.RunAsync, Setup.Sqlite),
-        new("sealed-values", SealedValuesStory.RunAsync, Setup.Sqlite),
-        new("orders", OrdersStory.RunAsync, Setup.Sqlite),
-        new("messages", MessagesStory.RunAsync, Setup.Sqlite, IsLong: true),
-        new("pools", PoolsStory.RunAsync, Setup.Sqlite, IsLong: true),
-        new("bidding", BiddingStory.RunAsync, Setup.Sqlite, IsLong: true),
-        new("caps", CapsStory.RunAsync, Setup.Sqlite, IsLong: true),
-        new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Replicated, IsLong: true),
-        new("replicas", ReplicasStory.RunAsync, Setup.Replicated),
-        new("power-failure", PowerFailureStory.RunAsync, Setup.Replicated),
-        new("full-disk", FullDiskStory.RunAsync, Setup.Replicated, IsLong: true),
-        new("history", HistoryStory.RunAsync, Setup.Replicated, IsLong: true),
-        new("orders", OrdersStory.RunAsync, Setup.Replicated, IsLong: true),
-        new("zones", ZonesStory.RunAsync, Setup.Replicated, IsLong: true),
-        new("five-replicas", FiveReplicasStory.RunAsync, Setup.FiveReplicas, IsLong: true),
-        new("slow-copy", SlowCopyStory.RunAsync, Setup.LargeReplicas, IsLong: true),
-        new("standby", StandbyStory.RunAsync, Setup.TwoRegions, IsLong: true, IsInBackground: true),
-        new("load", LoadStory.RunAsync, IsLong: true),
-        new("stored-texts", StoredTextsStory.RunAsync),
-        new("kill-node", KillStory.KillNodeAsync),
-        new("kill-coordinator", KillStory.KillCoordinatorAsync, IsLong: true),
-        new("conversation", ConversationStory.RunAsync, IsLong: true),
-        new("protocol", ProtocolStory.RunAsync),
-        new("rolling-update", RollingUpdateStory.RunAsync),
-        new("network", NetworkStory.RunAsync),
-        new("moving-agents", MovingAgentsStory.RunAsync, IsLong: true),
-        new("lonely-node", BootstrapStory.RunAloneAsync, IsInBackground: true),
-        new("workers", WorkersStory.RunAsync),
-        new("blocked-threads", BlockedThreadsStory.RunAsync),
-        new("partition", PartitionStory.RunAsync),
-        new("silence", SilenceStory.RunAsync, IsLong: true),
-        new("broken-link", BrokenLinkStory.RunAsync, IsLong: true),
-        new("survivor", SurvivorStory.RunAsync, IsLong: true),
-        new("state", StateStory.RunAsync),
-        new("freeze", FreezeStory.RunAsync),
-        new("schedule", ScheduleStory.RunAsync),
-        new("no-database", DatabaseStory.RunAsync),
-        new("failover", FailoverStory.RunAsync),
-        new("lost-rows", LostRowsStory.RunAsync),
-        new("backup", BackupStory.RunAsync),
-        new("shared-database", SharedDatabaseStory.RunAsync),
-        new("restore", RestoreStory.RunAsync),
-        new("pooler", PoolerStory.RunAsync),
-        new("bootstrap", BootstrapStory.RunAsync),
-        new("messages", MessagesStory.RunAsync, IsLong: true),
-        new("wear", WearStory.RunAsync, IsLong: true),
-        new("orders", OrdersStory.RunAsync, IsLong: true),
-        new("upgrade", UpgradeStory.RunAsync, Setup.Earlier),
-        new("sleepers", SleepersStory.RunAsync, Setup.WithoutHistory),
-    ];
+        [.. Parts.Values.SelectMany(part => part).DistinctBy(story => (story.Name, story.Setup)).Select(story => story with { IsLarge = false })];
 }

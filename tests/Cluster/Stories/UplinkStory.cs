@@ -6,7 +6,7 @@ namespace ClusterTests.Stories;
 
 /// <summary>
 /// A network of two nodes does tasks for another one, which gives each task a single attempt. The connection is interrupted for longer than a lease, the
-/// timeout and the time in the registry. Meanwhile, the node that has most of the results is killed, and the other network restarts. A long run uses the
+/// timeout and the time in the registry. Meanwhile, the node that has most of the results is killed, and the other network restarts. A large run uses the
 /// ordinary limits, and an interruption of 12 minutes.
 /// </summary>
 internal static class UplinkStory
@@ -18,9 +18,12 @@ internal static class UplinkStory
 
     public static async Task RunAsync(Stage stage)
     {
-        var (timeout, interruption) = stage.IsLong ? (TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(12)) : (TimeSpan.FromSeconds(12), TimeSpan.FromSeconds(15));
+        var (timeout, interruption) = stage.IsLarge
+            ? (TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(12))
+            : (TimeSpan.FromSeconds(12), TimeSpan.FromSeconds(15));
         using var network = new NodeNetwork();
-        using var there = Create(stage, "there", "n1", "echo", stage.IsLong ? [] : ["--AgentNet:Tasks:WorkerLease", "4s", "--AgentNet:Health:ForgetWorkersAfter", "8s"]);
+        using var there = Create(stage, "there", "n1", "echo",
+            stage.IsLarge ? [] : ["--AgentNet:Tasks:WorkerLease", "4s", "--AgentNet:Health:ForgetWorkersAfter", "8s"]);
         string[] uplink = ["--AgentNet:Uplink:Url", $"http://{Host}:{network.Open(Host, there.Http.BaseAddress!.Port)}", "--AgentNet:Uplink:Offer", "press"];
         using var first = Create(stage, "here", "n1", "press", uplink);
         using var second = Create(stage, "here", "n2", "press", uplink);

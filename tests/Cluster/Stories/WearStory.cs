@@ -3,7 +3,7 @@ using ClusterTests.Nodes;
 namespace ClusterTests.Stories;
 
 /// <summary>
-/// Random faults, one after the other, as long as there is time; in a long run one per minute. One node survives them all without a
+/// Random faults, one after the other; in a large run one per minute. One node survives them all without a
 /// restart, and its memory, threads and files must not grow.
 /// </summary>
 internal static class WearStory
@@ -21,8 +21,8 @@ internal static class WearStory
         var lasting = cluster.Nodes[random.Next(cluster.Nodes.Count)];
         var others = cluster.Nodes.Except([lasting]).ToList();
         var (looks, disk, began) = (new List<Footprint>(), stage.Postgres!.GetMegabytes(), DateTime.UtcNow);
-        var (faults, pause) = (new List<string>(), stage.IsLong ? BetweenFaults : TimeSpan.Zero);
-        while (faults.Count == 0 || DateTime.UtcNow < stage.Until)
+        var (faults, pause) = (new List<string>(), stage.IsLarge ? BetweenFaults : TimeSpan.Zero);
+        while (faults.Count < (stage.Faults ?? (stage.IsLarge ? LooksToJudge : 1)))
         {
             var time = TimeSpan.FromSeconds(random.Next(1, 5));
             var fault = random.Next(5);

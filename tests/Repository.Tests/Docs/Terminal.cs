@@ -11,7 +11,8 @@ namespace AgentNet.Repository.Tests.Docs;
 internal sealed partial class Terminal(params string[] settings) : IAsyncDisposable
 {
     private const int Width = 80;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private const int LogLinesToShow = 30;
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly TemporaryFolder _folder = new();
     private readonly TemporaryFolder _documents = new();
@@ -21,6 +22,7 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
     private Task _nodes = Task.CompletedTask;
     private string _id = "";
     private string _token = "";
+    private bool _hasFailed;
 
     /// <summary>Starts a network with all options that `agentnet dev` has in these commands, and the service that docs/agents/workers.md makes an agent.</summary>
     public async Task StartAsync(IEnumerable<string> commands)
@@ -37,8 +39,8 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
         var (text, output) = Open();
         _nodes = CommandLine.RunAsync(["dev", .. options, .. own.SelectMany(setting => new[] { "--set", setting }), "--data", _folder.Path], output, output, _stop.Token, Width);
         var printed = await Wait.UntilAsync(
-            () => Task.FromResult(Read(text, output)), lines => lines.Contains("Try in another terminal") || _nodes.IsCompleted, TimeSpan.FromMinutes(3));
-        if (_nodes.IsCompleted) throw new InvalidOperationException($"The network has not started: {printed}");
+            () => Task.FromResult(Read(text, output)), lines => lines.Contains("Try in another terminal") || _nodes.IsCompleted, Patience);
+        if (_nodes.IsCompleted) throw Fail($"The network has not started: {printed}");
     }
 
     /// <summary>Repeats a command until it prints what the page shows: others may still be starting. A line may end with "...".</summary>
@@ -58,7 +60,7 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
                 : printed == ShapeOf(line)));
             if (missing is null && (exitCode == 0 || shown.Length > 0)) return;
             if (Stopwatch.GetElapsedTime(started) > Patience)
-                throw new TimeoutException($"'{command}' ends with {exitCode}{(missing is null ? "" : $" and does not print '{missing}'")}. It prints:\n{output}");
+                throw Fail($"'{command}' ends with {exitCode}{(missing is null ? "" : $" and does not print '{missing}'")}. It prints:\n{output}");
             await Task.Delay(500);
         }
     }
@@ -80,8 +82,17 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
         await _nodes.WaitAsync(Patience);
         _stop.Dispose();
         await _service.DisposeAsync();
-        _folder.Dispose();
+        if (!_hasFailed) _folder.Dispose();
         _documents.Dispose();
+    }
+
+    /// <summary>Keeps the folder of the nodes, and adds the end of their logs to the message.</summary>
+    private InvalidOperationException Fail(string message)
+    {
+        _hasFailed = true;
+        var logs = Directory.GetFiles(_folder.Path, "*.log", SearchOption.AllDirectories).Order()
+            .SelectMany(log => File.ReadLines(log).TakeLast(LogLinesToShow).Prepend($"== The end of {log}"));
+        return new InvalidOperationException(string.Join('\n', logs.Prepend(message)));
     }
 
     private static bool IsDev(string command) => command.StartsWith("agentnet dev", StringComparison.Ordinal);

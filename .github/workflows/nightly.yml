@@ -1,0 +1,40 @@
+# Runs each part of .ci/run on its own machine. tests/README.md describes the parts.
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  part:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [gate, slow, random, profiles-1, profiles-2, outside, packages, stories-1, stories-2, stories-3, stories-4, stories-5, wear, upgrade]
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The part "upgrade" builds earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      # Root can mount the disks, and create the users and networks, that some tests need.
+      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" .ci/run ${{ matrix.part }}
+      - if: failure()
+        run: sudo find /tmp -path '/tmp/agentnet-*' -name '*.log' -print0 | sudo tar --null -czf logs.tar.gz -T -
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ matrix.part }}
+          path: logs.tar.gz
