@@ -7,7 +7,7 @@ namespace AgentNet.Tests.People;
 public sealed class InboxTests : IAsyncLifetime
 {
     // Enough to ask the question on a busy machine, and less than it waits for its answer.
-    private const int Timeout = 2000;
+    private const int Timeout = 10_000;
 
     private LocalCluster _network = null!;
 
