@@ -10,7 +10,7 @@ public sealed class VectorClockTests
         versions.Select((version, node) => new NodeVersion { Node = $"node-{node}", Version = version }).Where(one => one.Version > 0).ToList());
 
     [Fact]
-    public void What_was_written_later_on_the_same_side_covers_what_was_there() => Clocks.Sample(clock =>
+    public void What_was_written_later_on_the_same_side_covers_what_was_there() => Clocks.FixedInGate().Sample(clock =>
     {
         var next = Increment(clock, "node-2").ToList();
 
@@ -19,7 +19,7 @@ public sealed class VectorClockTests
     });
 
     [Fact]
-    public void Neither_side_of_a_partition_covers_the_other() => Clocks.Sample(clock =>
+    public void Neither_side_of_a_partition_covers_the_other() => Clocks.FixedInGate().Sample(clock =>
     {
         var (one, other) = (Increment(clock, "node-1").ToList(), Increment(clock, "node-2").ToList());
 
@@ -28,7 +28,7 @@ public sealed class VectorClockTests
     });
 
     [Fact]
-    public void Merged_clocks_cover_both_and_nothing_else() => Gen.Select(Clocks, Clocks, Clocks).Sample((one, other, third) =>
+    public void Merged_clocks_cover_both_and_nothing_else() => Gen.Select(Clocks, Clocks, Clocks).FixedInGate().Sample((one, other, third) =>
     {
         var merged = VectorClock.Merge(one, other).ToList();
 

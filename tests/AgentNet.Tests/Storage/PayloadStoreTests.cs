@@ -62,7 +62,7 @@ public sealed class PayloadStoreTests : IDisposable
 
     [Fact]
     public Task What_an_agent_remembers_stays_and_nothing_else() =>
-        Gen.Select(Gen.Enum<Happens>(), Gen.Int[0, 1], Gen.Int[0, 2]).Array[0, 30].SampleAsync(async history =>
+        Gen.Select(Gen.Enum<Happens>(), Gen.Int[0, 1], Gen.Int[0, 2]).Array[0, 30].FixedInGate().SampleAsync(async history =>
         {
             string[] ids = ["writer@alice", TaskId];
             AgentState[] agents = [new(), new()];

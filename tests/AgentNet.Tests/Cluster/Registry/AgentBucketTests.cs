@@ -69,7 +69,7 @@ public sealed class AgentBucketTests
     /// <summary>Nodes of both versions write and merge in any order, and have the same entry of each agent in the end.</summary>
     [Fact]
     public void An_earlier_version_chooses_the_same_entries() =>
-        Gen.Select(Gen.Int[0, 3], Gen.Int[0, 1000], Gen.Bool).Array[1, 30].Select(Gen.Int).Sample((history, seed) =>
+        Gen.Select(Gen.Int[0, 3], Gen.Int[0, 1000], Gen.Bool).Array[1, 30].Select(Gen.Int).FixedInGate().Sample((history, seed) =>
         {
             // The first two nodes run the earlier version.
             var random = new Random(seed);
@@ -125,7 +125,7 @@ public sealed class AgentBucketTests
     /// </summary>
     [Fact]
     public void The_order_of_merging_makes_no_difference() =>
-        Gen.Select(Gen.Enum<Happens>(), Gen.Int[0, 2], Gen.Int[1, 2], Gen.Int[0, 1000]).Array[0, 40].Select(Gen.Int).Sample((history, seed) =>
+        Gen.Select(Gen.Enum<Happens>(), Gen.Int[0, 2], Gen.Int[1, 2], Gen.Int[0, 1000]).Array[0, 40].Select(Gen.Int).FixedInGate().Sample((history, seed) =>
         {
             var random = new Random(seed);
             var nodes = new[] { "node-1", "node-2", "node-3" };

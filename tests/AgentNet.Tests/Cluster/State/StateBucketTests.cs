@@ -100,7 +100,7 @@ public sealed class StateBucketTests
     /// </summary>
     [Fact]
     public void The_order_of_merging_makes_no_difference() =>
-        Gen.Select(Gen.Enum<Happens>(), Gen.Int[0, 2], Gen.Int[0, 1000]).Array[0, 40].Select(Gen.Int).Sample((history, seed) =>
+        Gen.Select(Gen.Enum<Happens>(), Gen.Int[0, 2], Gen.Int[0, 1000]).Array[0, 40].Select(Gen.Int).FixedInGate().Sample((history, seed) =>
         {
             var random = new Random(seed);
             var nodes = new[] { "node-1", "node-2", "node-3" };
