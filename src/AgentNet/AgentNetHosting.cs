@@ -10,7 +10,7 @@ using AgentNet.HostedWorkers;
 using AgentNet.Joining;
 using AgentNet.Messages;
 using AgentNet.Messaging;
-using AgentNet.Metering;
+using AgentNet.ModelSteps;
 using AgentNet.Node;
 using AgentNet.People;
 using AgentNet.Registry;
@@ -87,7 +87,7 @@ public static class AgentNetHosting
             .AddSteps()
             .AddScores()
             .AddReplays()
-            .AddMetering(builder.Configuration)
+            .AddModelSteps(builder.Configuration, options)
             .AddRunning()
             .AddConversations()
             .AddAgents()

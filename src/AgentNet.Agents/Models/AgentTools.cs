@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.ModelSteps;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
 

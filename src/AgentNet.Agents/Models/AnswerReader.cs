@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 
@@ -12,8 +13,6 @@ namespace AgentNet.ReadyAgents.Models;
 /// </summary>
 internal sealed partial class AnswerReader : DelegatingChatClient
 {
-    private const string Unreadable = "unreadable";
-
     private readonly bool _isOpenAI;
     private readonly bool _beginsInTemplate;
 
@@ -26,9 +25,6 @@ internal sealed partial class AnswerReader : DelegatingChatClient
     }
 
     public static IChatClient Over(IChatClient model) => model.GetService<AnswerReader>() is null ? new AnswerReader(model) : model;
-
-    /// <summary>Whether the arguments of a call are not a JSON object. If so, the function must not run.</summary>
-    public static bool IsUnreadable(FunctionCallContent call) => call.Arguments is null || call.AdditionalProperties?.ContainsKey(Unreadable) == true;
 
     public override async Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -91,7 +87,7 @@ internal sealed partial class AnswerReader : DelegatingChatClient
         if (content is not FunctionCallContent call) return [content];
 
         // Marked here, since the exception is lost when the answer is stored. From other clients than OpenAI's, a call without arguments is valid.
-        if (call.Exception is not null || (_isOpenAI && call.Arguments is null)) (call.AdditionalProperties ??= [])[Unreadable] = true;
+        if (call.Exception is not null || (_isOpenAI && call.Arguments is null)) (call.AdditionalProperties ??= [])[ModelCall.Unreadable] = true;
         call.Arguments ??= new Dictionary<string, object?>();
         return [call];
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 
@@ -35,7 +36,7 @@ internal sealed class ClerkAgent(IChatClient model, AgentClient agents)
             if (call is null)
                 throw new PermanentTaskException("model-failed", "The language model could not turn this request into an input. Pass the input as fields, or use a model that supports function calls.");
 
-            return AnswerReader.IsUnreadable(call)
+            return ModelCall.IsUnreadable(call)
                 ? throw ModelFailure.Temporary("the input that it returned is not a JSON object")
                 : await function.InvokeAsync(new AIFunctionArguments(call.Arguments), cancellationToken);
         }

@@ -1,5 +1,5 @@
+using AgentNet.ModelSteps;
 using AgentNet.People;
-using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet;
@@ -22,13 +22,6 @@ public static class FunctionApproval
         if (question is not null && ApprovalQuestion.FindUnknown(question, parameters) is { } unknown)
             throw new ArgumentException($"{function.Name} has no parameter '{unknown}'. It has: {string.Join(", ", parameters)}.", nameof(question));
 
-        return new ApprovalRequiredAIFunction(new Addressed(function, addressee, question));
-    }
-
-    internal sealed class Addressed(AIFunction function, Addressee to, string? question) : DelegatingAIFunction(function)
-    {
-        public Addressee To => to;
-
-        public string? Question => question;
+        return new ApprovalRequiredAIFunction(new AddressedFunction(function, addressee, question));
     }
 }

@@ -1,8 +1,7 @@
-using System.Diagnostics;
-using System.Text;
 using AgentNet.Agents;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
+using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Tasks;
 using Microsoft.Agents.AI;
@@ -15,29 +14,25 @@ namespace AgentNet.ReadyAgents.Models;
 internal sealed class ModelAgent(
     AIAgent agent, AIAgentOptions settings, AgentClient agents, TaskClient tasks, AgentNetOptions node, IServiceProvider services, ILoggerFactory loggers)
 {
-    // Parts of an answer are sent no more often than this, since each is an event that is stored.
-    private static readonly TimeSpan PartInterval = TimeSpan.FromMilliseconds(100);
-
     public async Task<string> AnswerAsync(string message, TaskContext context)
     {
         if (context.Exchange?.JoinedTo is { } joined) return await GetAnswerOfAsync(joined, context);
 
-        // The framework would report the exception of a sleep to the model, as the failure of a function.
-        context.TaskHistory.ThrowsToSleep = false;
-        var (stop, input) = (context.CancellationToken, context.Exchange?.Input ?? ChatInput.Of(message));
+        var input = context.Exchange?.Input ?? ChatInput.Of(message);
         var (unfinished, later) = await EnterConversationAsync(context);
-        var session = context.Session is { } kept ? await agent.DeserializeSessionAsync(kept, cancellationToken: stop) : await agent.CreateSessionAsync(stop);
-        IReadOnlyList<ChatMessage> messages = [.. unfinished.Ended, .. input.Messages];
+        var members = TeamMembers.Of(agent);
+        var session = await StoredSession.OpenAsync(agent, members, context);
+        IReadOnlyList<ChatMessage> messages = [.. session.Missed, .. unfinished.Ended, .. input.Messages];
         var files = new ModelFiles(context.Exchange);
         ContextFit? fit = null;
         if (agent.GetService<IChatClient>() is { } client)
         {
             fit = new ContextFit(ContextWindow.Of(client), context);
-            if (agent.GetService<InMemoryChatHistoryProvider>() is { } history) await fit.ShortenHistoryAsync(history, session);
+            if (agent.GetService<InMemoryChatHistoryProvider>() is { } history) await fit.ShortenHistoryAsync(history, session.Session);
         }
         else
         {
-            // The requests of such an agent do not pass through the client below.
+            // Such an agent may read the files without a model.
             messages = await files.LoadAsync(messages);
         }
 
@@ -45,50 +40,19 @@ internal sealed class ModelAgent(
         var chat = input.Options?.Clone() ?? new ChatOptions();
         chat.Tools = await new AgentTools(agents, node).FindAsync(settings.Tools, context);
         chat.ResponseFormat = typed?.Format ?? chat.ResponseFormat;
+        chat.AllowBackgroundResponses ??= agent.GetService<ChatOptions>()?.AllowBackgroundResponses;
+
+        var collector = new AnswerCollector(context, files);
         var view = new ConversationView(context, unfinished.Paused, later);
-        var options = new ChatClientAgentRunOptions(chat)
-        {
-            ResponseFormat = chat.ResponseFormat,
-            ChatClientFactory = model =>
-                DurableChatClient.Create(model, context, fit ?? new ContextFit(ContextWindow.Of(model), context), files, view, services, loggers),
-        };
+        var host = new ModelHost(context, members, session, view, collector) { OwnFit = fit, Services = services };
+        context.Models.Host = host;
+        var options = new ChatClientAgentRunOptions(chat) { ResponseFormat = chat.ResponseFormat, ChatClientFactory = host.BeginRun };
+        var updates = new AgentStream(agent, host, context).RunAsync(messages, session.Session, options);
+        var answer = await collector.CollectAsync(updates, isJson: chat.ResponseFormat is ChatResponseFormatJson);
+        if (answer == "" && !collector.HasFile && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
 
-        var updates = agent.RunStreamingAsync(messages, session, options, stop);
-        var answer = await CollectAsync(updates, files, isJson: chat.ResponseFormat is ChatResponseFormatJson, context);
-        context.Session = await agent.SerializeSessionAsync(session, cancellationToken: stop);
+        await session.SaveAsync(input.Messages, answer);
         return typed?.Read(answer) ?? answer;
-    }
-
-    /// <summary>Passes on the answer as it is written, and returns its text.</summary>
-    /// <param name="isJson">Whether only the last message counts, since text before a function call would break the JSON.</param>
-    private static async Task<string> CollectAsync(IAsyncEnumerable<AgentResponseUpdate> updates, ModelFiles files, bool isJson, TaskContext context)
-    {
-        var (answer, sent, sentAt, lastMessage, lastStart, hasFile) = (new StringBuilder(), 0, 0L, (string?)null, 0, false);
-        await foreach (var update in updates)
-        {
-            await files.StoreAsync(update.Contents);
-            if (context.Exchange is { } exchange) await exchange.AddAsync(update.MessageId, update.Role, update.Contents);
-            if (update.Role == ChatRole.User) continue;
-
-            hasFile |= update.Contents.Any(MessageFiles.IsStored);
-            if (update.Text == "") continue;
-
-            // The text after a function call begins a new paragraph.
-            if (answer.Length > 0 && update.MessageId != lastMessage) lastStart = answer.Append("\n\n").Length;
-            lastMessage = update.MessageId;
-            answer.Append(update.Text);
-            if (Stopwatch.GetElapsedTime(sentAt) > PartInterval) await SendAsync();
-        }
-
-        if (answer.Length == 0 && !hasFile) throw ModelFailure.Temporary("its answer was empty");
-        await SendAsync();
-        return isJson ? answer.ToString(lastStart, answer.Length - lastStart) : answer.ToString();
-
-        async ValueTask SendAsync()
-        {
-            if (sent < answer.Length && context.Exchange?.PublishesParts != true) await context.PartialAsync(answer.ToString(sent, answer.Length - sent));
-            (sent, sentAt) = (answer.Length, Stopwatch.GetTimestamp());
-        }
     }
 
     /// <summary>Returns the exchanges that the session lacks, and the later messages if they steer this one.</summary>

@@ -38,13 +38,14 @@ internal static class ModelFailure
     };
 
     /// <summary>Throws if an answer is cut off, declined or empty.</summary>
-    public static void Check(ChatResponse answer, bool endsWithReason)
+    /// <param name="isOfMember">Whether other agents go on from the answer, which may then be short or empty.</param>
+    public static void Check(ChatResponse answer, bool endsWithReason, bool isOfMember = false)
     {
-        if (answer.FinishReason == ChatFinishReason.Length)
+        if (answer.FinishReason == ChatFinishReason.Length && !isOfMember)
             throw new PermanentTaskException("answer-cut-off", "The language model's answer was cut off: it is longer than the model may write. Ask for a shorter one, or raise the limit.");
         if (FindDeclined(answer) is { } declined) throw declined;
         if (answer.FinishReason is null && endsWithReason) throw Temporary("the connection broke before its answer was complete");
-        if (ContentsOf(answer).All(content => content is TextContent { Text: "" } or TextReasoningContent or UsageContent or ErrorContent))
+        if (!isOfMember && ContentsOf(answer).All(content => content is TextContent { Text: "" } or TextReasoningContent or UsageContent or ErrorContent))
             throw Temporary("its answer was empty");
     }
 

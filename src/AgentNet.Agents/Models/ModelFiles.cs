@@ -1,15 +1,15 @@
 using System.Runtime.CompilerServices;
 using AgentNet.Exchanges;
+using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Files;
 using Microsoft.Extensions.AI;
+using static AgentNet.Exchanges.MessageFiles;
 
 namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>Puts the files of a conversation into a request to its model. The session has only references to them.</summary>
 internal sealed class ModelFiles(ExchangeWriter? exchange)
 {
-    private const string NotRecorded = "which is not recorded]";
-
     // Providers refuse larger requests, in which a file takes a third more.
     private const int MaxEarlierBytes = 15 << 20;
 
@@ -51,15 +51,12 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
         }
     }
 
-    /// <summary>Returns content as a recorded prompt has it, which is without the bytes of files.</summary>
-    public AIContent ToReference(AIContent content) =>
-        _references.TryGetValue(content, out var reference) ? reference
-        : content is DataContent file ? new TextContent($"[A file of the type {file.MediaType} with {file.Data.Length} bytes, {NotRecorded}")
-        : content;
+    /// <summary>Returns the reference from which a file was loaded, and other content as it is.</summary>
+    public AIContent ToReference(AIContent content) => _references.TryGetValue(content, out var reference) ? reference : content;
 
     /// <summary>Whether a content of a recorded prompt stands for a file.</summary>
     public static bool IsRecordedFile(AIContent content) =>
-        content is HostedFileContent || (content is TextContent text && text.Text.EndsWith(NotRecorded, StringComparison.Ordinal));
+        content is HostedFileContent || (content is TextContent text && text.Text.EndsWith(PromptRecorder.NotRecorded, StringComparison.Ordinal));
 
     public bool HasEarlier(IEnumerable<ChatMessage> messages) => messages.Where(message => message.Role == ChatRole.User)
         .Any(message => message.Contents.Any(content => MessageFiles.IsStored(content) && !IsCurrent((HostedFileContent)content)));
@@ -75,9 +72,6 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
                 : await exchange.StoreFileAsync(file);
         }
     }
-
-    public static TextContent Describe(HostedFileContent file, string what) =>
-        new(file.Name is null ? $"[A file of the type {file.MediaType} {what}]" : $"[The file {file.Name} {what}]");
 
     private static string Decode(DataContent file) => TextDecoder.Decode(file.Data.Span)?.Text ?? "[It cannot be read as text.]";
 

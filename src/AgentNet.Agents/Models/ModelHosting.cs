@@ -1,6 +1,7 @@
 using System.ClientModel;
 using System.ClientModel.Primitives;
 using AgentNet.Metering;
+using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Telemetry;
 using Microsoft.Extensions.AI;
@@ -18,12 +19,13 @@ internal static class ModelHosting
     public static AgentNetBuilder AddModels(this AgentNetBuilder net, HttpMessageHandler? network = null)
     {
         var models = ReadModels(net.Configuration);
-        for (var index = 0; index < net.Services.Count; index++)
+        var wraps = AgentNetOptions.Read(net.Configuration).WrapChatClients;
+        for (var index = 0; wraps && index < net.Services.Count; index++)
         {
             var service = net.Services[index];
             var serviceKey = service.ServiceKey ?? ModelOptions.Default;
             if (service.ServiceType == typeof(IChatClient) && serviceKey is string name && models.TryGetValue(name, out var options))
-                net.Services[index] = Configure(service, options);
+                ModelStepHosting.Wrap(net.Services, index, (client, _, ownsClient) => Configure(client, options, ownsClient));
         }
 
         // The default model is registered with and without a key, whichever of the two the program has added.
@@ -105,9 +107,9 @@ internal static class ModelHosting
         });
     }
 
-    /// <summary>Returns a registration that wraps the program's own client, so that context size and effort apply to it.</summary>
-    private static ServiceDescriptor Configure(ServiceDescriptor own, ModelOptions options) => MeteringHosting.Wrap(own, (client, _, ownsClient) =>
-        client.GetService<ModelOptions>() is null ? new ConfiguredModel(client, options, new ContextWindow(options), ownsClient) : client);
+    /// <summary>Wraps the program's own client, so that context size and effort apply to it.</summary>
+    private static IChatClient Configure(IChatClient client, ModelOptions options, bool ownsClient) =>
+        client.GetService<ModelOptions>() is null ? new ConfiguredModel(client, options, new ContextWindow(options), ownsClient) : client;
 
     /// <summary>
     /// Repeats a request only if the server has answered, since a busy server says when to retry. If there is no answer, each repetition

@@ -1,5 +1,5 @@
-using System.Runtime.CompilerServices;
 using AgentNet.Metering;
+using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Agents.AI;
@@ -14,29 +14,25 @@ namespace AgentNet.ReadyAgents.Replays;
 internal static class PlainClient
 {
     /// <summary>Returns a counted client without the layers that run functions, and without those of Agent Framework, which store histories.</summary>
-    public static IChatClient Of(IChatClient client, ModelPrices prices)
+    public static IChatClient Of(IChatClient client)
     {
         var plain = client;
-        while (IsOfFramework(plain) || plain.GetService<FunctionInvokingChatClient>() is not null)
+        while (IsOfFramework(plain) || plain is DurableChatClient || plain.GetService<FunctionInvokingChatClient>() is not null)
         {
             // Another layer may do what the request must not go without, such as removing personal data.
             plain = plain is DelegatingChatClient layer && (IsOfFramework(layer) || IsDispensable(layer))
-                ? GetInnerClient(layer)
+                ? FrameworkInternals.InnerOf(layer)
                 : throw new NotReplayableException(
                     $"The client of the model has {plain.GetType().Name} around a layer that runs functions. Put UseFunctionInvocation first, or remove it.");
         }
 
         if (client.GetService<ModelOptions>() is { } settings && plain.GetService<ModelOptions>() is null)
             plain = new ConfiguredModel(plain, settings, client.GetRequiredService<ContextWindow>(), ownsClient: false);
-        return new MeteredChatClient(AnswerReader.Over(plain), prices, client.GetService<MeteredChatClient>()?.Entry, ownsClient: false);
+        return new MeteredChatClient(AnswerReader.Over(plain), client.GetService<MeteredChatClient>()?.Entry, ownsClient: false);
     }
 
     private static bool IsOfFramework(IChatClient client) => client.GetType().Assembly == typeof(ChatClientAgent).Assembly;
 
     private static bool IsDispensable(IChatClient layer) =>
         layer is FunctionInvokingChatClient or MeteredChatClient or ConfiguredModel or LoggingChatClient or OpenTelemetryChatClient;
-
-    // The property is protected.
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_InnerClient")]
-    private static extern IChatClient GetInnerClient(DelegatingChatClient layer);
 }

@@ -1,6 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
-using AgentNet.Metering;
+using AgentNet.ModelSteps;
 using AgentNet.People;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.Replays;
@@ -20,7 +20,7 @@ internal sealed class ReplaySetup(ReplayPlan plan, ReplayableAgent source, IServ
         var client = plan.Model is { } key
             ? services.GetKeyedService<IChatClient>(key) ?? services.GetRequiredService<IChatClient>()
             : Agent.GetService<IChatClient>() ?? throw new NotReplayableException("Its agent has no IChatClient. Name a model with --set Model=NAME.");
-        return PlainClient.Of(client, services.GetRequiredService<ModelPrices>());
+        return PlainClient.Of(client);
     }
 
     /// <summary>Returns options whose tools are only names and schemas, without code.</summary>

@@ -1,4 +1,3 @@
-using AgentNet.Metering;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Replays;
 using AgentNet.Scores;
@@ -27,7 +26,7 @@ public static class EvaluatorHosting
         net.Services.AddSingleton(new Scorer(capability, async (services, messages, answer, cancellationToken) =>
         {
             // The judge reads what users wrote, and may share its client with an agent that has functions.
-            var judge = new ChatConfiguration(PlainClient.Of(services.GetRequiredKeyedService<IChatClient>(key), services.GetRequiredService<ModelPrices>()));
+            var judge = new ChatConfiguration(PlainClient.Of(services.GetRequiredKeyedService<IChatClient>(key)));
             var response = new ChatResponse(new ChatMessage(ChatRole.Assistant, answer));
             var result = await evaluator.EvaluateAsync(messages, response, judge, cancellationToken: cancellationToken);
             return result.Metrics.Values.Select(ToScore).OfType<TaskScore>();

@@ -27,6 +27,16 @@ internal static class CodeWarnings
         $"'{capability}' was called before, and is now called with {Describe([.. fields])}. "
         + "Read times, ids and other changing data in a step, or give the call a key.");
 
+    public static CodeWarning PromptChanged(string run) => new(
+        CallChangedCode,
+        run,
+        $"A model was asked before in '{run}', and is now asked something else, so its answer may differ. "
+        + "Take times and ids in the prompt from context.GetUtcNow() and context.NewGuid(), and read other changing data in a step.");
+
+    public static CodeWarning FunctionChanged(string function, string problem) => StoredDataMismatch(function, $"call of the function '{function}'", problem);
+
+    public static CodeWarning NotDurable(string part, string reason) => new("not-durable", part, $"'{part}' runs again after a crash or a sleep: {reason}");
+
     public static CodeWarning SleepSwallowed(string capability) => new(
         "sleep-swallowed",
         capability,

@@ -17,6 +17,7 @@ internal sealed class TaskHistories(
     AgentNetOptions options,
     HistoryTimes times,
     TimeProvider clock,
+    IServiceProvider services,
     ILogger<TaskHistory> logger)
 {
     private readonly CancellationTokenSource _leaving = new();
@@ -39,6 +40,8 @@ internal sealed class TaskHistories(
 
     /// <summary>Measures the <see cref="Times"/>.</summary>
     public TimeProvider Stopwatch => times.TestClock ?? clock;
+
+    public IServiceProvider Provider => services;
 
     public ILogger Logger => logger;
 

@@ -181,9 +181,10 @@ internal sealed partial class TaskHistory
     }
 
     /// <summary>Answers an operation that the code begins after the attempt has ended.</summary>
-    private Task<object?> Refuse(Operation operation)
+    /// <param name="never">The task for code that is left where it is.</param>
+    private Task<object?> Refuse(CodeScope scope, Task<object?> never)
     {
-        operation.Scope.OpenCount++;
+        scope.OpenCount++;
         if (Pause is null) return Task.FromException<object?>(new OperationCanceledException("The attempt has ended.", CancellationToken));
         if (_hasThrown && ++_throws <= MaxThrows) return Task.FromException<object?>(new TaskSleepsException());
 
@@ -194,7 +195,7 @@ internal sealed partial class TaskHistory
         }
 
         Kick();
-        return operation.Done.Task;
+        return never;
     }
 
     /// <summary>Handles the outcome of a step that was still running when the attempt ended.</summary>
@@ -250,7 +251,8 @@ internal sealed partial class TaskHistory
         bool OnlyWaits()
         {
             lock (_lock)
-                return _threads.IsEmpty && _ended.Count == 0 && _taking is null && !_open.Any(operation => operation is StepOperation { IsWorking: true });
+                return _threads.IsEmpty && _ended.Count == 0 && _taking is null && !HasWork
+                    && !_open.Any(operation => operation is StepOperation { IsWorking: true });
         }
     }
 

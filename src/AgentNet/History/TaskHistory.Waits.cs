@@ -100,7 +100,7 @@ internal sealed partial class TaskHistory
     {
         if (_looking > 0 || _taking is not null || (_waits.Count == 0 && !_hasQuestions)) return null;
 
-        var (now, isWorking) = (Now, _open.Any(operation => operation.IsWorking));
+        var (now, isWorking) = (Now, HasWork || _open.Any(operation => operation.IsWorking));
         var quietTime = Stopwatch.GetElapsedTime(_lastEventAt);
         var signalWaits = _waits.OfType<SignalWait>().ToList();
         if (TryLook(signalWaits.FindAll(wait => wait.MustLook(now, Times.PollInterval)))) return null;

@@ -91,7 +91,7 @@ internal sealed partial class TaskHistory
             operation.Scope = CurrentScope;
             if (operation.Scope.IsWithdrawn) return operation.Done.Task;
             CrashIfWanted(operation);
-            if (_isClosed) return Refuse(operation);
+            if (_isClosed) return Refuse(operation.Scope, operation.Done.Task);
 
             Begin(operation);
         }
@@ -170,6 +170,8 @@ internal sealed partial class TaskHistory
         (_lastEventAt, _lastBeginAt) = (operation.BegunAt, operation.BegunAt);
         operation.Scope.OpenCount++;
         _open.Add(operation);
+        BegunCount++;
+        CurrentWork.Value?.Operation = operation;
         Recognize(operation);
 
         // The thread may block now, and then never reports that it leaves.

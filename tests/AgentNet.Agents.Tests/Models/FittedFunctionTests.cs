@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 

@@ -1,3 +1,4 @@
+using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models;
 
 namespace AgentNet.ReadyAgents.Tests.Models;

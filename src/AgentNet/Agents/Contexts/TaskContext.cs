@@ -27,6 +27,9 @@ public sealed partial class TaskContext : AgentContext
     private readonly Lock _lock = new();
     private HashSet<string>? _refused;
 
+    /// <summary>What the requests to models share, which belong to a higher layer. Null before the first one.</summary>
+    internal object? ModelState;
+
     internal TaskContext(
         RunAttempt run,
         IReadOnlyList<ConversationTurn> history,
@@ -83,6 +86,9 @@ public sealed partial class TaskContext : AgentContext
 
     /// <summary>Null unless the input consists of messages, or an agent with a language model takes a turn in a conversation.</summary>
     internal ExchangeWriter? Exchange { get; set; }
+
+    /// <summary>The services of the program, which outlive the scope of the attempt.</summary>
+    internal IServiceProvider Services { get; init; } = null!;
 
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 

@@ -23,6 +23,8 @@ public sealed class TaskSteps(string taskId, PayloadStore payloads, Cancellation
     {
         if (History is null) return await FindOrRunAsync(step, work);
 
+        step = History.NameStep(step);
+
         // It would wait for itself.
         if (History.IsInStep(step)) return await work();
 
@@ -45,7 +47,7 @@ public sealed class TaskSteps(string taskId, PayloadStore payloads, Cancellation
     /// <summary>Does the same as <see cref="OnceAsync{T}"/>, but at each use of the name, as in a loop. The uses are counted.</summary>
     public async Task<T> EachAsync<T>(string step, Func<Task<T>> work) => History is null
         ? await FindOrRunAsync($"{step} {_uses.AddOrUpdate(step, 1, (_, count) => count + 1)}", work)
-        : (T)(await History.RunAsync(new NamedStep<T>(step, work, isOnce: false)))!;
+        : (T)(await History.RunAsync(new NamedStep<T>(History.NameStep(step), work, isOnce: false)))!;
 
     /// <summary>Does work that has no result at each use of the name, as in a loop.</summary>
     public Task EachAsync(string step, Func<Task> work) => EachAsync(step, WithNullResult(work));

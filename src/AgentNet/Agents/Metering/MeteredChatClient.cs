@@ -7,7 +7,7 @@ namespace AgentNet.Metering;
 /// <summary>Counts the requests that tasks send through a client of the program's services, and keeps them within their budgets.</summary>
 /// <param name="entry">The entry of the settings under which the client is registered.</param>
 /// <param name="ownsClient">Whether the client is disposed with this one.</param>
-internal sealed class MeteredChatClient(IChatClient client, ModelPrices prices, ModelPrice? entry, bool ownsClient) : DelegatingChatClient(client)
+internal class MeteredChatClient(IChatClient client, ModelPrice? entry, bool ownsClient) : DelegatingChatClient(client)
 {
     // Most models accept this limit for an answer, and Azure counts a limit against the tokens of a minute.
     private const int LongestAnswer = 16_000;
@@ -17,13 +17,16 @@ internal sealed class MeteredChatClient(IChatClient client, ModelPrices prices, 
     // Code that a task has started may outlive it.
     private static TaskContext? CountedTask => TaskContext.Current is { HasEnded: false, Budget.IsReservedByAgent: false } context ? context : null;
 
-    public override async Task<ChatResponse> GetResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        if (CountedTask is not { } context) return await base.GetResponseAsync(messages, options, cancellationToken);
+    public override Task<ChatResponse> GetResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
+        GetAsync(named: null, messages as IReadOnlyList<ChatMessage> ?? [.. messages], options, cancellationToken);
 
-        var sent = messages as IReadOnlyList<ChatMessage> ?? [.. messages];
-        await using var meter = new ModelMeter(context, prices, InnerClient, entry, sent, options);
+    /// <param name="named">The meter of a request that has a name.</param>
+    public async Task<ChatResponse> GetAsync(ModelMeter? named, IReadOnlyList<ChatMessage> sent, ChatOptions? options, CancellationToken cancellationToken)
+    {
+        if (CountedTask is not { } context) return await base.GetResponseAsync(sent, options, cancellationToken);
+
+        await using var meter = named ?? new ModelMeter(context, InnerClient, entry, sent, options);
         var limited = await ReserveAsync(meter, options, cancellationToken);
         try
         {
@@ -36,8 +39,13 @@ internal sealed class MeteredChatClient(IChatClient client, ModelPrices prices, 
     }
 
     public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => CountedTask is { } context
-        ? StreamAsync(context, messages as IReadOnlyList<ChatMessage> ?? [.. messages], options, cancellationToken)
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
+        StreamAsync(named: null, messages as IReadOnlyList<ChatMessage> ?? [.. messages], options, cancellationToken);
+
+    /// <inheritdoc cref="GetAsync"/>
+    public IAsyncEnumerable<ChatResponseUpdate> StreamAsync(
+        ModelMeter? named, IReadOnlyList<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken) => CountedTask is { } context
+        ? CountAsync(() => named ?? new ModelMeter(context, InnerClient, entry, messages, options), messages, options, cancellationToken)
         : base.GetStreamingResponseAsync(messages, options, cancellationToken);
 
     // A program that looks for its own class finds it, although that class may not offer itself as a service.
@@ -70,10 +78,10 @@ internal sealed class MeteredChatClient(IChatClient client, ModelPrices prices, 
         return limited;
     }
 
-    private async IAsyncEnumerable<ChatResponseUpdate> StreamAsync(
-        TaskContext context, IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<ChatResponseUpdate> CountAsync(
+        Func<ModelMeter> createMeter, IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using var meter = new ModelMeter(context, prices, InnerClient, entry, messages, options);
+        await using var meter = createMeter();
         var limited = await ReserveAsync(meter, options, cancellationToken);
         var answer = Send(limited);
         try

@@ -33,13 +33,11 @@ internal sealed class ModelMeter : IAsyncDisposable
 
     /// <param name="name">The name of the step, or null to number it.</param>
     /// <param name="entry">The entry of the settings under which the client is registered.</param>
-    public ModelMeter(
-        TaskContext context, ModelPrices prices, IChatClient client, ModelPrice? entry, IEnumerable<ChatMessage> messages, ChatOptions? options,
-        string? name = null)
+    public ModelMeter(TaskContext context, IChatClient client, ModelPrice? entry, IEnumerable<ChatMessage> messages, ChatOptions? options, string? name = null)
     {
         _context = context;
-        _prices = prices;
-        _outer = Current.Value is { _isOpen: true } outer && outer._context == context ? outer : null;
+        _prices = context.Services.GetRequiredService<ModelPrices>();
+        _outer = IsCounting(context) ? Current.Value : null;
         _inputTokens = TokenEstimate.Of(messages) + TokenEstimate.Of(options);
         _wrapsMeter = client.GetService<MeteredChatClient>() is not null;
 
@@ -48,7 +46,7 @@ internal sealed class ModelMeter : IAsyncDisposable
         var usual = entry is { Name.Length: > 0 } ? entry.Name : metadata?.DefaultModelId;
         var isOther = options?.ModelId is { } wanted && usual is not null && wanted != usual && wanted != metadata?.DefaultModelId;
         var model = options?.ModelId ?? metadata?.DefaultModelId ?? usual;
-        _price = (isOther || entry is not { IsSet: true } ? prices.FindByModel(model, entry) : entry) ?? ModelPrice.None;
+        _price = (isOther || entry is not { IsSet: true } ? _prices.FindByModel(model, entry) : entry) ?? ModelPrice.None;
         _step = new TaskStep { Name = name ?? "", What = model ?? "", IsUnpriced = !_price.IsSet };
     }
 
@@ -57,6 +55,9 @@ internal sealed class ModelMeter : IAsyncDisposable
 
     /// <summary>The estimated tokens of the answer so far.</summary>
     public double WrittenTokens => _written / (double)TokenEstimate.BytesPerToken;
+
+    /// <summary>Whether the code runs inside a request of this task.</summary>
+    public static bool IsCounting(TaskContext context) => Current.Value is { _isOpen: true } meter && meter._context == context;
 
     /// <summary>Reserves the request. It must not be sent if the answer has no output tokens. Null if nothing limits it.</summary>
     /// <param name="wanted">The limit that the caller has set for the answer.</param>

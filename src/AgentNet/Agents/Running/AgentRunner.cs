@@ -6,6 +6,7 @@ using AgentNet.Exchanges;
 using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Messaging;
+using AgentNet.ModelSteps;
 using AgentNet.Running;
 using AgentNet.Signals;
 using AgentNet.State;
@@ -145,7 +146,7 @@ public sealed class AgentRunner(
             part => attempts.Tell(new Attempts.PartMade(run.Attempt.TaskId, part)));
         var context = new TaskContext(run, history, reports, tasks, _payloads, memory, messages, state, audit, cancellationToken)
         {
-            Signals = signals, TaskHistory = taskHistory!, Method = capability, Clock = clock, Version = _version,
+            Signals = signals, TaskHistory = taskHistory!, Method = capability, Clock = clock, Version = _version, Services = Histories.Provider,
         };
         TaskContext.Current = context;
         if (history.LastOrDefault()?.Session is { } session) context.Session = JsonElement.Parse((await _payloads.ReadAsync(session, cancellationToken)).Span);
@@ -160,7 +161,7 @@ public sealed class AgentRunner(
         byte[] output;
         try
         {
-            output = await (taskHistory?.RunMethodAsync(RunMethodAsync) ?? RunMethodAsync());
+            output = await (taskHistory?.RunMethodAsync(() => TaskModels.WatchAsync(context, RunMethodAsync)) ?? RunMethodAsync());
         }
         finally
         {

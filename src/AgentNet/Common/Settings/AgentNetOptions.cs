@@ -102,6 +102,12 @@ public sealed class AgentNetOptions
     /// <summary>Whether a warning or an error that repeats is logged only a few times a minute, followed by the number of lines that were left out.</summary>
     public bool LimitRepeatedLogs { get; set; } = true;
 
+    /// <summary>
+    /// Whether each IChatClient of the services is wrapped, so that the requests of classes are stored and counted. Switch it off if the program casts
+    /// the client to its own class. See docs/ai/teams.md.
+    /// </summary>
+    public bool WrapChatClients { get; set; } = true;
+
     /// <summary>Hosts on this machine or in a private network that this node may call for clients, such as hooks.example.lan.</summary>
     public string[] PrivateHosts { get; set; } = [];
 

@@ -17,6 +17,10 @@ internal sealed class MessageFiles(Database database, PayloadStore payloads)
     /// <summary>Whether content refers to a stored file, and not to one that the provider of a model has.</summary>
     public static bool IsStored(AIContent content) => content is HostedFileContent file && IsId(file.FileId);
 
+    /// <summary>Returns what a model reads instead of a file.</summary>
+    public static TextContent Describe(HostedFileContent file, string what) =>
+        new(file.Name is null ? $"[A file of the type {file.MediaType} {what}]" : $"[The file {file.Name} {what}]");
+
     public async Task<HostedFileContent> StoreAsync(string owner, DataContent file, CancellationToken cancellationToken)
     {
         // The first line has the type and the name, so that the id alone is enough to serve the file.

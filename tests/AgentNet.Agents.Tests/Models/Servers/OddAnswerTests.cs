@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 
@@ -55,7 +56,7 @@ public sealed class OddAnswerTests
     {
         var call = (await AskAsync(FakeServer.Streaming(PartWith("""{"index":0,"id":"x","function":{"name":"now","arguments":""}}"""), Done))).Calls().ShouldHaveSingleItem();
 
-        AnswerReader.IsUnreadable(call).ShouldBeFalse();
+        ModelCall.IsUnreadable(call).ShouldBeFalse();
         Read(call).ShouldBe("{}");
     }
 
@@ -71,11 +72,11 @@ public sealed class OddAnswerTests
 
         var answer = await AskAsync(server);
 
-        AnswerReader.IsUnreadable(answer.Calls().ShouldHaveSingleItem()).ShouldBeTrue();
+        ModelCall.IsUnreadable(answer.Calls().ShouldHaveSingleItem()).ShouldBeTrue();
 
         // The mark is kept when the answer is stored and another node reads it.
         var copy = JsonSerializer.Deserialize<ChatResponse>(JsonSerializer.Serialize(answer, AIJsonUtilities.DefaultOptions), AIJsonUtilities.DefaultOptions)!;
-        AnswerReader.IsUnreadable(copy.Calls().ShouldHaveSingleItem()).ShouldBeTrue();
+        ModelCall.IsUnreadable(copy.Calls().ShouldHaveSingleItem()).ShouldBeTrue();
     }
 
     [Fact]
@@ -155,7 +156,7 @@ public sealed class OddAnswerTests
 
         var call = JsonSerializer.Deserialize<ChatResponse>(Answer, AIJsonUtilities.DefaultOptions)!.Calls().ShouldHaveSingleItem();
 
-        AnswerReader.IsUnreadable(call).ShouldBeTrue();
+        ModelCall.IsUnreadable(call).ShouldBeTrue();
     }
 
     [Fact]

@@ -1,7 +1,8 @@
 using System.Text;
+using AgentNet.Definitions;
 using AgentNet.Tasks;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.ModelSteps;
 
 /// <summary>Detects a model that repeats its calls although their results stay the same.</summary>
 internal sealed class LoopGuard
@@ -14,6 +15,11 @@ internal sealed class LoopGuard
 
     /// <summary>Set when the task must end.</summary>
     public PermanentTaskException? Failure { get; private set; }
+
+    public object? Check(ModelCall call, object? result)
+    {
+        lock (_known) return Check(call.Answer, call.Content.Name, JsonSerializer.Serialize(call.Content.Arguments, ChatInput.Json), result);
+    }
 
     /// <summary>Returns the result for the model, with a warning after several equal calls without a new one in between.</summary>
     /// <param name="answer">The number of the model's answer. Equal calls in one answer count once.</param>

@@ -1,8 +1,6 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.ModelSteps;
 
 /// <summary>Fills in the parameter of a function that takes the <see cref="TaskContext"/>, and hides that parameter from the model.</summary>
 internal sealed class ContextFunction : DelegatingAIFunction
@@ -25,7 +23,8 @@ internal sealed class ContextFunction : DelegatingAIFunction
 
     /// <summary>Returns a function without such a parameter as it is.</summary>
     public static AIFunction Bind(AIFunction function, TaskContext context) =>
-        function.UnderlyingMethod?.GetParameters().FirstOrDefault(parameter => parameter.ParameterType == typeof(TaskContext))?.Name is { } name
+        function.GetService<ContextFunction>() is null
+        && function.UnderlyingMethod?.GetParameters().FirstOrDefault(parameter => parameter.ParameterType == typeof(TaskContext))?.Name is { } name
             ? new ContextFunction(function, name, context)
             : function;
 
@@ -33,6 +32,10 @@ internal sealed class ContextFunction : DelegatingAIFunction
     {
         // The original arguments are a part of the conversation.
         var values = new Dictionary<string, object?>(arguments) { [_parameter] = _context };
-        return base.InvokeCoreAsync(new AIFunctionArguments(values) { Services = arguments.Services, Context = arguments.Context }, cancellationToken);
+        var bound = new AIFunctionArguments(values) { Services = arguments.Services, Context = arguments.Context };
+
+        // The framework's middleware for functions takes the arguments from there.
+        if (FunctionInvokingChatClient.CurrentContext is { } invocation && invocation.Arguments == arguments) invocation.Arguments = bound;
+        return base.InvokeCoreAsync(bound, cancellationToken);
     }
 }

@@ -1,9 +1,8 @@
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using AgentNet.Agents;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.ModelSteps;
 
 /// <summary>Writes the question with which a person is asked to approve a call.</summary>
 internal static partial class ApprovalQuestion

@@ -1,11 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using AgentNet.Agents;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.ModelSteps;
 
 /// <summary>
 /// Gives a function a name and a schema that every model server accepts. A server refuses the whole request if it does not accept one function.

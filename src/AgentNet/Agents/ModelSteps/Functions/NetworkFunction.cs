@@ -1,9 +1,8 @@
-using System.Text.Json;
 using AgentNet.Agents;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.ModelSteps;
 
 /// <summary>A capability of the network as a function for a model. Each call is a sub-task.</summary>
 /// <param name="waitForAgent">Waits until an agent offers the capability.</param>

@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using AgentNet.Messages;
+using AgentNet.ModelSteps;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ReadyAgents.Models;
+
+/// <summary>Serves the requests of a hosted agent and its members during one attempt.</summary>
+internal sealed class ModelHost(TaskContext context, TeamMembers members, StoredSession session, ConversationView view, ICallObserver calls) : IModelHost
+{
+    // The default of FunctionInvokingChatClient, and what a hosted agent gets instead. Its budget and the LoopGuard limit it.
+    private const int UsualIterations = 40;
+    private const int HostedIterations = 1000;
+
+    // A team may go on asking its members although they only say that they have stopped.
+    private const int MaxStops = 10;
+
+    private readonly ConcurrentDictionary<ModelRun, ModelSender> _senders = [];
+    private int _stops;
+
+    public ICallObserver Calls => calls;
+
+    public required IServiceProvider Services { get; init; }
+
+    public ConversationView View => view;
+
+    /// <summary>Null unless the agent has one model.</summary>
+    public ContextFit? OwnFit { get; init; }
+
+    /// <summary>Whether any model has written text.</summary>
+    public bool HasSpoken { get; set; }
+
+    /// <summary>Whether any model has called a function.</summary>
+    public bool HasCalled { get; set; }
+
+    public Member? FindMember(AIAgent agent) => members.Find(agent);
+
+    public Task KeepForReplayAsync() => session.KeepForReplayAsync();
+
+    public IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, CancellationToken cancellationToken) =>
+        _senders.GetOrAdd(request.Run, run => new ModelSender(context, this, run, request.Client)).AnswerAsync(request, cancellationToken);
+
+    public bool HasServed(string agentId) => _senders.Any(sender => sender.Key.Agent!.Agent.Id == agentId);
+
+    /// <summary>Begins a run of the hosted agent itself, whose ChatClientFactory this is.</summary>
+    public IChatClient BeginRun(IChatClient client)
+    {
+        if (client.GetService<FunctionInvokingChatClient>() is null) client = new FunctionInvokingChatClient(client);
+
+        var loop = DurableChatClient.InsertInto(client)!;
+        if (loop.MaximumIterationsPerRequest == UsualIterations) loop.MaximumIterationsPerRequest = HostedIterations;
+
+        var rules = new ToolRules(context, context.Models.Runs.BeginOwn(AIAgent.CurrentRunContext!, loop));
+        return new ConfigureOptionsChatClient(client, options => options.Tools = options.Tools is { } tools ? FittedFunction.Fit(tools.Select(rules.Guard)) : null);
+    }
+
+    /// <summary>Returns what an agent says instead of an answer when the budget is used up.</summary>
+    public string Stop(Budget budget)
+    {
+        var reason = $"the budget of {budget.Describe()} is used up";
+        return HasSpoken && Interlocked.Increment(ref _stops) <= MaxStops
+            ? $"[Stopped here: {reason}.]"
+            : throw new PermanentTaskException(Problem.BudgetExceeded, $"There is no answer yet, and {reason}. Give the task a larger budget.");
+    }
+}

@@ -1,0 +1,207 @@
+using System.Runtime.CompilerServices;
+using AgentNet.Messages;
+using AgentNet.Metering;
+using AgentNet.ModelSteps;
+using AgentNet.ReadyAgents.Models.Servers;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.Logging;
+
+namespace AgentNet.ReadyAgents.Models;
+
+/// <summary>Sends the requests of one run of a hosted agent or its member, within the task's budget and the context of the model.</summary>
+internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun run, DurableChatClient client)
+{
+    // An answer is cut off here when it exceeds its limit by this factor. Its length is only estimated, at four characters a token. Servers
+    // that respect the limit never get this far.
+    private const double Tolerance = 1.25;
+
+    // Azure counts the limit of an answer against the tokens of a minute, so a request with a larger limit may never be accepted.
+    private const int LargeLimit = 16_000;
+
+    private readonly ILogger _logger = context.Models.Logger;
+    private readonly PromptRecorder _prompts = context.Models.Prompts;
+    private readonly ContextFit _fit = (run.IsOwn ? host.OwnFit : null) ?? new ContextFit(ContextWindow.Of(client.Pipeline), context);
+    private readonly ModelFiles _files = new(context.Exchange);
+
+    public async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var messageId = run.MessageIdOf(request.Number);
+        List<ChatMessage> conversation = [.. request.Messages];
+        if (run.Prefix == "")
+        {
+            // The loop above adds what it gets from here to the conversation, also a message of the user.
+            conversation = host.View.AddPaused(conversation);
+            foreach (var steering in await host.View.SteerAsync(request.Number, isAnswered: request.Known is not null))
+            {
+                conversation.Add(steering);
+                yield return new ChatResponseUpdate(ChatRole.User, steering.Contents) { MessageId = steering.MessageId };
+            }
+        }
+
+        foreach (var update in request.Known?.ToChatResponseUpdates() ?? []) yield return Note(update);
+        if (request.Known is not null) yield break;
+
+        await foreach (var update in AskAsync(request, conversation, messageId, cancellationToken)) yield return Note(update);
+
+        ChatResponseUpdate Note(ChatResponseUpdate update)
+        {
+            if (!host.HasSpoken && update.Text != "") host.HasSpoken = true;
+            if (!host.HasCalled && update.Contents.Any(content => content is FunctionCallContent)) host.HasCalled = true;
+            return Label(update, messageId);
+        }
+    }
+
+    // Some servers use the same id for all answers, or a new one for each word. Both would garble the history.
+    private static ChatResponseUpdate Label(ChatResponseUpdate update, string messageId)
+    {
+        update.Role = update.Role == ChatRole.Tool ? update.Role : ChatRole.Assistant;
+        update.MessageId = messageId;
+        return update;
+    }
+
+    private async IAsyncEnumerable<ChatResponseUpdate> AskAsync(
+        StoredRequest request, List<ChatMessage> conversation, string messageId, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var options = request.Options;
+        var question = await _fit.FitAsync(await _files.LoadAsync(conversation), options);
+        await using var meter = request.CreateMeter(question);
+        var reserved = await meter.ReserveAsync(options?.MaxOutputTokens, longest: 0, cancellationToken);
+        if (reserved is { OutputTokens: 0 })
+        {
+            yield return new ChatResponseUpdate(ChatRole.Assistant, host.Stop(reserved.Budget)) { FinishReason = ChatFinishReason.Stop };
+            yield break;
+        }
+
+        int? limit = reserved?.OutputTokens is { } granted and < int.MaxValue ? (int)granted : null;
+        var updates = new List<ChatResponseUpdate>();
+        bool hasNext;
+        var recorded = new RecordedRequest(context, request, meter.Step, _files);
+        var sending = SendAsync(recorded, conversation, question, options, limit, reserved?.NearlyUsed == true, cancellationToken);
+        await using (var answer = sending.GetAsyncEnumerator(cancellationToken))
+        {
+            hasNext = await MoveNextAsync(meter, answer, cancellationToken);
+            _fit.Accept();
+            for (var written = 0.0; hasNext && !(written > limit * Tolerance);)
+            {
+                if (run.IsOwn) await _files.StoreAsync(answer.Current.Contents);
+                updates.Add(Label(StoredRequest.Copy(answer.Current), messageId));
+                yield return answer.Current;
+                written = meter.WrittenTokens;
+                hasNext = await MoveNextAsync(meter, answer, cancellationToken);
+            }
+        }
+
+        var response = updates.ToChatResponse();
+        if (hasNext || (response.FinishReason == ChatFinishReason.Length && limit is not null && limit != options?.MaxOutputTokens))
+        {
+            updates.Add(new ChatResponseUpdate(ChatRole.Assistant, "\n\n[Cut short: the budget allows no longer answer.]"));
+            yield return updates[^1];
+            response = updates.ToChatResponse();
+            response.FinishReason = ChatFinishReason.Stop;
+        }
+
+        // The usage is recorded before the answer is checked and stored, since an answer that is rejected or lost costs the same.
+        await meter.DisposeAsync();
+        Check(request, response);
+        await request.SaveAsync(response);
+    }
+
+    private void Check(StoredRequest request, ChatResponse response)
+    {
+        try
+        {
+            // These providers always say why an answer ends.
+            var endsWithReason = request.Client.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
+            ModelFailure.Check(response, endsWithReason && (run.IsOwn || request.IsStreaming), isOfMember: !run.IsOwn);
+        }
+        catch (Exception error)
+        {
+            _prompts.AddFailure(request.Step, error.Message, rejected: response);
+            throw;
+        }
+    }
+
+    private static ChatOptions? Prepare(ChatOptions? options, int? limit, bool isNearlyUsed)
+    {
+        if (options?.Tools is null && limit is null && !isNearlyUsed) return options;
+
+        // Inner clients get only the declarations, so that they do not run the functions themselves.
+        var prepared = options?.Clone() ?? new ChatOptions();
+        prepared.Tools = prepared.Tools?.Select(tool => tool is AIFunction function ? function.AsDeclarationOnly() : tool).ToList();
+        prepared.MaxOutputTokens = limit ?? prepared.MaxOutputTokens;
+
+        // This is not a separate message, since many models allow only one system message, which must come first.
+        if (isNearlyUsed) prepared.Instructions = $"{prepared.Instructions}\n\nYour budget is nearly used up. Come to an end now: answer with what you have.".TrimStart();
+        return prepared;
+    }
+
+    /// <summary>Sends a request. If the server refuses a part that the task can do without, the request is sent again without that part.</summary>
+    /// <param name="messages">The conversation with its files, shortened to fit.</param>
+    private IAsyncEnumerable<ChatResponseUpdate> SendAsync(
+        RecordedRequest request,
+        IReadOnlyList<ChatMessage> conversation,
+        IReadOnlyList<ChatMessage> messages,
+        ChatOptions? options,
+        int? limit,
+        bool isNearlyUsed,
+        CancellationToken cancellationToken)
+    {
+        var (sentLimit, hasEarlierFiles) = (limit, _files.HasEarlier(conversation));
+        return Resend.StreamAsync(
+            () => request.SendAsync(messages, Prepare(options, sentLimit, isNearlyUsed), cancellationToken), ChangeAsync, cancellationToken);
+
+        async ValueTask<bool> ChangeAsync(Exception error, Refusal refusal)
+        {
+            // Thinking without a valid signature is that of another model. Anthropic refuses it.
+            if (refusal.Kind == RefusalKind.Invalid && refusal.Mentions("signature", "redacted_thinking") && messages.Any(Attachments.HasThinking))
+            {
+                messages = [.. messages.Select(Attachments.Remove)];
+                return true;
+            }
+
+            // The budget may allow more than the model can write, the context can hold or the account can pay. The server's own limit is lower then.
+            if (sentLimit is not null && options?.MaxOutputTokens is null && MayBeAboutLimit(refusal))
+            {
+                sentLimit = null;
+                return true;
+            }
+
+            // Otherwise a file that this model cannot read would end the conversation for good.
+            if (hasEarlierFiles && (refusal.Kind == RefusalKind.Invalid || refusal.Status == 413))
+            {
+                _logger.LogWarning("The language model refused a request with files. It is sent again without those of earlier messages.");
+                messages = await _fit.FitAsync(await _files.LoadAsync(conversation, hasEarlier: false), options);
+                hasEarlierFiles = false;
+                return true;
+            }
+
+            if (refusal.Kind != RefusalKind.TooLong || await _fit.ShortenRefusedAsync(messages, options, refusal) is not { } shortened) return false;
+
+            messages = shortened;
+            sentLimit = limit;
+            return true;
+        }
+
+        bool MayBeAboutLimit(Refusal refusal) => refusal.Kind switch
+        {
+            RefusalKind.TooLong => true,
+            RefusalKind.Invalid => refusal.Status is 400 or 422,
+            RefusalKind.Temporary when refusal.Wait is not null => limit > LargeLimit,
+            _ => refusal.Mentions("max_tokens"),
+        };
+    }
+
+    private async ValueTask<bool> MoveNextAsync(ModelMeter meter, IAsyncEnumerator<ChatResponseUpdate> answer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await meter.MoveNextAsync(answer);
+        }
+        catch (Exception error) when (error is not PermanentTaskException && !cancellationToken.IsCancellationRequested)
+        {
+            // The message may contain prompts and keys, so it is only logged at the level Trace.
+            _logger.LogTrace(error, "The language model failed.");
+            throw ModelFailure.Of(error);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using AgentNet.Messages;
+using AgentNet.ModelSteps;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ReadyAgents.Models;
+
+/// <summary>Hands a request to the model's client, and records its prompt and its failure.</summary>
+internal sealed class RecordedRequest(TaskContext context, StoredRequest request, TaskStep timed, ModelFiles files)
+{
+    private const string FailedNote = "failed background response";
+
+    private readonly IChatClient _model = AnswerReader.Over(request.Client.Model);
+
+    public async IAsyncEnumerable<ChatResponseUpdate> SendAsync(
+        IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await context.Models.Prompts.AddAsync(request.Step, timed, messages, options, files.ToReference);
+        await using var answer = ReadAsync(messages, options, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        while (await MoveNextAsync()) yield return answer.Current;
+
+        async ValueTask<bool> MoveNextAsync()
+        {
+            try
+            {
+                return await answer.MoveNextAsync();
+            }
+            catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+            {
+                context.Models.Prompts.AddFailure(request.Step, (error is PermanentTaskException ? error : ModelFailure.Of(error)).Message, error);
+                if (options?.AllowBackgroundResponses == true) context.TaskHistory.AddNote(FailedNote, request.Step);
+                throw;
+            }
+        }
+    }
+
+    private IAsyncEnumerable<ChatResponseUpdate> ReadAsync(IReadOnlyList<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken) =>
+        !request.IsStreaming && !request.Run.IsOwn ? ReadWholeAsync(messages, options, cancellationToken)
+        : options is { AllowBackgroundResponses: true, ContinuationToken: null } ? ReadInBackgroundAsync(messages, options, cancellationToken)
+        : _model.GetStreamingResponseAsync(messages, options, cancellationToken);
+
+    private async IAsyncEnumerable<ChatResponseUpdate> ReadWholeAsync(
+        IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var update in (await _model.GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
+    }
+
+    /// <summary>The provider goes on when the node dies, so the next attempt reads the same response from its first token, unless it has failed.</summary>
+    private async IAsyncEnumerable<ChatResponseUpdate> ReadInBackgroundAsync(
+        IReadOnlyList<ChatMessage> messages, ChatOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var step = $"{request.Step} continuation";
+        var token = await context.Steps.FindAsync(step);
+        if (token is not null && !context.TaskHistory.FindNotes(FailedNote).Contains(request.Step))
+        {
+            messages = [];
+            options = options.Clone();
+            options.ContinuationToken = ResponseContinuationToken.FromBytes(token.Value.GetBytesFromBase64());
+        }
+
+        var isFirst = token is null;
+        await foreach (var update in _model.GetStreamingResponseAsync(messages, options, cancellationToken))
+        {
+            if (isFirst && update is { Contents.Count: 0, ContinuationToken: { } first })
+                await context.Steps.SaveAsync(step, JsonSerializer.SerializeToElement(first.ToBytes()));
+            isFirst = false;
+            yield return update;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Runtime.CompilerServices;
+using AgentNet.Metering;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>
+/// Stores each answer of a model as a step of the running task. It lies below the loop that calls functions, so in a replay that loop and all layers
+/// of the agent run as they did the first time.
+/// </summary>
+internal sealed class DurableChatClient : MeteredChatClient
+{
+    private static readonly ConditionalWeakTable<FunctionInvokingChatClient, DurableChatClient> Inserted = [];
+
+    private DurableChatClient(IChatClient model, ModelPrice? entry, bool ownsClient)
+        : base(model, entry ?? model.GetService<MeteredChatClient>()?.Entry, ownsClient) => Pipeline = model;
+
+    public IChatClient Model => InnerClient;
+
+    /// <summary>The loop below which this layer was inserted. Null if it wraps a client that any loop may use.</summary>
+    public FunctionInvokingChatClient? Loop { get; private init; }
+
+    /// <summary>The outermost known layer, which may have settings of the model.</summary>
+    public IChatClient Pipeline { get; private init; }
+
+    /// <summary>Wraps a client, or inserts the layer into it if it calls functions itself.</summary>
+    public static IChatClient Over(IChatClient client, ModelPrice? entry, bool ownsClient) =>
+        InsertInto(client, entry) is not null || (client is DurableChatClient durable && (durable.Entry is not null || entry is null))
+            ? client
+            : new DurableChatClient(client, entry, ownsClient);
+
+    /// <summary>Inserts the layer below the loop of a client, once. Returns that loop, or null if there is none.</summary>
+    public static FunctionInvokingChatClient? InsertInto(IChatClient pipeline, ModelPrice? entry = null)
+    {
+        if (pipeline.GetService<FunctionInvokingChatClient>() is not { } loop) return null;
+
+        lock (loop)
+        {
+            if (IsBelow(loop)) return loop;
+
+            DelegatingChatClient above = loop;
+            for (var next = FrameworkInternals.InnerOf(loop); next is DelegatingChatClient layer; next = FrameworkInternals.InnerOf(layer))
+                if (UsesSession(layer)) above = layer;
+
+            var durable = new DurableChatClient(FrameworkInternals.InnerOf(above), entry, ownsClient: true) { Loop = loop, Pipeline = pipeline };
+            FrameworkInternals.SetInner(above, durable);
+            FunctionHook.AddTo(loop);
+            Inserted.Add(loop, durable);
+        }
+
+        return loop;
+    }
+
+    public static bool IsBelow(FunctionInvokingChatClient loop) => Inserted.TryGetValue(loop, out _);
+
+    public override Task<ChatResponse> GetResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => TaskModels.Current is { } models
+        ? new StoredRequest(models, this, [.. messages], options, isStreaming: false).GetAsync(cancellationToken)
+        : base.GetResponseAsync(messages, options, cancellationToken);
+
+    public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => TaskModels.Current is { } models
+        ? new StoredRequest(models, this, [.. messages], options, isStreaming: true).StreamAsync(cancellationToken)
+        : base.GetStreamingResponseAsync(messages, options, cancellationToken);
+
+    /// <summary>Agent Framework's own layers keep histories and context, so a replay must pass them. Its telemetry should show only real requests.</summary>
+    private static bool UsesSession(IChatClient layer) =>
+        FrameworkInternals.IsOfFramework(layer.GetType()) && !layer.GetType().Name.Contains("Telemetry", StringComparison.Ordinal);
+}

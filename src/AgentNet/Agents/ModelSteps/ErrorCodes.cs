@@ -1,0 +1,6 @@
+using AgentNet;
+
+[assembly: ErrorCode("not-durable", 200, "A part of an agent or team runs again after a crash or a sleep",
+    "The message names the part and the remedy. Usually a chat client needs `.AsDurable()`. See docs/ai/teams.md.")]
+[assembly: ErrorCode("framework-unsupported", 200, "The program uses a version of Agent Framework or Microsoft.Extensions.AI that AgentNet cannot make durable",
+    "Use the version on which AgentNet depends, or update AgentNet.")]

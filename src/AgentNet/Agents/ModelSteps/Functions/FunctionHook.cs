@@ -1,0 +1,31 @@
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>Makes each function of a loop a step of the running task. The program's own invoker runs inside that step.</summary>
+internal sealed class FunctionHook(FunctionInvokingChatClient loop)
+{
+    private static readonly AsyncLocal<FunctionInvocationContext?> Hooked = new();
+
+    private readonly Func<FunctionInvocationContext, CancellationToken, ValueTask<object?>>? _own = loop.FunctionInvoker;
+
+    public bool HasOwnInvoker => _own is not null;
+
+    public static void AddTo(FunctionInvokingChatClient loop)
+    {
+        lock (loop)
+            if (loop.FunctionInvoker?.Target is not FunctionHook) loop.FunctionInvoker = new FunctionHook(loop).InvokeAsync;
+    }
+
+    public ValueTask<object?> RunAsync(FunctionInvocationContext invocation, CancellationToken cancellationToken) =>
+        _own?.Invoke(invocation, cancellationToken) ?? invocation.Function.InvokeAsync(invocation.Arguments, cancellationToken);
+
+    private async ValueTask<object?> InvokeAsync(FunctionInvocationContext invocation, CancellationToken cancellationToken)
+    {
+        // An invoker that the program sets later may call the earlier hook.
+        if (Hooked.Value == invocation || TaskModels.Current is not { } models) return await RunAsync(invocation, cancellationToken);
+
+        Hooked.Value = invocation;
+        return await new FunctionRunner(models, models.Runs.TakeCall(invocation, loop), invocation, this).InvokeAsync(cancellationToken);
+    }
+}

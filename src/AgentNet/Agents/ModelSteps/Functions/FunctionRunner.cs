@@ -1,0 +1,193 @@
+using AgentNet.Exchanges;
+using AgentNet.History;
+using AgentNet.History.Operations;
+using AgentNet.Messages;
+using AgentNet.Steps;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>Runs one call of a function as a step, so that a replay does not repeat it.</summary>
+internal sealed class FunctionRunner(TaskModels models, ModelCall call, FunctionInvocationContext invocation, FunctionHook hook)
+{
+    // The default of FunctionInvokingChatClient. A hosted agent that keeps it has no limit, since the LoopGuard ends its loops.
+    private const int UsualErrorLimit = 3;
+    private const string UnfitNote = "unfit arguments";
+
+    private readonly TaskContext _context = models.Context;
+    private readonly TaskStep _step = new() { Name = call.Step, What = invocation.Function.Name, Member = call.Run.MemberName };
+    private object? _result;
+
+    private TaskHistory History => _context.TaskHistory;
+
+    public async ValueTask<object?> InvokeAsync(CancellationToken cancellationToken)
+    {
+        ModelCall.Current = call;
+        invocation.Function = (AIFunction)new ToolRules(_context, call.Run).Bind(invocation.Function);
+
+        // An agent is usually created without services, and its functions get those of the task.
+        if (call.Run.Host is not null && (call.IsOwn || invocation.Arguments.Services?.GetService<IServiceScopeFactory>() is null))
+            invocation.Arguments.Services = call.Run.Host.Services;
+        models.Names.AddBusy(call.Run, 1);
+        try
+        {
+            await call.Run.HaltIfEndedAsync();
+            if (call.Run.Host is { } host)
+            {
+                await host.KeepForReplayAsync();
+                await host.Calls.BeginCallAsync(call);
+            }
+
+            var result = await KeepAsync(await GetResultAsync(cancellationToken));
+            return call.IsOwn ? call.Run.Guard.Check(call, result) : result;
+        }
+        catch (Exception error)
+        {
+            call.Run.Fail(error);
+            if (EndsAttempt(error)) models.Fail(error);
+            throw;
+        }
+        finally
+        {
+            models.Names.AddBusy(call.Run, -1);
+        }
+    }
+
+    private static bool EndsAttempt(Exception error) => error is TaskSleepsException or PermanentTaskException { Code: "signal-mismatch" };
+
+    /// <summary>Adds a result to the transcript, and returns it for the model. A file goes to the person, and the model learns only that.</summary>
+    private async Task<object?> KeepAsync(object? result)
+    {
+        if (call.Run.Host is not { } host) return result;
+
+        var file = _context.Exchange is null ? null : FunctionResult.FindFile(result);
+        if (file is not null) result = MessageFiles.Describe(file, "was given to the user").Text;
+        await host.Calls.AddResultAsync(call, result, file);
+        return result;
+    }
+
+    private async ValueTask<object?> GetResultAsync(CancellationToken cancellationToken)
+    {
+        var function = invocation.Function;
+        if (call.Run.Host is not null && ModelCall.IsUnreadable(call.Content))
+        {
+            models.Logger.LogWarning(
+                "The language model called {Function} with arguments that are not a JSON object. The function does not run, and the model is asked to "
+                + "correct them.",
+                function.Name);
+            return $"Error: nothing was done, since the arguments of this call are not a JSON object. Call {function.Name} again with all its arguments.";
+        }
+
+        // A refusal is the same each time, and the network itself stores the result of a sub-task. The agents of the framework's
+        // BackgroundAgentsProvider outlive its functions, so a replay starts them again, and finds their steps.
+        if (function.GetService<RefusedFunction>() is { } refused) return await refused.InvokeAsync(invocation.Arguments, cancellationToken);
+        if (function.GetService<NetworkFunction>() is not null || IsOfBackgroundAgents(function)) return await RunUnstoredAsync(cancellationToken);
+
+        var stored = await History.RunAsync(new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true));
+        var outcome = FunctionOutcome.Read((JsonElement)stored!);
+        if (outcome.Result.ValueKind == JsonValueKind.String && outcome.Result.GetString()!.StartsWith(StepReader.FunctionFailed, StringComparison.Ordinal))
+            call.Run.NoteFailedCall(call);
+        if (_step.StartedAt == 0) return await RecallAsync(outcome, cancellationToken);
+
+        _step.EndedAt = Now();
+        await _context.Budget.RecordAsync(_step);
+        return call.IsOwn ? FunctionResult.Read(outcome, call) : _result;
+    }
+
+    private static bool IsOfBackgroundAgents(AIFunction function) =>
+        function.Name.StartsWith("background_agents_", StringComparison.Ordinal)
+        && function.UnderlyingMethod?.DeclaringType is { } owner && FrameworkInternals.IsOfFramework(owner);
+
+    private async Task<object?> RecallAsync(FunctionOutcome outcome, CancellationToken cancellationToken)
+    {
+        if (outcome.AddsTools)
+        {
+            History.Advise(CodeWarnings.NotDurable(_step.What, "it adds tools, which cannot be stored. Move its other effects into a function of their own."));
+            call.IsApproved = true;
+            await TaskHistory.OutsideOfOrderAsync(() => RunUnstoredAsync(cancellationToken));
+        }
+
+        FunctionEffects.Repeat(outcome, invocation);
+        return FunctionResult.Read(outcome, call);
+    }
+
+    private async Task<object?> RunUnstoredAsync(CancellationToken cancellationToken)
+    {
+        StepScope.Enter(_context, call);
+        return await RunAsync(cancellationToken);
+    }
+
+    private async Task<JsonElement> RunStoredAsync(CancellationToken cancellationToken)
+    {
+        _step.StartedAt = Now();
+        await HoldIfParameterIsRenamedAsync();
+        var effects = new FunctionEffects(invocation);
+        _result = await RunAsync(cancellationToken);
+        if (call.IsOwn && _result is DataContent file && _context.Exchange is not null) _result = await _context.Exchange.StoreFileAsync(file);
+        var outcome = effects.AddTo(FunctionResult.Write(_result, call));
+
+        // The step of a cancelled attempt never returns.
+        if (cancellationToken.IsCancellationRequested) await KeepAsync(FunctionResult.Read(outcome, call));
+        return outcome.Write();
+    }
+
+    private async Task<object?> RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // The program's own invoker may do the work without calling the function.
+            var approved = hook.HasOwnInvoker ? invocation.Function.GetService<ApprovedFunction>() : null;
+            var result = (approved is null ? null : await approved.AskAsync(invocation.Arguments)) ?? await hook.RunAsync(invocation, cancellationToken);
+
+            // A team that runs as a function returns a result although a member has failed or sleeps.
+            if (call.HasFailedInside) models.ThrowIfFailed();
+            return result;
+        }
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested && IsForModel(error))
+        {
+            if (call.HasFailedInside) models.ThrowIfFailed();
+            if (error is SubTaskException && _context.Exchange is not null) await _context.Exchange.HaltIfEndedAsync();
+
+            models.Logger.LogWarning(error, "The function {Function} failed. The failure is reported to the language model.", _step.What);
+            _step.Failed = true;
+            History.ReportFailure(error);
+
+            // Only this exception has a text that is written for the caller.
+            var hasDetails = error is PermanentTaskException || call.Run.Loop?.IncludeDetailedErrors == true;
+            return hasDetails ? $"{StepReader.FunctionFailed} {error.Message}" : StepReader.FunctionFailed;
+        }
+    }
+
+    private bool IsForModel(Exception error)
+    {
+        if (History.Pause is not null && TaskHistory.CausesOf(error).Any(cause => cause is OperationCanceledException)) return false;
+
+        var limit = call.Run.Loop?.MaximumConsecutiveErrorsPerRequest ?? UsualErrorLimit;
+        return !EndsAttempt(error) && !models.IsFailureOfAgent(error) && ((call.IsOwn && limit == UsualErrorLimit) || call.Run.CountFailuresBefore(call) < limit);
+    }
+
+    /// <summary>Arguments that have never fitted are a mistake of the model, and not the result of an update.</summary>
+    private async Task HoldIfParameterIsRenamedAsync()
+    {
+        if (FindRenamedParameter() is not { } renamed || History.FindNotes(UnfitNote).Contains(call.Step)) return;
+        if (!History.ResumesStep)
+        {
+            History.AddNote(UnfitNote, call.Step);
+            return;
+        }
+
+        History.HoldFor(CodeWarnings.FunctionChanged(_step.What, $"it has no argument for the parameter '{renamed}'"));
+        await History.HaltIfEndedAsync();
+    }
+
+    /// <summary>Returns a parameter that lacks its argument: a required one, or any other if an argument is left over.</summary>
+    private string? FindRenamedParameter()
+    {
+        var (function, arguments) = (invocation.Function, invocation.Arguments);
+        var parameters = ApprovalQuestion.ParametersOf(function).ToList();
+        return function.JsonSchema.ItemsOf("required").Select(name => name.ToString()).Except(arguments.Keys).FirstOrDefault()
+            ?? (arguments.Keys.Except(parameters).Any() ? parameters.Except(arguments.Keys).FirstOrDefault() : null);
+    }
+
+    private long Now() => _context.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+}

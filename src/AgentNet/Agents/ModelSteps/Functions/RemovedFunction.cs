@@ -1,0 +1,12 @@
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>Takes the place of a function that an update has removed, so that the loop asks for the stored result of a finished call.</summary>
+internal sealed class RemovedFunction(string name) : AIFunction
+{
+    public override string Name => name;
+
+    protected override ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken) =>
+        new($"Error: the function {name} no longer exists.");
+}

@@ -1,0 +1,45 @@
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>Applies a task to the tools of a run: what it may use, who approves calls, and its context as a parameter. Doing so twice changes nothing.</summary>
+internal readonly struct ToolRules(TaskContext context, ModelRun run)
+{
+    /// <summary>Returns the options for the model. It does not see refused functions, but may still call one that it knows from a document.</summary>
+    public ChatOptions? Apply(ChatOptions? options)
+    {
+        if (run.Loop is null || options?.Tools is not { Count: > 0 } tools) return options;
+
+        // An agent's options belong to this run, and its loop looks up the functions in them after the answer.
+        var guarded = tools.Select(Guard).ToList();
+        if (run.Agent is not null && !guarded.SequenceEqual(tools)) options.Tools = guarded;
+
+        var sent = options.Clone();
+        sent.Tools = guarded.FindAll(tool => tool.GetService<RefusedFunction>() is null && tool.GetService<RemovedFunction>() is null);
+        return sent;
+    }
+
+    public AITool Guard(AITool tool)
+    {
+        var bound = Bind(tool);
+        return bound is AIFunction function && AsksPerson(function) ? new ApprovedFunction(function, context) : bound;
+    }
+
+    /// <summary>Does all but approvals, which the framework has seen to if a function gets here without <see cref="Guard"/>.</summary>
+    public AITool Bind(AITool tool)
+    {
+        // A mere declaration, such as that of a handoff, runs nothing.
+        if (tool is AIFunctionDeclaration and not AIFunction) return tool;
+        if (tool.GetService<RefusedFunction>() is not null || tool.GetService<FittedFunction>() is not null) return tool;
+
+        var capability = tool.GetService<NetworkFunction>()?.Capability;
+        var name = capability ?? tool.Name;
+        return !(capability is null ? context.MayUse(name) : context.MayCall(capability)) ? new RefusedFunction(tool.Name, name, context)
+            : tool is AIFunction function ? ContextFunction.Bind(function, context)
+            : tool;
+    }
+
+    /// <summary>Otherwise the framework returns a request for approval: to the agent's own rules, or to the class that runs the agent.</summary>
+    private bool AsksPerson(AIFunction function) => function.GetService<ApprovalRequiredAIFunction>() is not null
+        && (function.GetService<AddressedFunction>() is not null || run is { Host: not null, Member: not { HasApprovalRules: true } });
+}

@@ -1,0 +1,19 @@
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>Follows the function calls of a hosted agent and its members, also in a replay. Members call it from any thread.</summary>
+internal interface ICallObserver
+{
+    /// <summary>Reports that an answer of a model is complete and stored.</summary>
+    void Answered(string messageId);
+
+    Task BeginCallAsync(ModelCall call);
+
+    Task BeginApprovalAsync(ModelCall call);
+
+    /// <summary>Reports that the call was approved.</summary>
+    Task EndApprovalAsync(ModelCall call);
+
+    Task AddResultAsync(ModelCall call, object? result, HostedFileContent? file);
+}

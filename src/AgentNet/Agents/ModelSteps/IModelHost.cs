@@ -1,0 +1,28 @@
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>What an agent that was added with AddAgent gets beyond stored steps: a conversation, approvals, and requests that fit its model.</summary>
+internal interface IModelHost
+{
+    ICallObserver Calls { get; }
+
+    /// <summary>The services of the attempt.</summary>
+    IServiceProvider Services { get; }
+
+    /// <summary>Returns null for an agent that only the program's own code holds.</summary>
+    Member? FindMember(AIAgent agent);
+
+    /// <summary>Returns the stored answer, or sends the request and stores its answer.</summary>
+    IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, CancellationToken cancellationToken);
+
+    /// <summary>Stores what a replay needs, before anything that may make the task sleep.</summary>
+    Task KeepForReplayAsync();
+}
+
+/// <summary>An agent inside a hosted agent.</summary>
+/// <param name="Name">Unique in its team, and the same in each process.</param>
+/// <param name="HasApprovalRules">Whether a layer around it decides which calls need a person.</param>
+/// <param name="FailsInSilence">Whether its exceptions go straight to a workflow, which turns them into events.</param>
+internal sealed record Member(string Name, bool HasApprovalRules, bool FailsInSilence);

@@ -1,0 +1,48 @@
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>A function call in an answer of a model.</summary>
+/// <param name="answer">The number of that answer in its run.</param>
+/// <param name="index">The position among the calls of that answer.</param>
+internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCallContent content, AIFunction? function)
+{
+    /// <summary>The property that marks a call whose arguments are not a JSON object.</summary>
+    public const string Unreadable = "unreadable";
+
+    private static readonly AsyncLocal<ModelCall?> Running = new();
+
+    /// <summary>The call whose function is running.</summary>
+    public static ModelCall? Current
+    {
+        get => Running.Value;
+        set => Running.Value = value;
+    }
+
+    public ModelRun Run => run;
+
+    public int Answer => answer;
+
+    public FunctionCallContent Content => content;
+
+    /// <summary>Null if the request has offered no such function.</summary>
+    public AIFunction? Function => function;
+
+    public string Step { get; } = $"{run.Prefix}function {answer - 1}.{index}";
+
+    public string MessageId => run.MessageIdOf(answer);
+
+    /// <inheritdoc cref="ModelRun.IsOwn"/>
+    public bool IsOwn => run.IsOwn;
+
+    /// <inheritdoc cref="ModelRun.IsNested"/>
+    public bool IsNested => run.IsNested;
+
+    public bool IsApproved { get; set; }
+
+    /// <summary>Whether an agent inside its function has ended the attempt.</summary>
+    public bool HasFailedInside { get; set; }
+
+    /// <summary>Whether the arguments of a call are not a JSON object. If so, the function must not run.</summary>
+    public static bool IsUnreadable(FunctionCallContent call) => call.Arguments is null || call.AdditionalProperties?.ContainsKey(Unreadable) == true;
+}

@@ -1,0 +1,87 @@
+using System.Runtime.ExceptionServices;
+using System.Text;
+using AgentNet.Tasks;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>One run of an agent, whose requests are numbered. A request that code sends without an agent is a run of its own.</summary>
+/// <param name="prefix">Precedes the names of its steps.</param>
+internal sealed class ModelRun(TaskModels models, string prefix)
+{
+    private readonly Lock _lock = new();
+    private readonly HashSet<int> _numbers = [];
+    private readonly HashSet<int> _answersWithFailure = [];
+    private Exception? _failure;
+
+    public string Prefix => prefix;
+
+    /// <summary>Null without an agent.</summary>
+    public AgentRunContext? Agent { get; init; }
+
+    public Member? Member { get; init; }
+
+    /// <summary>The loop that calls its functions, if that is known.</summary>
+    public FunctionInvokingChatClient? Loop { get; init; }
+
+    /// <summary>Whether the hosted agent itself runs, and not a member of its team.</summary>
+    public bool IsOwn { get; init; }
+
+    /// <summary>Whether it runs inside a function of another agent.</summary>
+    public bool IsNested => Caller is not null;
+
+    public ModelCall? Caller { get; } = ModelCall.Current;
+
+    /// <summary>The name for timelines and costs. Empty for the hosted agent itself.</summary>
+    public string MemberName => IsOwn ? "" : Member?.Name ?? Agent?.Agent.Name ?? "";
+
+    public IModelHost? Host => Agent is null ? null : models.Host;
+
+    public LoopGuard Guard => field ?? Interlocked.CompareExchange(ref field, new LoopGuard(), null) ?? field;
+
+    public string MessageIdOf(int number) =>
+        prefix == "" ? $"{models.Context.TaskId}-{number}" : $"{models.Context.TaskId}-{TaskIds.Hash(Encoding.UTF8.GetBytes(prefix))}-{number}";
+
+    public int TakeNumber()
+    {
+        var number = 1;
+        lock (_lock)
+            while (!_numbers.Add(number) || models.Names.IsRejected(RunNames.StepOf(prefix, number))) number++;
+        return number;
+    }
+
+    /// <summary>Frees the number of a failed request. A layer may send it again, and a replay then finds that answer at the first try.</summary>
+    public void ReturnNumber(int number)
+    {
+        lock (_lock) _numbers.Remove(number);
+    }
+
+    public void NoteFailedCall(ModelCall call)
+    {
+        lock (_lock) _answersWithFailure.Add(call.Answer);
+    }
+
+    /// <summary>Counts the answers in a row before a call of which a function has failed.</summary>
+    public int CountFailuresBefore(ModelCall call)
+    {
+        lock (_lock) return Enumerable.Range(1, call.Answer).TakeWhile(back => _answersWithFailure.Contains(call.Answer - back)).Count();
+    }
+
+    /// <summary>Ends the run at its next request or function. The loop would only report an exception of a function to the model.</summary>
+    public void Fail(Exception error)
+    {
+        _failure ??= error;
+        models.NoteFailure(error);
+        if (Member is { FailsInSilence: true }) models.Fail(error);
+    }
+
+    public async Task HaltIfEndedAsync()
+    {
+        await models.Context.TaskHistory.HaltIfEndedAsync();
+
+        // A function that is running may finish although another member has failed. Otherwise it would run again.
+        var ofAttempt = Caller is { HasFailedInside: false } ? null : models.Failure;
+        if ((ofAttempt ?? _failure ?? Guard.Failure) is { } failure) ExceptionDispatchInfo.Throw(failure);
+    }
+}

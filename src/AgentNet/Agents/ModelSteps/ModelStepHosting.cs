@@ -1,0 +1,64 @@
+using AgentNet.Metering;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace AgentNet.ModelSteps;
+
+internal static class ModelStepHosting
+{
+    /// <summary>Makes each IChatClient durable that the program has added so far.</summary>
+    public static IServiceCollection AddModelSteps(this IServiceCollection services, IConfiguration configuration, AgentNetOptions options)
+    {
+        var prices = new ModelPrices(configuration);
+        services.AddSingleton(prices);
+        if (!options.WrapChatClients) return services;
+
+        for (var index = 0; index < services.Count; index++)
+        {
+            if (services[index].ServiceType != typeof(IChatClient)) continue;
+
+            // Such an instance stays registered as it is, so that the container does not dispose it.
+            if (InstanceOf(services[index]) is { } own && DurableChatClient.InsertInto(own, prices.FindByKey(services[index].ServiceKey)) is not null) continue;
+
+            Wrap(services, index, (client, key, ownsClient) => DurableChatClient.Over(client, prices.FindByKey(key), ownsClient));
+        }
+
+        var wrapped = services.Where(service => service.ServiceType == typeof(IChatClient)).ToHashSet();
+        return services.AddStartCheck(provider =>
+        {
+            foreach (var late in services.Where(service => service.ServiceType == typeof(IChatClient) && !wrapped.Contains(service)))
+            {
+                provider.GetRequiredService<ILogger<MeteredChatClient>>().LogWarning(
+                    "The IChatClient '{Key}' was added after AddAgentNet. If a class agent calls it, its answers are not stored, and costs, budgets and "
+                    + "caps miss those requests. Add it before AddAgentNet.",
+                    late.ServiceKey ?? ModelPrices.Default);
+            }
+        });
+    }
+
+    /// <summary>Replaces the registration of a client by one that wraps it.</summary>
+    /// <param name="wrap">Gets the client, its key, and whether the wrapper must dispose it.</param>
+    public static void Wrap(IServiceCollection services, int index, Func<IChatClient, object?, bool, IChatClient> wrap)
+    {
+        var own = services[index];
+        services[index] = new ServiceDescriptor(typeof(IChatClient), own.ServiceKey, Create, own.Lifetime);
+
+        // Only the container can pass the key to a constructor.
+        var keyedType = own.IsKeyedService ? own.KeyedImplementationType : null;
+        if (keyedType is not null) services.TryAdd(new ServiceDescriptor(keyedType, own.ServiceKey, keyedType, own.Lifetime));
+
+        IChatClient Create(IServiceProvider provider, object? key)
+        {
+            if (InstanceOf(own) is { } instance) return wrap(instance, key, false);
+            if (own is { IsKeyedService: true, KeyedImplementationType: { } type }) return wrap((IChatClient)provider.GetRequiredKeyedService(type, key), key, false);
+
+            var created = own.IsKeyedService
+                ? own.KeyedImplementationFactory!(provider, key)
+                : own.ImplementationFactory?.Invoke(provider) ?? ActivatorUtilities.CreateInstance(provider, own.ImplementationType!);
+            return wrap((IChatClient)created, key, true);
+        }
+    }
+
+    private static IChatClient? InstanceOf(ServiceDescriptor service) =>
+        (IChatClient?)(service.IsKeyedService ? service.KeyedImplementationInstance : service.ImplementationInstance);
+}

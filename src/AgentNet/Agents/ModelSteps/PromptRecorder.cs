@@ -1,0 +1,105 @@
+using System.Security.Cryptography;
+using System.Text;
+using AgentNet.Definitions;
+using AgentNet.History;
+using AgentNet.Messages;
+using AgentNet.Steps;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>Adds each request to the history of the task as the model's client gets it, and its failure. See docs/ai/steps.md.</summary>
+internal sealed class PromptRecorder(TaskContext context)
+{
+    /// <summary>The end of the text that stands for a file.</summary>
+    public const string NotRecorded = "which is not recorded]";
+
+    private const int HashBytes = 4;
+
+    private readonly PromptWriter? _writer =
+        context.TaskHistory.Services.Options.RecordSteps ? new PromptWriter(context.Services.GetRequiredService<PromptStore>(), context.TaskHistory) : null;
+
+    // The requests of an attempt repeat the same objects, which are written only once.
+    private readonly Dictionary<object, PromptWriter.Part> _parts = new(ReferenceEqualityComparer.Instance);
+    private readonly SemaphoreSlim _writing = new(1);
+
+    public static string HashOf(string? instructions) =>
+        instructions is null ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(instructions)), 0, HashBytes);
+
+    /// <param name="toReference">Replaces the files of a conversation.</param>
+    public async Task AddAsync(string step, TaskStep timed, IEnumerable<ChatMessage> messages, ChatOptions? options, Func<AIContent, AIContent>? toReference = null)
+    {
+        var request = new ModelRequest
+        {
+            Step = step,
+            Model = timed.What,
+            InstructionsHash = timed.InstructionsHash,
+            Attempt = context.Attempt,
+            At = context.Clock.GetUtcNow().ToUnixTimeMilliseconds(),
+        };
+        await _writing.WaitAsync(context.CancellationToken);
+        try
+        {
+            if (_writer is not null && TryWrite(messages, options, toReference) is var (settings, instructions, parts))
+                await _writer.AddAsync(request, settings, instructions, parts);
+            else
+                context.TaskHistory.AddDetails(new HistoryEntry { Request = request });
+        }
+        finally
+        {
+            _writing.Release();
+        }
+    }
+
+    /// <param name="error">Only its stack is recorded, since its message may contain keys.</param>
+    /// <param name="rejected">An answer that cannot be used.</param>
+    public void AddFailure(string step, string message, Exception? error = null, ChatResponse? rejected = null)
+    {
+        var failed = new ModelRequestFailed { Step = step, Message = message };
+        if (_writer is not null && error is not null) failed.Stack = StackText.Of(error, withMessages: false);
+        if (_writer is not null && rejected is not null) failed.Answer = ByteString.CopyFrom(Write(rejected));
+        context.TaskHistory.AddDetails(new HistoryEntry { RequestFailed = failed });
+    }
+
+    private static byte[] Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, ChatInput.Json);
+
+    private static byte[] WriteSettings(ChatOptions? options)
+    {
+        var others = options?.Clone();
+        others?.Instructions = null;
+        var json = JsonSerializer.SerializeToElement(others, ChatInput.Json);
+        var tools = options?.Tools?.Select(tool => new Tool(tool.Name, tool.Description, (tool as AIFunctionDeclaration)?.JsonSchema)).ToList();
+        return Write(new Settings(tools is [] ? null : tools, others is null || json.GetPropertyCount() == 0 ? null : json));
+    }
+
+    private static AIContent WithoutBytes(AIContent content) =>
+        content is DataContent file ? new TextContent($"[A file of the type {file.MediaType} with {file.Data.Length} bytes, {NotRecorded}") : content;
+
+    private PromptWriter.Part GetPart<T>(T source, Func<T, byte[]> write)
+        where T : class => _parts.TryGetValue(source, out var part) ? part : _parts[source] = _writer!.CreatePart(write(source));
+
+    private (PromptWriter.Part, PromptWriter.Part, List<PromptWriter.Part>)? TryWrite(
+        IEnumerable<ChatMessage> messages, ChatOptions? options, Func<AIContent, AIContent>? toReference)
+    {
+        try
+        {
+            var instructions = options?.Instructions is { } text ? GetPart(text, Write) : _writer!.CreatePart([.. "null"u8]);
+            return (_writer!.CreatePart(WriteSettings(options)), instructions, [.. messages.Select(message => GetPart(message, WriteMessage))]);
+        }
+        catch (Exception)
+        {
+            // Options and contents may hold any object of the program. Its request must not fail for that.
+            return null;
+        }
+
+        // Ids and times are not sent to the model, and would make a message differ from one turn to the next.
+        byte[] WriteMessage(ChatMessage message) =>
+            Write(new Message(message.Role, message.AuthorName, [.. message.Contents.Select(content => WithoutBytes(toReference?.Invoke(content) ?? content))]));
+    }
+
+    private sealed record Message(ChatRole Role, string? AuthorName, AIContent[] Contents);
+
+    private sealed record Tool(string Name, string Description, JsonElement? Parameters);
+
+    private sealed record Settings(List<Tool>? Tools, JsonElement? Options);
+}

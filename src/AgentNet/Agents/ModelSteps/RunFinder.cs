@@ -1,0 +1,100 @@
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>Finds the run to which a request or a function call belongs.</summary>
+internal sealed class RunFinder(TaskModels models)
+{
+    private const string Request = "request";
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<(object Run, string Scope), ModelRun> _runs = [];
+    private readonly List<ModelCall> _expected = [];
+
+    /// <summary>Begins a run of the hosted agent itself.</summary>
+    public ModelRun BeginOwn(AgentRunContext agent, FunctionInvokingChatClient loop)
+    {
+        var (scope, input) = (StepScope.NameOf(models.Context), RequestHash.Of(agent.RequestMessages, agent.Agent.Name));
+        var prefix = models.Names.Open(scope == "" ? "" : $"{scope}run", input, input, followsOrder: scope == "");
+        var run = new ModelRun(models, prefix) { Agent = agent, Member = models.Host!.FindMember(agent.Agent), Loop = loop, IsOwn = scope == "" };
+        lock (_lock) return _runs[(IdentityOf(agent), scope)] = run;
+    }
+
+    public ModelRun Find(DurableChatClient client, IReadOnlyList<ChatMessage> messages, ChatOptions? options)
+    {
+        var scope = StepScope.NameOf(models.Context);
+        lock (_lock)
+        {
+            var agent = FindAgent(options);
+            var known = agent is null ? null : _runs.GetValueOrDefault((IdentityOf(agent), scope));
+            var loop = known?.Loop ?? agent?.Agent.GetService<FunctionInvokingChatClient>();
+            if (agent is null || loop is null || (client.Loop is null ? DurableChatClient.IsBelow(loop) : client.Loop != loop))
+                return new ModelRun(models, Open(Request, input: null)) { Loop = client.Loop };
+            if (known is not null) return known;
+
+            var member = models.Host?.FindMember(agent.Agent);
+            var prefix = Open(member?.Name ?? agent.Agent.Name ?? "agent", RequestHash.Of(agent.RequestMessages));
+            return _runs[(IdentityOf(agent), scope)] = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop };
+        }
+
+        string Open(string name, string? input)
+        {
+            var model = options?.ModelId ?? client.GetService<ChatClientMetadata>()?.DefaultModelId;
+            var tools = options?.Tools?.Select(tool => tool.Name);
+            var request = RequestHash.Of(
+                messages, model, options?.Instructions, options?.ConversationId, options?.Temperature, options?.Seed, options?.ResponseFormat, tools);
+            return models.Names.Open(scope + name, request, input, followsOrder: models.Host is not null && scope == "");
+        }
+    }
+
+    public void Expect(IEnumerable<ModelCall> calls)
+    {
+        lock (_lock) _expected.AddRange(calls);
+    }
+
+    /// <summary>Returns a call that has not run yet. One that has waited for approval in a session comes back as a copy.</summary>
+    public ModelCall? FindCall(FunctionCallContent content)
+    {
+        var agent = AIAgent.CurrentRunContext;
+        lock (_lock)
+        {
+            if (_expected.Find(call => call.Content == content) is { } same) return same;
+
+            var equal = _expected.FindAll(call => call.Content.CallId == content.CallId && HashOf(call.Content) == HashOf(content));
+            return equal.FindLast(call => call.Run.Agent?.Session == agent?.Session)
+                ?? equal.FindLast(call => agent is null || call.Run.Agent?.Agent == agent.Agent);
+        }
+    }
+
+    /// <summary>Returns the call whose function is about to run. It may come from an earlier task, whose session the program has kept.</summary>
+    public ModelCall TakeCall(FunctionInvocationContext invocation, FunctionInvokingChatClient loop)
+    {
+        lock (_lock)
+            if (FindCall(invocation.CallContent) is { } call && _expected.Remove(call)) return call;
+
+        var prefix = models.Names.Open($"{StepScope.NameOf(models.Context)}call", HashOf(invocation.CallContent), input: null, followsOrder: false);
+        var run = new ModelRun(models, prefix) { Agent = FindAgent(invocation.Options), Loop = loop };
+        return new ModelCall(run, answer: 1, index: 0, invocation.CallContent, invocation.Function);
+    }
+
+    /// <summary>Returns a call that a loop has run without its hook. Loops mark the calls that they have handled.</summary>
+    public ModelCall? FindUnstoredCall()
+    {
+        lock (_lock) return _expected.Find(call => call is { Run.Loop: null, Function: not null, Content.InformationalOnly: true });
+    }
+
+    // The framework replaces the context during a run.
+    private static object IdentityOf(AgentRunContext agent) => (agent.Agent, agent.Session, agent.RequestMessages);
+
+    private static string HashOf(FunctionCallContent call) => RequestHash.Of([], call);
+
+    /// <summary>A function or a context provider that asks a model itself does so in the context of its agent, but without the agent's options.</summary>
+    private static AgentRunContext? FindAgent(ChatOptions? options)
+    {
+        if (AIAgent.CurrentRunContext is not { } agent) return null;
+        if (ModelCall.Current?.Run.Agent is { } caller && IdentityOf(caller).Equals(IdentityOf(agent))) return null;
+
+        return options is null && agent.Agent.GetService<ChatOptions>() is not null ? null : agent;
+    }
+}

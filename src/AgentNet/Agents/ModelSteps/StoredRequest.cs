@@ -1,0 +1,190 @@
+using System.Runtime.CompilerServices;
+using AgentNet.Definitions;
+using AgentNet.History;
+using AgentNet.Metering;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>One request to a model. Its answer is stored before any of its functions runs, and a replay gets that answer.</summary>
+internal sealed class StoredRequest(TaskModels models, DurableChatClient client, IReadOnlyList<ChatMessage> messages, ChatOptions? options, bool isStreaming)
+{
+    private static readonly AsyncLocal<TaskContext?> Sending = new();
+
+    private readonly TaskContext _context = models.Context;
+    private ChatResponse? _answer;
+
+    public ModelRun Run { get; } = models.Runs.Find(client, messages, options);
+
+    public DurableChatClient Client => client;
+
+    public IReadOnlyList<ChatMessage> Messages => messages;
+
+    public bool IsStreaming => isStreaming;
+
+    /// <summary>The options for the model, without the functions that the task may not use.</summary>
+    public ChatOptions? Options { get; private set; }
+
+    /// <summary>1 for the first request of its run.</summary>
+    public int Number { get; private set; }
+
+    public string Step => RunNames.StepOf(Run.Prefix, Number);
+
+    /// <summary>The answer that an earlier attempt has stored.</summary>
+    public ChatResponse? Known { get; private set; }
+
+    public static bool IsSending(TaskContext context) => Sending.Value == context;
+
+    /// <summary>Layers above replace the contents of an update, before the answer is stored.</summary>
+    public static ChatResponseUpdate Copy(ChatResponseUpdate update)
+    {
+        var copy = update.Clone();
+        copy.Contents = [.. update.Contents];
+        return copy;
+    }
+
+    public async Task<ChatResponse> GetAsync(CancellationToken cancellationToken)
+    {
+        var joined = await StreamAsync(cancellationToken).ToChatResponseAsync(cancellationToken);
+        return Run.Host is null ? _answer! : joined;
+    }
+
+    public async IAsyncEnumerable<ChatResponseUpdate> StreamAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await Run.HaltIfEndedAsync();
+        using (var work = _context.TaskHistory.KeepAwake())
+        {
+            models.Names.AddBusy(Run, 1);
+            try
+            {
+                await BeginAsync();
+                var updates = Run.Host?.AnswerAsync(this, cancellationToken) ?? AnswerAsync(cancellationToken);
+                await using var answer = updates.GetAsyncEnumerator(cancellationToken);
+                while (await MoveNextAsync(answer, work)) yield return answer.Current;
+            }
+            finally
+            {
+                models.Names.AddBusy(Run, -1);
+            }
+        }
+
+        if (_answer is not null) Deliver(_answer);
+        if (_context.TaskHistory.Pause is not null) await _context.TaskHistory.HaltIfEndedAsync();
+    }
+
+    /// <param name="sent">The messages, if they were fitted to the model.</param>
+    public ModelMeter CreateMeter(IReadOnlyList<ChatMessage>? sent = null)
+    {
+        var meter = new ModelMeter(_context, client.Model, client.Entry, sent ?? messages, Options, Run.Agent is null ? Run.Prefix[..^1] : Step);
+        meter.Step.Member = Run.MemberName;
+        meter.Step.InstructionsHash = PromptRecorder.HashOf(Options?.Instructions);
+        return meter;
+    }
+
+    public async Task SaveAsync(ChatResponse answer)
+    {
+        _answer = answer;
+        if (_context is { HasEnded: true, TaskHistory.Pause: null }) return;
+
+        // What a hosted agent's providers ask may differ, since its conversation goes on while it sleeps.
+        var mayDiffer = models.Host is not null && Run is { Agent: null, IsNested: false };
+        if (!mayDiffer && models.Names.FindChange(Run) is { } change && !_context.TaskHistory.Warn(change))
+        {
+            _answer = null;
+            return;
+        }
+
+        try
+        {
+            await _context.Steps.SaveAsync(Step, JsonSerializer.SerializeToElement(answer, ChatInput.Json));
+        }
+        catch (Exception wrong) when (wrong is JsonException or NotSupportedException)
+        {
+            _context.TaskHistory.Advise(CodeWarnings.NotDurable(Step, $"its answer cannot be written as JSON. {wrong.Message}"));
+        }
+    }
+
+    private async Task BeginAsync()
+    {
+        if (models.Runs.FindUnstoredCall() is { } unstored)
+        {
+            _context.TaskHistory.Advise(CodeWarnings.NotDurable(
+                unstored.Content.Name, "its function loop is unknown. Call AsDurable() on the client that UseFunctionInvocation().Build() returns."));
+        }
+
+        if (Run.Loop is not null) FunctionHook.AddTo(Run.Loop);
+        Number = Run.TakeNumber();
+        Options = new ToolRules(_context, Run).Apply(options);
+        _answer = Known = (await _context.Steps.FindAsync(Step))?.Deserialize<ChatResponse>(ChatInput.Json);
+    }
+
+    private async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<ChatResponseUpdate> answer, TaskHistory.Work work)
+    {
+        // An iterator loses these at each yield.
+        Sending.Value = _context;
+        work.Enter();
+        try
+        {
+            return await answer.MoveNextAsync();
+        }
+        catch (Exception error)
+        {
+            Run.ReturnNumber(Number);
+            models.NoteFailure(error, isOfAgent: Run.Agent is not null);
+            if (error is TaskSleepsException || Run.Member is { FailsInSilence: true }) models.Fail(error);
+            if (Run.Host is null) models.Prompts.AddFailure(Step, $"The request failed with {error.GetType().Name}.", error);
+            throw;
+        }
+    }
+
+    /// <summary>Answers the program's own code, which gets the answers and exceptions of its client as they are.</summary>
+    private async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (Known is not null)
+        {
+            foreach (var update in Known.ToChatResponseUpdates()) yield return update;
+            yield break;
+        }
+
+        var meter = CreateMeter();
+        await models.Prompts.AddAsync(Step, meter.Step, messages, Options);
+        if (!isStreaming)
+        {
+            await SaveAsync(await client.GetAsync(meter, messages, Options, cancellationToken));
+            yield break;
+        }
+
+        List<ChatResponseUpdate> updates = [];
+        await foreach (var update in client.StreamAsync(meter, messages, Options, cancellationToken))
+        {
+            updates.Add(Copy(update));
+            yield return update;
+        }
+
+        await SaveAsync(updates.ToChatResponse());
+    }
+
+    private void Deliver(ChatResponse answer)
+    {
+        var contents = answer.Messages.SelectMany(message => message.Contents).ToList();
+        var done = contents.OfType<FunctionResultContent>().Select(result => result.CallId).ToHashSet();
+        var calls = contents.OfType<FunctionCallContent>().Where(call => !call.InformationalOnly && !done.Contains(call.CallId))
+            .Select((call, index) => new ModelCall(Run, Number, index, call, FindTool(call.Name) as AIFunction)).ToList();
+        models.Runs.Expect(calls);
+        if (calls.Count == 0 || Run.Loop is null) models.NoteAnswer(Step);
+        foreach (var call in calls.Where(call => FindTool(call.Content.Name) is null)) HandleUnknown(call);
+        Run.Host?.Calls.Answered(Run.MessageIdOf(Number));
+    }
+
+    private AITool? FindTool(string name) => (options?.Tools ?? []).Concat(Run.Loop?.AdditionalTools ?? []).FirstOrDefault(tool => tool.Name == name);
+
+    /// <summary>The model may have made the function up, or an update has removed it. It must not hear that a call has failed which has had an effect.</summary>
+    private void HandleUnknown(ModelCall call)
+    {
+        var (history, name) = (_context.TaskHistory, call.Content.Name);
+        var hasEnded = history.HasValue(Slots.OfStep(call.Step));
+        if (hasEnded && Run.Agent is not null && options is not null) options.Tools = [.. options.Tools ?? [], new RemovedFunction(name)];
+        else if (hasEnded || history.HasBegun(call.Step)) history.HoldFor(CodeWarnings.FunctionChanged(name, "the agent has no function of this name"));
+        else if (Run.IsOwn) Run.Guard.Check(call, "unknown");
+    }
+}

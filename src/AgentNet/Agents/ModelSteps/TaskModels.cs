@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
+using AgentNet.History;
+using AgentNet.Metering;
+using Microsoft.Agents.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>What all agents and requests to models share during one attempt at a task.</summary>
+internal sealed class TaskModels
+{
+    // The value says whether an agent has failed, and not only a request of the program's own code.
+    private readonly ConcurrentDictionary<Exception, bool> _failures = [];
+    private readonly ConcurrentQueue<(string Step, int Operations)> _answers = [];
+    private Exception? _failure;
+    private bool _hasCompleted;
+
+    public TaskModels(TaskContext context)
+    {
+        Context = context;
+        Names = new RunNames(context.TaskHistory);
+        Runs = new RunFinder(this);
+        Prompts = new PromptRecorder(context);
+        Logger = context.Services.GetRequiredService<ILogger<TaskModels>>();
+    }
+
+    /// <summary>Null where nothing is stored: outside of a task with a history, and below a layer that stores the request already.</summary>
+    public static TaskModels? Current => TaskContext.Current switch
+    {
+        not { TaskHistory: not null } => null,
+        var context when StoredRequest.IsSending(context) || ModelMeter.IsCounting(context) => null,
+        { HasEnded: false } context => context.Models,
+
+        // Code may outlive its task, but the agents of an unfinished attempt must stop, since the next attempt continues their work.
+        { ModelState: TaskModels { _hasCompleted: false } models } when AIAgent.CurrentRunContext is not null => models,
+        _ => null,
+    };
+
+    public TaskContext Context { get; }
+
+    public RunNames Names { get; }
+
+    public RunFinder Runs { get; }
+
+    public PromptRecorder Prompts { get; }
+
+    public ILogger Logger { get; }
+
+    /// <summary>Null if the task is that of a class.</summary>
+    public IModelHost? Host { get; set; }
+
+    /// <summary>The exception that ends the attempt, even if the framework swallows it.</summary>
+    public Exception? Failure => _failure;
+
+    /// <summary>Runs the method of a task.</summary>
+    public static async Task<T> WatchAsync<T>(TaskContext context, Func<Task<T>> method)
+    {
+        try
+        {
+            var result = await method();
+            if (context.ModelState is not TaskModels models) return result;
+
+            models.ThrowIfFailed();
+            models._hasCompleted = true;
+            return result;
+        }
+        catch (Exception error) when (context.ModelState is TaskModels models)
+        {
+            if (error != models.Failure) models.ThrowIfFailed();
+            models.RejectLastAnswers(error);
+            throw;
+        }
+    }
+
+    /// <summary>Makes all further requests and functions throw. A sleep replaces a failure, which the next attempt meets again.</summary>
+    public void Fail(Exception error)
+    {
+        NoteFailure(error);
+        for (var call = ModelCall.Current; call is not null; call = call.Run.Caller) call.HasFailedInside = true;
+        if (error is TaskSleepsException) _failure = error;
+        else Interlocked.CompareExchange(ref _failure, error, null);
+    }
+
+    public void ThrowIfFailed()
+    {
+        if (_failure is { } failure) ExceptionDispatchInfo.Throw(failure);
+    }
+
+    /// <summary>Notes that a model or an agent has failed. The failure of an agent is not reported to the model that has called it as a function.</summary>
+    public void NoteFailure(Exception error, bool isOfAgent = true) => _failures[error] = isOfAgent || _failures.GetValueOrDefault(error);
+
+    public bool IsFailureOfAgent(Exception error) => _failures.GetValueOrDefault(error);
+
+    /// <summary>Notes that the code has received a final answer.</summary>
+    public void NoteAnswer(string step) => _answers.Enqueue((step, Context.TaskHistory.BegunCount));
+
+    /// <summary>Code that throws because it cannot use an answer needs a new one. Answers on which a call, step or wait may depend always stay.</summary>
+    private void RejectLastAnswers(Exception error)
+    {
+        if (Host is not null || error is OperationCanceledException or TaskPostponedException || TaskHistory.CausesOf(error).Any(_failures.ContainsKey)) return;
+
+        foreach (var (step, _) in _answers.Where(answer => answer.Operations == Context.TaskHistory.BegunCount)) Names.Reject(step);
+    }
+}
+
+internal static class TaskModelsAccess
+{
+    extension(TaskContext context)
+    {
+        /// <summary>Only for a task with a history.</summary>
+        public TaskModels Models => (TaskModels)LazyInitializer.EnsureInitialized(ref context.ModelState, () => new TaskModels(context));
+    }
+}

@@ -1,0 +1,35 @@
+using System.Text.RegularExpressions;
+using AgentNet.Messages;
+
+namespace AgentNet.History;
+
+/// <summary>Keeps apart the steps inside the functions of a model, whose author cannot know how often the model calls them.</summary>
+internal sealed partial class FunctionStepNames
+{
+    private readonly HashSet<string> _used = [];
+    private readonly HashSet<(string Step, string Call)> _plain = [];
+
+    public FunctionStepNames(IEnumerable<RecordedOperation> operations)
+    {
+        foreach (var step in operations.Where(operation => operation is { Begun.Kind: OperationKind.Step, IsDropped: false }))
+        {
+            if (FindCall(step.Parent) is not { } call) continue;
+
+            _used.Add(step.Begun.Name);
+            _plain.Add((step.Begun.Name, call));
+        }
+    }
+
+    [GeneratedRegex(@"(^|/)function \d+\.\d+$")]
+    private static partial Regex CallName { get; }
+
+    /// <summary>Returns the name under which a step is stored. The first call of a function that uses a name keeps it, and later ones add their own.</summary>
+    public string NameOf(string step, RecordedOperation outer)
+    {
+        if (FindCall(outer) is not { } call) return step;
+        if (_used.Add(step)) _plain.Add((step, call));
+        return _plain.Contains((step, call)) ? step : $"{call}/{step}";
+    }
+
+    private static string? FindCall(RecordedOperation? step) => step is null || CallName.IsMatch(step.Begun.Name) ? step?.Begun.Name : FindCall(step.Parent);
+}
