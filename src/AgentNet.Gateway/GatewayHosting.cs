@@ -51,7 +51,7 @@ public static class GatewayHosting
         var options = AgentNetOptions.Read<GatewayOptions>(builder.Configuration, GatewayOptions.Section);
         var services = builder.Services.AddSingleton(options).AddSingleton<MappedRoutes>().AddSingleton<IStartupFilter, ApplicationStart>();
         builder.AddAccess(options);
-        services.AddOpenApi(ApiDescription.Name, ApiDescription.Configure);
+        services.AddApiDescription();
         services.AddPersonAccess();
         services.AddMcp();
         services.AddFindings();

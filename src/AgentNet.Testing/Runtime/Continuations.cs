@@ -13,6 +13,9 @@ internal sealed class Continuations
     private static readonly FieldInfo Next = typeof(Task).GetField("m_continuationObject", Private)
         ?? throw new PlatformNotSupportedException("This version of .NET needs a newer version of AgentNet.Testing.");
 
+    // The fields in which wrappers keep the next continuation. The last one is that of .NET 11 with runtime-async.
+    private static readonly string[] Links = ["_continuation", "m_action", "RuntimeAsyncTask"];
+
     private readonly HashSet<Task> _waiting = [];
 
     /// <summary>The number of threads that are blocked until one of the tasks ends, as in Task.Result.</summary>
@@ -50,8 +53,8 @@ internal sealed class Continuations
             default:
                 // A task that has just ended has a plain object here.
                 if (next.GetType() == typeof(object)) return false;
-                return (next.GetType().GetField("_continuation", Private) ?? next.GetType().GetField("m_action", Private))?.GetValue(next) is not { } inner
-                    || Follow(inner);
+                var link = Links.Select(name => next.GetType().GetField(name, Private | BindingFlags.Public)).FirstOrDefault(field => field is not null);
+                return link?.GetValue(next) is not { } inner || Follow(inner);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
@@ -21,6 +22,14 @@ internal static partial class ApiDescription
     private const string Answer = "TaskAnswer";
     private static readonly Type[] AnyJson = [typeof(RawJson), typeof(JsonElement), typeof(JsonNode), typeof(JsonObject)];
 
+    public static void AddApiDescription(this IServiceCollection services)
+    {
+        // A source generator replaces the direct call with code that adds our doc comments, and that runs only with Microsoft.OpenApi 2.
+        Func<string, Action<OpenApiOptions>, IServiceCollection> addWithoutComments = services.AddOpenApi;
+        if (typeof(OpenApiDocument).Assembly.GetName().Version is { Major: 2 }) services.AddOpenApi(Name, Configure);
+        else addWithoutComments(Name, Configure);
+    }
+
     /// <summary>
     /// Serves this document as v1.json and agentnet.json, and none of the application. If the application maps the same route, its own comes first.
     /// </summary>
@@ -33,7 +42,7 @@ internal static partial class ApiDescription
         return next(call);
     });
 
-    public static void Configure(OpenApiOptions options)
+    private static void Configure(OpenApiOptions options)
     {
         // By default, a document also lists all endpoints without a group, which are those of the application.
         options.ShouldInclude = endpoint => endpoint.GroupName == Name;
@@ -105,10 +114,7 @@ internal static partial class ApiDescription
         if (operation.Responses is not { } responses) return;
         if (responses.TryGetValue("201", out var created)) responses.TryAdd("200", created);
         if (path[(path.LastIndexOf('/') + 1)..] is ("result" or "input") and var content)
-        {
-            var anyJson = new Dictionary<string, OpenApiMediaType> { [Json] = new() { Schema = new OpenApiSchema() } };
-            responses["200"] = new OpenApiResponse { Description = $"The {content}", Content = anyJson };
-        }
+            responses["200"] = CreateJsonResponse($"The {content}", new OpenApiSchema());
     }
 
     /// <summary>Describes the answer to a submission: the state of the task, or the whole task with ?wait. Generated clients need one type for both.</summary>
@@ -128,9 +134,20 @@ internal static partial class ApiDescription
         });
         foreach (var status in new[] { "200", "201" })
         {
-            if (document.Paths[$"{prefix}/v1/tasks"].Operations?[HttpMethod.Post].Responses?[status].Content is { } content)
-                content[Json] = new OpenApiMediaType { Schema = new OpenApiSchemaReference(Answer, document) };
+            if (document.Paths[$"{prefix}/v1/tasks"].Operations?[HttpMethod.Post].Responses is { } responses)
+                responses[status] = CreateJsonResponse(responses[status].Description, new OpenApiSchemaReference(Answer, document));
         }
+    }
+
+    // Applications on .NET 11 bring Microsoft.OpenApi 3, where Content has another type of values. A compiled call would not find the property there.
+    private static OpenApiResponse CreateJsonResponse(string? description, IOpenApiSchema schema)
+    {
+        var property = typeof(OpenApiResponse).GetProperty(nameof(OpenApiResponse.Content))!;
+        var content = (IDictionary)Activator.CreateInstance(typeof(Dictionary<,>).MakeGenericType(property.PropertyType.GenericTypeArguments))!;
+        content[Json] = new OpenApiMediaType { Schema = schema };
+        var response = new OpenApiResponse { Description = description };
+        property.SetValue(response, content);
+        return response;
     }
 
     private static bool IsOurs(Type? type) => type?.Namespace?.StartsWith(nameof(AgentNet), StringComparison.Ordinal) == true;
