@@ -13,7 +13,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
     private const int LogLinesToShow = 30;
     private static readonly bool NeedsAllStories = Environment.GetEnvironmentVariable("AGENTNET_ALL_TESTS") is { Length: > 0 };
     private static readonly Dictionary<Setup, EarlierBuild> EarlierBuilds =
-        new() { [Setup.Earlier] = EarlierBuild.Oldest, [Setup.WithoutHistory] = EarlierBuild.WithoutHistory };
+        new() { [Setup.LastRelease] = EarlierBuild.Last, [Setup.Earlier] = EarlierBuild.Oldest, [Setup.WithoutHistory] = EarlierBuild.WithoutHistory };
 
     // Built before the first story, since a compiler would disturb the times that stories judge.
     private readonly Dictionary<Setup, Task<string?>> _earlierBuilds = EarlierBuilds.Where(earlier => stories.Any(story => story.Setup == earlier.Key))
@@ -139,7 +139,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
     {
         var build = await _earlierBuilds[setup]
             ?? throw new StoryLeftOutException($"this copy of the repository has no commit {EarlierBuilds[setup].Commit}. Get it with: git fetch --unshallow");
-        foreach (var node in cluster.Nodes) (node.Build, node.Program) = (build, ["--Agents", EarlierBuilds[setup].Agents]);
+        foreach (var node in cluster.Nodes) (node.Build, node.Program) = (build, EarlierBuilds[setup].Settings);
     }
 
     /// <summary>Asks every node for every task, and waits until the clients that follow the events have caught up.</summary>

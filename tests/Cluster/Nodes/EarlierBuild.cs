@@ -1,7 +1,7 @@
 namespace ClusterTests.Nodes;
 
 /// <summary>Builds the nodes of an earlier version of this repository.</summary>
-/// <param name="Agents">The agents that both releases have. The version of the program stays the same, so it must not get new ones.</param>
+/// <param name="Agents">The agents that both releases have.</param>
 /// <param name="Change">A shell command that changes the folder tests/Cluster of that version. $OURS is the same folder of this one.</param>
 internal sealed record EarlierBuild(string Commit, string Agents, string Change = "true")
 {
@@ -14,6 +14,18 @@ internal sealed record EarlierBuild(string Commit, string Agents, string Change 
         "echo,shop",
         """cp "$OURS/Nodes/Shop.cs" Nodes && sed -i 's/"press" =>/"shop" => Shop.Add(net, hasHistory: false), &/' Nodes/NodeProgram.cs""");
 
+    /// <summary>Release 0.2c. Its nodes get the <see cref="RefundDesk"/>, and its programs that no node needs are not built.</summary>
+    public static EarlierBuild Last { get; } = new(
+        "6e5884f577b68776d69bbe757cd9c24f9ffd0146",
+        "echo,sleep,block,fail,remember,greeter,refunds",
+        """
+        cp "$OURS/Nodes/RefundDesk.cs" Nodes && sed -i 's/"press" =>/"refunds" => RefundDesk.Add(net), &/' Nodes/NodeProgram.cs &&
+        sed -i '/ReferenceOutputAssembly/d; /AgentNet.Gateway/{p;s/Gateway/Agents/g}' Cluster.csproj
+        """);
+
+    /// <summary>The update from the last release also raises the version of the program, as that of `agentnet node` does. The others keep it.</summary>
+    public string[] Settings => this == Last ? ["--Agents", Agents] : ["--Agents", Agents, "--AgentNet:Version", "0.2.0"];
+
     /// <summary>Returns the assembly that nodes run; null if this copy of the repository has no history.</summary>
     public async Task<string?> MakeAsync(string folder)
     {
@@ -22,7 +34,7 @@ internal sealed record EarlierBuild(string Commit, string Agents, string Change 
         if (!await RunAsync($"{take} > {source}.tar || (git fetch --depth 1 origin {Commit} && {take} > {source}.tar)")) return null;
 
         var unpack = $"tar -xf {source}.tar -C {source} && OURS=$(git rev-parse --show-toplevel)/tests/Cluster && (cd {source}/tests/Cluster && {Change})";
-        if (!await RunAsync($"{unpack} && nice -n 19 dotnet build {source}/tests/Cluster --nologo -p:RunAnalyzers=false"))
+        if (!await RunAsync($"{unpack} && dotnet build {source}/tests/Cluster --nologo -p:RunAnalyzers=false"))
             throw new StoryFailedException($"the build of {Commit} failed, see {log}");
         return Path.Combine(source, ".artifacts", "bin", "Cluster", "debug", "Cluster.dll");
 

@@ -26,4 +26,7 @@ internal enum Setup
 
     /// <summary>The same with the last version whose tasks have no history.</summary>
     WithoutHistory,
+
+    /// <summary>The same with the last release.</summary>
+    LastRelease,
 }

@@ -85,7 +85,8 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         ],
         ["upgrade"] =
         [
-            new("upgrade", UpgradeStory.RunAsync, Setup.Earlier),
+            new("upgrade", UpgradeStory.RunWithApprovalsAsync, Setup.LastRelease),
+            new("upgrade-oldest", UpgradeStory.RunAsync, Setup.Earlier),
             new("sleepers", SleepersStory.RunAsync, Setup.WithoutHistory),
         ],
         ["gate"] =

@@ -1,3 +1,4 @@
+using ClusterTests.Clients;
 using ClusterTests.Nodes;
 
 namespace ClusterTests.Stories;
@@ -8,6 +9,35 @@ namespace ClusterTests.Stories;
 /// </summary>
 internal static class UpgradeStory
 {
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+
+    /// <summary>Exchanges with a model wait for an approval throughout the update, after one finished function. They then repeat nothing.</summary>
+    public static async Task RunWithApprovalsAsync(Stage stage)
+    {
+        TestTask[] refunds = [Refund(stage.NextId(), agent: null), Refund(stage.NextId(), "refunds@ada")];
+        foreach (var refund in refunds) await stage.Client.SubmitAsync(refund);
+        await TestCluster.UntilAsync("the refunds wait for approvals", Limit, async () => (await ReadQuestionsAsync()).Length == refunds.Length);
+        var questions = await ReadQuestionsAsync();
+        ExpectEffects("lookup request1 request2");
+
+        await RunAsync(stage);
+
+        ExpectEffects("lookup request1 request2");
+        foreach (var question in questions) await stage.Client.PostAsync($"/v1/inbox/{Uri.EscapeDataString(question.Id)}", new { answer = "yes" });
+        foreach (var refund in refunds) await stage.Client.WaitAsync(refund.Id);
+        ExpectEffects("lookup refund request1 request2 request3");
+
+        static TestTask Refund(string id, string? agent) => new(id, "refunds", id, "completed \"lookup refund\"", agent);
+
+        async Task<Question[]> ReadQuestionsAsync() => (await stage.Cluster.Nodes[0].Http.GetFromJsonAsync<Question[]>("/v1/inbox"))!;
+
+        void ExpectEffects(string expected)
+        {
+            foreach (var effects in refunds.Select(refund => RefundDesk.ReadEffects(stage.Cluster.RunsFolder, refund.Id)))
+                stage.Expect(effects == expected, $"A refund has the effects '{effects}' instead of '{expected}'.");
+        }
+    }
+
     public static async Task RunAsync(Stage stage)
     {
         var (nodes, traffic) = (stage.Cluster.Nodes, stage.StartTraffic());
@@ -15,6 +45,9 @@ internal static class UpgradeStory
         await ShareAsync(stage, first, "written by the earlier release");
         await ReplaceAsync(stage, first, NodeProcess.ThisBuild);
         await ShareAsync(stage, first, "written by this one");
+        await TestCluster.UntilAsync("the updated node tells the releases apart", Limit, async () =>
+            (await first.Http.GetFromJsonAsync<Network>("/v1/cluster"))!.Members
+                .All(member => member.Release is not null && (member.Release is "0.2a" or "0.2c") == (member.Name != first.Name)));
         foreach (var node in nodes.Skip(1)) await ReplaceAsync(stage, node, NodeProcess.ThisBuild);
         await ShareAsync(stage, first, "written when all were updated");
         stage.Tell($"all updated during {traffic.Tasks} tasks");
@@ -41,4 +74,8 @@ internal static class UpgradeStory
         await TestCluster.UntilAsync($"all nodes read what was {text}", TimeSpan.FromSeconds(10), async () =>
             (await Task.WhenAll(stage.Cluster.Nodes.Select(node => node.Http.GetStringAsync("/v1/state/note?consistency=local")))).All(answer => answer.Contains(text)));
     }
+
+    private sealed record Question(string Id);
+
+    private sealed record Network(ClusterMember[] Members);
 }
