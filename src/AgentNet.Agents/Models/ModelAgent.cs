@@ -22,7 +22,8 @@ internal sealed class ModelAgent(
         var (unfinished, later) = await EnterConversationAsync(context);
         var members = TeamMembers.Of(agent);
         var session = await StoredSession.OpenAsync(agent, members, context);
-        IReadOnlyList<ChatMessage> messages = [.. session.Missed, .. unfinished.Ended, .. input.Messages];
+        var declared = new DeclaredTools(input, agent, session.Session);
+        var messages = declared.PairCalls([.. session.Missed, .. unfinished.Ended]);
         var files = new ModelFiles(context.Exchange);
         ContextFit? fit = null;
         if (agent.GetService<IChatClient>() is { } client)
@@ -38,7 +39,7 @@ internal sealed class ModelAgent(
 
         var typed = input.ResultSchema is null ? null : new TypedAnswer(input.ResultSchema);
         var chat = input.Options?.Clone() ?? new ChatOptions();
-        chat.Tools = await new AgentTools(agents, node).FindAsync(settings.Tools, context);
+        chat.Tools = [.. await new AgentTools(agents, node).FindAsync(settings.Tools, context), .. declared.Tools];
         chat.ResponseFormat = typed?.Format ?? chat.ResponseFormat;
         chat.AllowBackgroundResponses ??= agent.GetService<ChatOptions>()?.AllowBackgroundResponses;
 
@@ -48,7 +49,7 @@ internal sealed class ModelAgent(
         context.Models.Host = host;
         var options = new ChatClientAgentRunOptions(chat) { ResponseFormat = chat.ResponseFormat, ChatClientFactory = host.BeginRun };
         var updates = new AgentStream(agent, host, context).RunAsync(messages, session.Session, options);
-        var answer = await collector.CollectAsync(updates, isJson: chat.ResponseFormat is ChatResponseFormatJson);
+        var answer = await collector.CollectAsync(declared.Watch(updates), isJson: chat.ResponseFormat is ChatResponseFormatJson);
         if (answer == "" && !collector.HasFile && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
 
         await session.SaveAsync(input.Messages, answer);

@@ -24,7 +24,7 @@ internal static class AgentHosting
     private static NetworkAgent CreateAgent(IServiceProvider services, string name) =>
         new(name, services.GetRequiredService<TaskClient>(), services.GetRequiredService<AgentClient>())
         {
-            Messages = ActivatorUtilities.CreateInstance<ModelRuns>(services, name),
+            Services = ActivatorUtilities.CreateInstance<RunServices>(services, name),
         };
 
     private static void WithRegions(this AkkaConfigurationBuilder akka, string service) => akka

@@ -37,13 +37,14 @@ public static class Feature
     internal const int Relays = 9;       // nodes that send others the events which they wait for
     internal const int Versions = 9;     // attempts that run on another node than their agent, and rollouts
     internal const int Regions = 10;     // earlier versions would run a bound task anywhere, so they must not open the store
+    internal const int DeclaredTools = 11;   // earlier versions would not show them to the model
 }
 
 /// <summary>The list of formats. A test compares the constants in this file with it, and docs/upgrading.md tells how to add one.</summary>
 internal static class Formats
 {
     /// <summary>The last format in the list. It is a constant, because a public one repeats it.</summary>
-    public const int Newest = 10;
+    public const int Newest = 11;
 
     /// <summary>The last format that changes data. It is a constant for the same reason.</summary>
     public const int NewestOfData = 10;
@@ -58,6 +59,7 @@ internal static class Formats
         new(8, ChangesData: false, new Release("0.2b", "df7b3496")),
         new(9, ChangesData: false),
         new(10, ChangesData: true, new Release("0.2c", "6e5884f5")),
+        new(11, ChangesData: false),
     ];
 
     /// <summary>The formats that a store records. Builds that do not know such a format refuse to open the store.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
@@ -48,9 +49,12 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
         var id = tenant.EnterReceiver(conversation);
         using var scope = tenant.WithoutPerson();
         var ended = await EndAllTasksAsync([id], cancellationToken);
+        var members = await FindMembersAsync(id, cancellationToken);
+        if (members.Count > 0) ended.UnionWith(await EndAllTasksAsync(members, cancellationToken));
         var callers = (await store.FindCallsAsync(id, cancellationToken)).Select(calls => calls.Key).Except(ended).Select(tenant.Leave).ToList();
-        var called = (await store.FindConversationsAsync(ended, cancellationToken)).Except([id]).Select(tenant.LeaveAgent).ToList();
+        var called = (await store.FindConversationsAsync(ended, cancellationToken)).Except([id, .. members]).Select(tenant.LeaveAgent).ToList();
         var turns = await DeleteAsync([id], ended, cancellationToken);
+        foreach (var member in members) await ForgetMemoryAsync(member, cancellationToken);
 
         List<string> remains = [];
 
@@ -62,6 +66,9 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
         remains.AddRange(await store.WipeAsync(cancellationToken));
         return new ForgetResult(turns, ended.Count, [.. remains, .. AlwaysRemains]);
     }
+
+    /// <summary>Returns how the names end of the conversations that this one begins with keyed agents. They are forgotten with it.</summary>
+    internal static string MemberSuffixOf(string storedId) => $"-of-{TaskIds.Hash(Encoding.UTF8.GetBytes(storedId))}";
 
     /// <summary>Deletes many conversations at hardly the cost of one. Can be repeated if it fails.</summary>
     internal async Task<int> ForgetAsync(IReadOnlyCollection<string> conversations, CancellationToken cancellationToken)
@@ -93,6 +100,15 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
 
     private static string NamesOf(List<string> ids) =>
         string.Join(", ", ids.Order(StringComparer.Ordinal).Take(NamesInAnswer)) + (ids.Count > NamesInAnswer ? $" and {ids.Count - NamesInAnswer} more" : "");
+
+    /// <summary>Returns the conversations of a team's members. Their own members come first, since a repeated call finds those only through them.</summary>
+    private async Task<List<string>> FindMembersAsync(string conversation, CancellationToken cancellationToken)
+    {
+        List<string> members = [];
+        foreach (var member in await store.FindEndingWithAsync(MemberSuffixOf(conversation), cancellationToken))
+            members.AddRange([.. await FindMembersAsync(member, cancellationToken), member]);
+        return members;
+    }
 
     /// <summary>Ends the tasks of these conversations, and returns the ids of all their tasks and sub-tasks.</summary>
     private async Task<HashSet<string>> EndAllTasksAsync(IReadOnlyCollection<string> conversations, CancellationToken cancellationToken)

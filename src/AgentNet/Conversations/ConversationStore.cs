@@ -55,6 +55,15 @@ public sealed partial class ConversationStore(Database database)
         return [.. rows.Select(row => (row.Id[Prefix.Length..], new DateTimeOffset(row.LastAt, TimeSpan.Zero)))];
     }
 
+    /// <param name="suffix">The end of their names, without wildcards.</param>
+    internal async Task<List<string>> FindEndingWithAsync(string suffix, CancellationToken cancellationToken)
+    {
+        var pattern = $"{Prefix}%@%{suffix}";
+        var ids = await database.ReadAsync(db => db.ReadListAsync<string>(
+            $"SELECT DISTINCT persistence_id FROM journal WHERE persistence_id LIKE {pattern}", cancellationToken));
+        return ids.ConvertAll(id => id[Prefix.Length..]);
+    }
+
     /// <summary>Returns the conversations that tenants have under this name, such as "writer@acme~alice" for "writer@alice".</summary>
     internal async Task<List<string>> FindOfTenantsAsync(string conversation, CancellationToken cancellationToken)
     {

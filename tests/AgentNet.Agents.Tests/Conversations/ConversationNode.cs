@@ -3,6 +3,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
 using Microsoft.Agents.AI;
+using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -65,6 +66,7 @@ public sealed class ConversationNode : NodeFixture
                 $"{order} {await context.WaitForAsync<string>("shipped", order, TimeSpan.FromDays(1))}")
             .AddAgent("escalator", "escalate", async (string what, TaskContext context) => await context.ApproveAsync(what) ? "granted" : "denied")
             .AddAgent("crasher", "crash", string (string text) => throw new InvalidOperationException("Password=swordfish"))
+            .AddAgent("front", _ => AgentWorkflowBuilder.BuildSequential(Keyed("support")).AsAIAgent("front", "front"))
             .AddAgent("echo", "echo", (string text) => text)
             .AddAgent("sorter", "sort", async (string text, TaskContext context) => (await context.CallAsync<Triage>("support", text)).Urgency));
         return builder.Build();

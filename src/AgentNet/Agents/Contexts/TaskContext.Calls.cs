@@ -73,6 +73,31 @@ public sealed partial class TaskContext
             await _payloads.ReadAsync((await _tasks.WaitAsync(_run.Task.FindStoredId(taskId), stop)).Result, stop);
     }
 
+    /// <summary>Runs a sub-task whose request differs from attempt to attempt. This also works in a method without a history.</summary>
+    /// <param name="identity">The JSON by which the call is recognized, instead of its input.</param>
+    /// <exception cref="SubTaskException">The sub-task was not completed.</exception>
+    internal async Task FollowCallAsync(TaskRequest request, byte[] identity, ISubTaskFollower follower)
+    {
+        var hash = HashOf($"run {request.Capability}", identity);
+        (request.ParentId, request.Person) = (TaskId, _run.Task.Person);
+        request.TraceParent = Activity.Current?.Id ?? _run.Task.TraceParent;
+        using var scope = Tenant.Current.IsRestricted ? Tenant.UseFor(_run.Task) : null;
+        if (TaskHistory is not null)
+        {
+            await TaskHistory.RunAsync(new CallOperation(request, hash, hasKey: false, hasOwnId: false, typeof(JsonElement), follower) { Input = identity });
+            return;
+        }
+
+        var id = request.Id = TaskIds.OfCall(TaskId, hash, Count(hash));
+        var submitted = await Retry.WhileUnavailableAsync(() => follower.SubmitAsync(CancellationToken), CancellationToken);
+        follower.Begin(id, CancellationToken);
+        var ended = submitted.Existing && await _tasks.GetAsync(id, CancellationToken) is { EndedAt: > 0 } earlier
+            ? earlier.ToEnded()
+            : await _tasks.WaitAsync(id, isOpen: true, CancellationToken);
+        if (ended.State != TaskState.Completed) throw new SubTaskException(id, request.Capability, ended);
+        await follower.EndAsync(id, ended, CancellationToken);
+    }
+
     /// <param name="inputType">The declared type of the input of a typed call; null for any other call.</param>
     private async Task<TResult> RunCallAsync<TResult>(
         string capability, object? input, string? key, Action<TaskRequest>? configure, Type? inputType = null, string addressee = "")
@@ -107,7 +132,7 @@ public sealed partial class TaskContext
 
     /// <summary>Each round of a task that starts over has its own sub-tasks.</summary>
     private string HashOf(string call, byte[] content) =>
-        TaskIds.Hash([.. Encoding.UTF8.GetBytes(TaskHistory.Round is { } round ? $"{round.Number} {call}" : call), 0, .. content]);
+        TaskIds.Hash([.. Encoding.UTF8.GetBytes(TaskHistory?.Round is { } round ? $"{round.Number} {call}" : call), 0, .. content]);
 
     /// <summary>Returns 1 for the first of several equal calls, 2 for the second, and so on.</summary>
     private int Count(string hash)

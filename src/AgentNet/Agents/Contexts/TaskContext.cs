@@ -98,6 +98,11 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>Whether the method of the task has returned.</summary>
     internal bool HasEnded { get; set; }
 
+    /// <summary>Whether it has returned a result, so that no other attempt follows.</summary>
+    internal bool HasCompleted { get; set; }
+
+    internal bool MayHaveRunBefore => !TaskHistories.IsFirstRun(_run);
+
     /// <summary>The method that does the task.</summary>
     internal CapabilityMethod Method { get; init; } = null!;
 

@@ -162,6 +162,7 @@ public sealed class AgentRunner(
         try
         {
             output = await (taskHistory?.RunMethodAsync(() => TaskModels.WatchAsync(context, RunMethodAsync)) ?? RunMethodAsync());
+            context.HasCompleted = true;
         }
         finally
         {

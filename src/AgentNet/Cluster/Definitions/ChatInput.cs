@@ -16,6 +16,9 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
 
     public static JsonSerializerOptions Json { get; } = new(AIJsonUtilities.DefaultOptions) { WriteIndented = false };
 
+    /// <summary>The tools whose calls go back to the caller. Only a keyed agent sets them: no request over HTTP can.</summary>
+    public IReadOnlyList<Tool>? Tools { get; init; }
+
     public static bool Is(Payload? input) => input?.ContentType == ContentType;
 
     public static ChatInput Of(string text) => new([new ChatMessage(ChatRole.User, text)]);
@@ -39,4 +42,6 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
 
     /// <summary>Returns what the method of a capability with this schema gets.</summary>
     public byte[] ToInput(string schema) => JsonSerializer.SerializeToUtf8Bytes(TextInput.Of(GetText(), schema), AgentJson.Options);
+
+    public sealed record Tool(string Name, string Description, JsonElement Schema);
 }

@@ -16,15 +16,17 @@ internal sealed class CallOperation : Operation
     private readonly string _hash;
     private readonly string? _ownId;
     private readonly Type _resultType;
+    private readonly ISubTaskFollower? _follower;
     private bool _canSleep;
 
     /// <param name="hash">Equal for calls with the same capability and input, or the same key.</param>
     /// <param name="hasOwnId">Whether the code has chosen the id of the sub-task.</param>
-    public CallOperation(TaskRequest request, string hash, bool hasKey, bool hasOwnId, Type resultType)
-        : base(OperationKind.Call, request.Capability, hasKey ? hash : $"{hash} {request.Agent} {(hasOwnId ? request.Id : "")}".TrimEnd())
+    public CallOperation(TaskRequest request, string hash, bool hasKey, bool hasOwnId, Type resultType, ISubTaskFollower? follower = null)
+        : base(OperationKind.Call, request.Capability, hasKey || follower is not null ? hash : $"{hash} {request.Agent} {(hasOwnId ? request.Id : "")}".TrimEnd())
     {
         (_request, _hash, _resultType) = (request, hash, resultType);
         _ownId = hasOwnId ? request.Id : null;
+        _follower = follower;
         Begun.HasKey = hasKey;
     }
 
@@ -60,6 +62,7 @@ internal sealed class CallOperation : Operation
             return found with { FoundAt = existing.EndedAt };
         }
 
+        _follower?.Begin(SubTaskId, Scope.Stop);
         var isQuestion = _request.Capability == Question.Capability;
         var maySleep = (History.SleepsWhilePaused || (isQuestion && Services.Options.SleepOnQuestions)) && Services.Format.TryUse(Feature.History);
         _canSleep = maySleep && isQuestion;
@@ -120,14 +123,14 @@ internal sealed class CallOperation : Operation
         try
         {
             await Services.Tasks.AskForAsync(_request, _resultType, token);
-            var submitted = await Retry.WhileUnavailableAsync(() => Services.Tasks.SubmitAsync(_request, token), Scope.Stop);
+            var submitted = await Retry.WhileUnavailableAsync(() => _follower?.SubmitAsync(token) ?? Services.Tasks.SubmitAsync(_request, token), Scope.Stop);
             return submitted.Existing ? await Services.FindAsync(_request.Id, token) : null;
         }
         catch (AgentNetException refused) when (History.MayHaveRunBefore)
         {
             // The request may differ from the first one, for example in its deadline, or no longer fit an updated agent.
             var existing = await Services.FindAsync(_request.Id, token);
-            var isKnown = Begun.HasKey || !ReferenceEquals(Record!.Begun, Begun);
+            var isKnown = Begun.HasKey || _follower is not null || !ReferenceEquals(Record!.Begun, Begun);
             var isSameCall = isKnown || refused.Code != "duplicate-id" || (_ownId is null && existing?.Request.Agent == _request.Agent);
             if (existing is not null && isSameCall) return existing;
             throw;
@@ -148,6 +151,11 @@ internal sealed class CallOperation : Operation
         if (ended.State != TaskState.Completed)
         {
             outcome = Outcome.OfFailure(new SubTaskException(SubTaskId!, _request.Capability, ended));
+        }
+        else if (_follower is not null)
+        {
+            await _follower.EndAsync(SubTaskId!, ended, Scope.Stop);
+            outcome = Outcome.Of(null);
         }
         else
         {

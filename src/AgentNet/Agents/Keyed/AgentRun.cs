@@ -1,0 +1,150 @@
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
+using AgentNet.History.Operations;
+using AgentNet.Messages;
+using AgentNet.ModelSteps;
+using AgentNet.Tasks;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Agents;
+
+/// <summary>One run of a <see cref="NetworkAgent"/>: a task, or a sub-task of the caller, whose answer arrives as updates.</summary>
+internal abstract class AgentRun(string name, TaskRequest request, TaskClient tasks) : ISubTaskFollower
+{
+    private readonly Channel<AgentResponseUpdate> _updates = Channel.CreateUnbounded<AgentResponseUpdate>();
+    private readonly List<AgentResponseUpdate> _draft = [];
+    private Task? _reading;
+
+    /// <summary>Whether the answer is read while it is written.</summary>
+    public required bool IsStreamed { get; init; }
+
+    /// <summary>The task whose sub-task this run is, if any.</summary>
+    public required TaskContext? Caller { get; init; }
+
+    /// <summary>The task of the run. If an earlier attempt of the caller has submitted it, this becomes that attempt's request.</summary>
+    public TaskRequest Request { get; private set; } = request;
+
+    protected TaskClient Tasks => tasks;
+
+    /// <summary>Whether this attempt has submitted the task.</summary>
+    protected bool IsNew { get; private set; }
+
+    private TaskModels? Models => Caller is { TaskHistory: not null } caller ? caller.Models : null;
+
+    /// <param name="identify">Returns what a replay of the caller recognizes this run by, given its place in the task.</param>
+    public async IAsyncEnumerable<AgentResponseUpdate> RunAsync(Func<string, byte[]> identify, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var running = Caller is null ? RunAloneAsync(end.Token) : CallAsync(Caller, identify).WaitAsync(cancellationToken);
+        try
+        {
+            for (var isLast = false; !isLast;)
+            {
+                await (IsStreamed ? Task.WhenAny(running, _updates.Reader.WaitToReadAsync(CancellationToken.None).AsTask()) : running);
+                isLast = running.IsCompleted;
+                while (_updates.Reader.TryRead(out var update)) yield return update;
+            }
+
+            await running;
+        }
+        finally
+        {
+            if (!running.IsCompletedSuccessfully) await end.CancelAsync();
+        }
+    }
+
+    public async Task<SubmittedTask> SubmitAsync(CancellationToken stop)
+    {
+        // The earlier request has other ids and times in its messages, so the coordinator would refuse this one.
+        if (Caller is { MayHaveRunBefore: true } && await tasks.FindAsync(new FindTasks { Ids = { Request.Id }, Limit = 1 }, stop) is [_])
+            return new SubmittedTask { Id = Request.Id, Existing = true };
+
+        var submitted = await SendAsync(stop);
+        IsNew = !submitted.Existing;
+        return submitted;
+    }
+
+    public void Begin(string taskId, CancellationToken stop)
+    {
+        if (IsStreamed) _reading = FollowAsync(taskId, stop);
+    }
+
+    public virtual Task EndAsync(string taskId, TaskEnded ended, CancellationToken stop) => _reading ?? FollowAsync(taskId, stop);
+
+    protected abstract Task<SubmittedTask> SendAsync(CancellationToken stop);
+
+    /// <summary>Writes the updates of the task until it has ended.</summary>
+    protected abstract Task ReadAsync(string taskId, CancellationToken stop);
+
+    protected void Write(string messageId, ChatRole role, params IEnumerable<AIContent> contents)
+    {
+        var update = new AgentResponseUpdate(role, [.. contents]) { AgentId = name, AuthorName = name, MessageId = messageId, ResponseId = Request.Id };
+        _draft.Add(update);
+        _updates.Writer.TryWrite(update);
+    }
+
+    /// <summary>Makes the updates so far final.</summary>
+    protected void Commit() => _draft.Clear();
+
+    /// <summary>
+    /// Empties the text of an attempt that has died. Agent Framework cannot take updates back, but joins them only at the end of a run. So a team
+    /// passes on only the final answer, which is also what its replay gets.
+    /// </summary>
+    /// <param name="messageId">The message with which the answer starts again.</param>
+    protected void Retract(string messageId)
+    {
+        foreach (var update in _draft)
+        {
+            update.MessageId = messageId;
+            update.Contents = [.. update.Contents.Where(content => content is not (TextContent or TextReasoningContent))];
+        }
+    }
+
+    private static AgentNetException FailureOf(TaskEnded ended, Exception? cause = null) =>
+        new(ended.Problem ?? new Problem("cancelled", "The task was cancelled."), cause);
+
+    private async Task RunAloneAsync(CancellationToken stop)
+    {
+        var id = Request.Id = NewTaskId.Create();
+        await SubmitAsync(stop);
+        Begin(id, stop);
+        var ended = await tasks.WaitAsync(id, isOpen: true, stop);
+
+        // What the agent has written before it failed still arrives.
+        if (_reading is not null) await _reading;
+        if (ended.State != TaskState.Completed) throw FailureOf(ended);
+        await EndAsync(id, ended, stop);
+    }
+
+    private async Task CallAsync(TaskContext caller, Func<string, byte[]> identify)
+    {
+        try
+        {
+            Models?.ThrowIfFailed();
+            var identity = identify(Models is null ? "" : StepScope.NameOf(caller));
+            await caller.FollowCallAsync(Request, identity, this);
+        }
+        catch (TaskSleepsException sleep)
+        {
+            Models?.Fail(sleep);
+            throw;
+        }
+        catch (SubTaskException failed)
+        {
+            if (caller.Exchange is not null) await caller.Exchange.HaltIfEndedAsync();
+            var failure = FailureOf(failed.Outcome, failed);
+            Models?.NoteFailure(failure);
+            throw failure;
+        }
+    }
+
+    private async Task FollowAsync(string taskId, CancellationToken stop)
+    {
+        // The caller waits for the task, and not for these events.
+        WaitObserver.Current = null;
+        if (!IsNew) Request = (await Retry.WhileUnavailableAsync(() => tasks.GetAsync(taskId, stop), stop)).Request;
+        await ReadAsync(taskId, stop);
+    }
+}

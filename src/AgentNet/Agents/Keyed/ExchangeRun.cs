@@ -1,0 +1,116 @@
+using System.Text;
+using AgentNet.Exchanges;
+using AgentNet.Messages;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+using static AgentNet.Exchanges.ExchangeUpdate;
+
+namespace AgentNet.Agents;
+
+/// <summary>The run of an agent with a language model, whose answer is read from its exchange.</summary>
+internal sealed class ExchangeRun(string name, TaskRequest request, TaskClient tasks, ExchangeClient exchanges) : AgentRun(name, request, tasks)
+{
+    /// <summary>Whether the answer has all messages with their calls and results, as that of a local agent. Otherwise it is one message.</summary>
+    public required bool HasCalls { get; init; }
+
+    protected override Task<SubmittedTask> SendAsync(CancellationToken stop) => exchanges.SendAsync(Request, stop);
+
+    protected override Task ReadAsync(string taskId, CancellationToken stop) =>
+        HasCalls ? ReadMessagesAsync(taskId, stop) : IsStreamed ? ReadPiecesAsync(taskId, stop) : ReadWholeAsync(taskId, stop);
+
+    private async Task ReadWholeAsync(string taskId, CancellationToken stop)
+    {
+        List<AIContent> files = [];
+        await foreach (var update in exchanges.FollowAsync(taskId, stop))
+        {
+            if (update is FileAdded added) files.Add(await OpenAsync(added, stop));
+            if (update is Ended ended) Write($"{taskId}-1", ChatRole.Assistant, [new TextContent(ended.Answer), .. files, new UsageContent(ended.Usage)]);
+        }
+    }
+
+    private async Task ReadPiecesAsync(string taskId, CancellationToken stop)
+    {
+        var (text, finished, version) = (new StringBuilder(), 0, 1);
+        await foreach (var update in exchanges.FollowAsync(taskId, stop))
+        {
+            switch (update)
+            {
+                case TextAdded added:
+                    // The text after a function call begins a new paragraph.
+                    var piece = finished > 0 && text.Length == finished ? $"\n\n{added.Text}" : added.Text;
+                    text.Append(piece);
+                    Add(new TextContent(piece));
+                    break;
+                case ReasoningAdded reasoning:
+                    Add(new TextReasoningContent(reasoning.Text));
+                    break;
+                case FileAdded added:
+                    Add(await OpenAsync(added, stop));
+                    break;
+                case StepFinished:
+                    finished = text.Length;
+                    break;
+                case StepRetracted:
+                    text.Length = finished;
+                    Retract($"{taskId}-{++version}");
+                    if (finished > 0) Add(new TextContent(text.ToString()));
+                    break;
+                case Ended { State: ExchangeState.Completed } ended:
+                    if (text.Length == 0 && ended.Answer != "") Add(new TextContent(ended.Answer));
+                    Add(new UsageContent(ended.Usage));
+                    break;
+            }
+        }
+
+        void Add(AIContent content) => Write($"{taskId}-{version}", ChatRole.Assistant, content);
+    }
+
+    private async Task ReadMessagesAsync(string taskId, CancellationToken stop)
+    {
+        var (id, role, isRetracted) = ($"{taskId}-1", ChatRole.Assistant, false);
+
+        // Files come last, since providers allow nothing between a call and its result.
+        List<AIContent> files = [];
+        await foreach (var update in exchanges.FollowAsync(taskId, stop))
+        {
+            switch (update)
+            {
+                case StepStarted started when !isRetracted:
+                    Commit();
+                    (id, role) = (started.MessageId, ChatRole.Assistant);
+                    break;
+                case StepRetracted:
+                    (id, isRetracted) = ($"{id}-again", true);
+                    Retract(id);
+                    break;
+                case StepFinished:
+                    isRetracted = false;
+                    break;
+                case TextAdded added:
+                    Write(id, role, new TextContent(added.Text));
+                    break;
+                case ReasoningAdded reasoning:
+                    Write(id, role, new TextReasoningContent(reasoning.Text));
+                    break;
+                case FileAdded added:
+                    files.Add(await OpenAsync(added, stop));
+                    break;
+                case ToolCalled called:
+                    Write(id, role, called.Call);
+                    break;
+                case ToolReturned { Result: var returned }:
+                    if (role != ChatRole.Tool) (id, role) = ($"{id}-results", ChatRole.Tool);
+                    isRetracted = false;
+                    Write(id, role, returned);
+                    break;
+                case Ended { State: ExchangeState.Completed } ended:
+                    if (ended.IsJoined) Write(id, role, new TextContent(ended.Answer));
+                    Write(id, role, [.. files, new UsageContent(ended.Usage)]);
+                    break;
+            }
+        }
+    }
+
+    private Task<AIContent> OpenAsync(FileAdded added, CancellationToken stop) =>
+        Retry.WhileUnavailableAsync(() => exchanges.OpenAsync(Request, added.File, stop), stop);
+}

@@ -1,0 +1,86 @@
+using System.Runtime.CompilerServices;
+using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.Tasks;
+using AgentNet.Tenants;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Agents;
+
+/// <summary>
+/// Makes an agent of the network available to Microsoft Agent Framework, for example in workflows. Each is a keyed service:
+/// services.GetRequiredKeyedService&lt;AIAgent&gt;("writer"). If the agent has several capabilities, the key is the name of one of them.
+/// Each run is a task, and inside another task a sub-task. With a session, the agent remembers earlier runs.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agents) : AIAgent
+{
+    public override string Name => name;
+
+    /// <summary>The descriptions of its capabilities.</summary>
+    public override string? Description => agents.DescribeAsync(name).AsTask().GetAwaiter().GetResult() is { } agent
+        ? string.Join(' ', ChatTarget.OfferedAs(name, agent).Select(capability => capability.Description))
+        : null;
+
+    /// <summary>Without these, agents that have a language model get only text, like all others.</summary>
+    internal RunServices? Services { get; init; }
+
+    protected override string IdCore => name;
+
+    /// <summary>The task whose code runs this agent. Code that outlives its task, or works for another tenant or person, starts tasks of its own.</summary>
+    private static TaskContext? Caller => TaskContext.Current is { HasCompleted: false } context
+        && Tenant.Current.Name == TenantId.TenantOf(context.TaskId) && Tenant.Current.Person == context.Request.Person ? context : null;
+
+    protected override ValueTask<AgentSession> CreateSessionCoreAsync(CancellationToken cancellationToken = default) => new(RunSession.Create(Caller));
+
+    protected override ValueTask<JsonElement> SerializeSessionCoreAsync(
+        AgentSession session, JsonSerializerOptions? jsonSerializerOptions = null, CancellationToken cancellationToken = default) =>
+        new(session.StateBag.Serialize());
+
+    protected override ValueTask<AgentSession> DeserializeSessionCoreAsync(
+        JsonElement serializedState, JsonSerializerOptions? jsonSerializerOptions = null, CancellationToken cancellationToken = default) =>
+        new(new RunSession(AgentSessionStateBag.Deserialize(serializedState)));
+
+    protected override async Task<AgentResponse> RunCoreAsync(
+        IEnumerable<ChatMessage> messages, AgentSession? session = null, AgentRunOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var response = await AnswerAsync(messages, session, options, isStreamed: false, cancellationToken).ToAgentResponseAsync(cancellationToken);
+        response.AgentId = name;
+        return response;
+    }
+
+    protected override IAsyncEnumerable<AgentResponseUpdate> RunCoreStreamingAsync(
+        IEnumerable<ChatMessage> messages, AgentSession? session = null, AgentRunOptions? options = null, CancellationToken cancellationToken = default) =>
+        AnswerAsync(messages, session, options, isStreamed: true, cancellationToken);
+
+    private async IAsyncEnumerable<AgentResponseUpdate> AnswerAsync(
+        IEnumerable<ChatMessage> messages, AgentSession? session, AgentRunOptions? options, bool isStreamed, [EnumeratorCancellation] CancellationToken stop)
+    {
+        var (caller, sent) = (Caller, RunMessages.ToRequest([.. messages]));
+        var target = ChatTarget.Of(name, await agents.DescribeAsync(name, stop));
+        if (caller?.Exchange is { } exchange) await RunMessages.LoadFilesAsync(sent, exchange);
+        var input = new ChatInput(sent);
+        if (options is not null && Services is not null) input = Services.AddOptions(input, options, target.Capability);
+
+        // Teams give each member a session, but workers have no conversations.
+        if (session is not null && Services?.IsWorker(target.Agent) == true) session = null;
+        var (conversation, isNew) = (RunSession.ConversationOf(session), RunSession.IsNew(session, caller));
+        var request = target.CreateRequest(input, conversation, Services?.CanSend(target.Capability) == true);
+        if (TaskContext.Current is { } context)
+        {
+            // An agent that runs this one during a task cannot give it more than the task may use.
+            await context.CheckAsync(request.Capability);
+            context.Limit(request);
+            if (caller is null && context.Region is { } region) (request.Region, request.InheritsRegion) = (region, true);
+        }
+
+        // The members of a team see each other's calls. Text before a call would break an answer in JSON.
+        var hasCalls = input.Tools is not null || (caller is not null && session is not null && input.Options?.ResponseFormat is not ChatResponseFormatJson);
+        AgentRun run = ChatInput.Is(request.Input)
+            ? new ExchangeRun(name, request, tasks, Services!.Exchanges) { Caller = caller, IsStreamed = isStreamed, HasCalls = hasCalls }
+            : new TextRun(name, request, tasks) { Caller = caller, IsStreamed = isStreamed };
+        await foreach (var update in run.RunAsync(place => RunMessages.Identify(input, place, isNew ? "new" : conversation), stop)) yield return update;
+        if (isNew) RunSession.Continue(session!, run.Request.Agent);
+    }
+}

@@ -1,0 +1,46 @@
+using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.Messages;
+using AgentNet.Registry;
+using AgentNet.Storage;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Agents;
+
+/// <summary>What a <see cref="NetworkAgent"/> needs to send more than text, and cannot take in its public constructor.</summary>
+internal sealed class RunServices(string name, ExchangeClient exchanges, AgentLookup agents, StoreFormat format, ILogger<NetworkAgent> logger)
+{
+    public ExchangeClient Exchanges => exchanges;
+
+    public bool IsWorker(AgentDescriptor agent) => agents.IsWorker(agent);
+
+    public bool CanSend(Capability capability) => capability.TakesMessages && format.TryUse(Feature.Exchanges);
+
+    /// <summary>Adds the options that can go to another node, and logs a warning about the others.</summary>
+    public ChatInput AddOptions(ChatInput input, AgentRunOptions run, Capability capability)
+    {
+        // ChatClientAgentRunOptions is in a package that this library does not need otherwise.
+        var options = (run.GetType().GetProperty("ChatOptions")?.GetValue(run) as ChatOptions)?.Clone();
+        var hasFactory = run.GetType().GetProperty("ChatClientFactory")?.GetValue(run) is not null;
+        List<ChatInput.Tool> tools = [.. (options?.Tools ?? []).OfType<AIFunctionDeclaration>().Where(tool => tool is not AIFunction)
+            .Select(tool => new ChatInput.Tool(tool.Name, tool.Description, tool.JsonSchema))];
+        if (hasFactory || options?.Tools?.Count > tools.Count || options?.RawRepresentationFactory is not null)
+            logger.LogWarning("The functions and factories in the options of a run cannot reach {Agent}. Give them to that agent where it is added.", name);
+        if (!CanSend(capability))
+        {
+            if (options is not null) logger.LogWarning("{Agent} gets only text, so the chat options of its run have no effect, and it cannot hand off.", name);
+            return input;
+        }
+
+        if (tools.Count > 0 && !format.TryUse(Feature.DeclaredTools))
+        {
+            logger.LogWarning("{Agent} gets no declarations of tools and cannot hand off while an earlier version runs. Update all nodes.", name);
+            tools.Clear();
+        }
+
+        if (run.ResponseFormat is not null) (options ??= new ChatOptions()).ResponseFormat = run.ResponseFormat;
+        foreach (var (key, value) in run.AdditionalProperties ?? []) ((options ??= new ChatOptions()).AdditionalProperties ??= [])[key] = value;
+        return input with { Options = options, Tools = tools.Count > 0 ? tools : null };
+    }
+}

@@ -1,0 +1,15 @@
+using AgentNet.Messages;
+
+namespace AgentNet.History.Operations;
+
+/// <summary>Submits the sub-task of a call in its own way, and reads more of it than its result, as the run of a keyed agent does.</summary>
+internal interface ISubTaskFollower
+{
+    Task<SubmittedTask> SubmitAsync(CancellationToken stop);
+
+    /// <summary>Called when the sub-task is open. A replay that finds it ended leaves this out.</summary>
+    void Begin(string taskId, CancellationToken stop);
+
+    /// <summary>Called when the sub-task has completed, also in a replay, before the code gets the outcome.</summary>
+    Task EndAsync(string taskId, TaskEnded ended, CancellationToken stop);
+}

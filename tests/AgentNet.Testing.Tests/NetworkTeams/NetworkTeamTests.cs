@@ -1,0 +1,146 @@
+using System.Text.RegularExpressions;
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tasks;
+using AgentNet.Tenants;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace AgentNet.Testing.Tests.NetworkTeams;
+
+public sealed class NetworkTeamTests
+{
+    private readonly Shop _shop = new();
+
+    [Theory]
+    [InlineData("sequence", "")]
+    [InlineData("handoff", "")]
+    [InlineData("handoff", "desk")]
+    [InlineData("handoff", "cashier")]
+    [InlineData("takeover", "")]
+    public async Task A_team_does_the_same_as_with_local_members_wherever_it_crashes(string kind, string local)
+    {
+        var alone = new Shop();
+        var team = Shop.CreateTeam(kind, alone.CreateMember);
+        var (session, answers) = (await team.CreateSessionAsync(), new List<(string Message, string Answer)>());
+        foreach (var message in new[] { "One.", "Two." })
+        {
+            var answer = "";
+            await foreach (var update in team.RunStreamingAsync(message, session)) answer += update.Text;
+            answers.Add((message, answer));
+        }
+
+        await TestNetwork.CrashEverywhereAsync(net => _shop.AddTeam(net, kind, local), async network =>
+        {
+            foreach (var (message, answer) in answers) (await (await SayAsync(network, message)).ResultAsync()).Replace("\n", "").ShouldBe(answer);
+
+            _shop.Requests.ShouldBe(alone.Requests);
+            _shop.Effects.ShouldBe(alone.Effects);
+        });
+    }
+
+    [Fact]
+    public async Task The_budget_of_a_team_limits_its_members_and_counts_them_once()
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "sequence"));
+
+        var task = await network.SubmitAsync<string>("team", "One.", request => request.Budget = new Budget { Tokens = 2 * Shop.TokensPerRequest });
+
+        (await Should.ThrowAsync<TestNetworkException>(task.ResultAsync())).Problem!.Code.ShouldBe("budget-exceeded");
+        var usage = (await task.GetAsync()).Usage;
+        (usage.InputTokens + usage.OutputTokens).ShouldBe(2 * Shop.TokensPerRequest);
+        _shop.Effects.ShouldBe(["charge"]);
+    }
+
+    [Fact]
+    public async Task The_team_sleeps_while_a_member_waits_for_approval()
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "approval"));
+        using var tenant = Tenant.Use("acme");
+
+        var first = await SayAsync(network, "One.");
+        await Wait.UntilAsync(GetAfterADayAsync, task => task.AsleepSince > 0);
+        await network.AnswerAsync("yes");
+
+        (await first.ResultAsync()).ShouldBe("manager(One.)");
+        _shop.Effects.ShouldBe(["refund"]);
+        _shop.Requests.Count.ShouldBe(3);
+        EachCallShouldHaveOneResult();
+
+        async Task<TaskInfo> GetAfterADayAsync()
+        {
+            await network.AdvanceAsync(TimeSpan.FromDays(1));
+            return await first.GetAsync();
+        }
+    }
+
+    [Fact]
+    public async Task A_members_failure_fails_the_exchange_and_the_next_one_is_valid_for_providers()
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "handoff"));
+        await (await SayAsync(network, "One.")).ResultAsync();
+
+        _shop.WhileWriting = _ => throw new PermanentTaskException("till-closed", "The till is closed.");
+        (await Should.ThrowAsync<TestNetworkException>((await SayAsync(network, "Two.")).ResultAsync())).Problem!.Code.ShouldBe("till-closed");
+        _shop.WhileWriting = _ => Task.CompletedTask;
+
+        (await (await SayAsync(network, "Three.")).ResultAsync()).ShouldBe("cashier(Three.)");
+        _shop.Effects.Count.ShouldBe(3);
+        EachCallShouldHaveOneResult();
+    }
+
+    [Fact]
+    public async Task Cancelling_the_team_cancels_its_member()
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "approval"));
+        var task = await SayAsync(network, "One.");
+
+        await task.CancelAsync();
+
+        var members = await network.Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { ParentId = task.Id, Limit = 10 });
+        members.Select(member => member.State).ShouldBe([TaskState.Completed, TaskState.Cancelled], ignoreOrder: true);
+    }
+
+    [Fact]
+    public async Task A_handoff_carries_files_and_the_person()
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "handoff"));
+        var team = network.Services.GetRequiredKeyedService<AIAgent>("team");
+        var message = new ChatMessage(ChatRole.User, [new TextContent("Look."), new DataContent(new byte[3], "image/png") { Name = "lamp.png" }]);
+
+        using (Tenant.Use("acme"))
+        using (CurrentPerson.Use("ada"))
+        {
+            var session = await team.CreateSessionAsync();
+            await team.RunAsync(message, session);
+            await team.RunAsync("Well?", session);
+        }
+
+        _shop.Requests.ShouldAllBe(request => request.Contains("user: Look. + file lamp.png"));
+        var tasks = await network.Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { Limit = 10 });
+        tasks.Select(task => task.Request.Person).ShouldBe(Enumerable.Repeat("ada", 6));
+    }
+
+    [Fact]
+    public async Task A_handoff_works_outside_of_a_task()
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddMembers(net));
+
+        var answer = await Shop.CreateTeam("handoff", network.Services.GetRequiredKeyedService<AIAgent>).RunAsync("One.");
+
+        answer.Text.ShouldBe("cashier(One.)");
+    }
+
+    private static Task<TestTask<string>> SayAsync(TestNetwork network, string text) =>
+        network.SubmitAsync<string>("team", text, task => task.Agent = "team@ada");
+
+    private void EachCallShouldHaveOneResult()
+    {
+        foreach (var request in _shop.Requests)
+        {
+            Regex.Replace(request, @"call (\w+-\d+) \| tool: result \1", "").ShouldNotMatch(@"(call|result) \w+-\d", request);
+            Regex.Matches(request, @"call \w+-\d+").Select(call => call.Value).ShouldBeUnique(request);
+        }
+    }
+}
