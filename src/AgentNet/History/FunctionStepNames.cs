@@ -31,5 +31,6 @@ internal sealed partial class FunctionStepNames
         return _plain.Contains((step, call)) ? step : $"{call}/{step}";
     }
 
-    private static string? FindCall(RecordedOperation? step) => step is null || CallName.IsMatch(step.Begun.Name) ? step?.Begun.Name : FindCall(step.Parent);
+    /// <summary>Returns the name of the innermost function of a model that is this step or contains it.</summary>
+    public static string? FindCall(RecordedOperation? step) => step is null || CallName.IsMatch(step.Begun.Name) ? step?.Begun.Name : FindCall(step.Parent);
 }

@@ -71,7 +71,12 @@ internal sealed partial class TaskHistory
 
     private void Recognize(Operation operation)
     {
-        if ((FindUnmatched(_known, OperationKey.Of(operation.Begun)).FirstOrDefault() ?? FindSameTime(operation)) is { } record) Match(operation, record);
+        var known = FindUnmatched(_known, OperationKey.Of(operation.Begun));
+
+        // Functions of models that run at the same time may ask equal questions, and each must get its own answer.
+        if (operation.Begun.Kind == OperationKind.Call && FunctionStepNames.FindCall(operation.Scope.Step?.Record) is { } function)
+            known = known.Where(other => (FunctionStepNames.FindCall(other.Parent) ?? function) == function);
+        if ((known.FirstOrDefault() ?? FindSameTime(operation)) is { } record) Match(operation, record);
         else if (operation.Begun.IsUnordered) Start(operation);
         else if (IsReplaying() || !TryStart(operation)) Park(operation);
     }
