@@ -9,6 +9,9 @@ internal sealed record HistoryTimes
     /// <summary>Operations that the code begins together begin within this time.</summary>
     public TimeSpan QuietAfterBegin { get; init; } = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>After an answer in a conversation, a team begins its next request within this time. The chat and later messages wait for the sleep.</summary>
+    public TimeSpan QuietAfterAnswer { get; init; } = TimeSpan.FromMilliseconds(500);
+
     /// <summary>After an outcome that nothing has followed, the code may be awaiting something that the history cannot see.</summary>
     public TimeSpan QuietAfterOutcome { get; init; } = TimeSpan.FromSeconds(10);
 

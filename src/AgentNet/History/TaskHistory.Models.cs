@@ -9,6 +9,7 @@ internal sealed partial class TaskHistory
     private static readonly AsyncLocal<Work?> CurrentWork = new();
 
     private List<Work>? _work;
+    private long? _lastWorkAt;
     private FunctionStepNames? _stepNames;
 
     /// <summary>The number of operations that the code has begun in this attempt.</summary>
@@ -95,7 +96,7 @@ internal sealed partial class TaskHistory
             lock (history._lock)
             {
                 history._work!.Remove(this);
-                history._lastEventAt = history.Stopwatch.GetTimestamp();
+                history._lastWorkAt = history._lastEventAt = history.Stopwatch.GetTimestamp();
                 if (history.HasPendingWork) history.Kick();
             }
         }

@@ -127,7 +127,8 @@ internal sealed partial class TaskHistory
         if (_waits.Exists(wait => wait is DelayOperation && wait.ReadyAt - Now <= Times.LongestWaitInPlace.TotalMilliseconds)) return null;
 
         var hasJustBegun = _lastBeginAt == _lastEventAt && !_threads.IsAnyComputing;
-        if ((hasJustBegun ? Times.QuietAfterBegin : Times.QuietAfterOutcome) - quietTime is { Ticks: > 0 } left)
+        var hasJustAnswered = SleepsWhilePaused && _lastWorkAt == _lastEventAt;
+        if ((hasJustBegun ? Times.QuietAfterBegin : hasJustAnswered ? Times.QuietAfterAnswer : Times.QuietAfterOutcome) - quietTime is { Ticks: > 0 } left)
         {
             WakeIn(left);
             return null;
