@@ -63,7 +63,7 @@ public sealed partial class AgentNetHttpClient
             if (happened is not { Kind: "task-partial", Content: { ValueKind: JsonValueKind.String } part }) continue;
 
             shown += part.GetString();
-            yield return new ChatPart(part.GetString()!);
+            yield return new ChatPart(part.GetString()!) { Member = happened.Member };
         }
 
         // The result completes the parts: some may have been lost while another node took over, and some agents send none.

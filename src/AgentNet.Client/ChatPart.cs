@@ -6,5 +6,8 @@ namespace AgentNet;
 /// </param>
 public readonly record struct ChatPart(string Text, bool StartsOver = false)
 {
+    /// <summary>The member of a team that has written it; null for a single agent.</summary>
+    public string? Member { get; init; }
+
     public override string ToString() => Text;
 }

@@ -15,4 +15,7 @@ public sealed record RemoteTaskEvent(
     /// <summary>The id of the event. Pass it to <see cref="AgentNetHttpClient.ReadEventsAsync"/> to continue after this event.</summary>
     [JsonIgnore]
     public string? Id { get; init; }
+
+    /// <summary>In task-partial: the member of a team that has written the part.</summary>
+    public string? Member { get; init; }
 }

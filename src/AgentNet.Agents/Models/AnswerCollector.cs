@@ -1,17 +1,23 @@
-using System.Diagnostics;
-using System.Text;
 using AgentNet.Exchanges;
 using AgentNet.ModelSteps;
 using Microsoft.Agents.AI;
+using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models;
 
-/// <summary>Passes on the answer of a hosted agent as it is written, and adds its calls to the transcript.</summary>
-internal sealed class AnswerCollector(TaskContext context, ModelFiles files) : ICallObserver
+/// <summary>Passes on the answer of a hosted agent and its members as it is written, and adds their calls to the transcript.</summary>
+internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskContext context, ModelFiles files) : ICallObserver
 {
-    // Parts of an answer are sent no more often than this, since each is an event that is stored.
-    private static readonly TimeSpan PartInterval = TimeSpan.FromMilliseconds(100);
+    // A middleware may never pass a message on.
+    private static readonly TimeSpan DeliveryTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly SemaphoreSlim _passing = new(1);
+    private readonly MessageOrder _order = new(context.TaskId);
+    private readonly AnswerText _text = new(context);
+    private readonly Dictionary<string, TaskCompletionSource> _undelivered = [];
+    private readonly Dictionary<string, string?> _memberNames = new() { [agent.Id] = null };
+    private readonly HashSet<string?> _passed = [];
 
     public bool HasFile { get; private set; }
 
@@ -19,45 +25,107 @@ internal sealed class AnswerCollector(TaskContext context, ModelFiles files) : I
     /// <param name="isJson">Whether only the last message counts, since text before a function call would break the JSON.</param>
     public async Task<string> CollectAsync(IAsyncEnumerable<AgentResponseUpdate> updates, bool isJson)
     {
-        var (answer, sent, sentAt, lastMessage, lastStart) = (new StringBuilder(), 0, 0L, (string?)null, 0);
         await foreach (var update in updates)
         {
+            // A workflow swallows a sleep or a failure, so a middleware may go on as if the team had answered.
+            var member = MemberOf(update);
+            if (member is null && context.Models.Failure is not null) continue;
+
             await files.StoreAsync(update.Contents);
-            if (context.Exchange is { } exchange) await exchange.AddAsync(update.MessageId, update.Role, update.Contents);
-            if (update.Role == ChatRole.User) continue;
-
-            HasFile |= update.Contents.Any(MessageFiles.IsStored);
-            if (update.Text == "") continue;
-
-            // The text after a function call begins a new paragraph.
-            if (answer.Length > 0 && update.MessageId != lastMessage) lastStart = answer.Append("\n\n").Length;
-            lastMessage = update.MessageId;
-            answer.Append(update.Text);
-            if (Stopwatch.GetElapsedTime(sentAt) > PartInterval) await SendAsync();
+            await PassAsync(() => _order.Add(update, member));
         }
 
-        await SendAsync();
-        return isJson ? answer.ToString(lastStart, answer.Length - lastStart) : answer.ToString();
-
-        async ValueTask SendAsync()
-        {
-            if (sent < answer.Length && context.Exchange?.PublishesParts != true) await context.PartialAsync(answer.ToString(sent, answer.Length - sent));
-            (sent, sentAt) = (answer.Length, Stopwatch.GetTimestamp());
-        }
+        await PassAsync(_order.EndRun);
+        await _text.SendAsync();
+        return isJson ? _text.LastMessage : _text.Whole;
     }
 
-    public void Answered(string messageId)
+    public void Answered(ModelRun run, string messageId, ChatResponse answer)
     {
+        if (run is { Prefix: not "", IsNested: false } && run.Agent?.Agent.Id != agent.Id) _ = DeliverAsync(messageId, answer);
     }
 
-    public Task BeginCallAsync(ModelCall call) => ExchangeOf(call)?.BeginCallAsync() ?? Task.CompletedTask;
+    public Task BeginCallAsync(ModelCall call) => WriteAsync(call, (exchange, invocation) => exchange.BeginCallAsync(invocation));
 
-    public Task BeginApprovalAsync(ModelCall call) => ExchangeOf(call)?.BeginApprovalAsync() ?? Task.CompletedTask;
+    public Task BeginApprovalAsync(ModelCall call) => WriteAsync(call, (exchange, invocation) => exchange.BeginApprovalAsync(invocation));
 
-    public Task EndApprovalAsync(ModelCall call) => ExchangeOf(call)?.EndApprovalAsync() ?? Task.CompletedTask;
+    public Task EndApprovalAsync(ModelCall call) => WriteAsync(call, (exchange, invocation) => exchange.EndApprovalAsync(invocation));
 
     public Task AddResultAsync(ModelCall call, object? result, HostedFileContent? file) =>
-        ExchangeOf(call)?.AddResultAsync(new FunctionResultContent(call.Content.CallId, result), file) ?? Task.CompletedTask;
+        WriteAsync(call, (exchange, invocation) => exchange.AddResultAsync(invocation, result, file));
 
-    private ExchangeWriter? ExchangeOf(ModelCall call) => call.IsOwn ? context.Exchange : null;
+    /// <summary>The transcript has only the outer call of an agent that runs as a function.</summary>
+    private async Task WriteAsync(ModelCall call, Func<ExchangeWriter, ExchangeWriter.Invocation, Task> write)
+    {
+        if (context.Exchange is not { } exchange) return;
+
+        using var awake = context.TaskHistory.KeepAwake();
+        await (call.IsNested ? exchange.HaltIfEndedAsync() : write(exchange, new(call.Content, call.MessageId, call.Step, call.IsOwn)));
+    }
+
+    private string? MemberOf(AgentResponseUpdate update)
+    {
+        if (update.AgentId is not { } id) return update.AuthorName is { } author && author != agent.Name && members.ByName.ContainsKey(author) ? author : null;
+        if (_memberNames.TryGetValue(id, out var known)) return known;
+
+        // A class of the program may pass its run on to another agent.
+        var isOwn = AnswerId.IsOf(context.TaskId, update.MessageId) && AnswerId.IsOfFirstRun(context.TaskId, update.MessageId);
+        return _memberNames[id] = isOwn ? null : members.ByName.FirstOrDefault(member => member.Value.Id == id).Key ?? update.AuthorName ?? "agent";
+    }
+
+    /// <summary>Keeps the task awake until the stream, which lags behind the members of a team, has delivered an answer.</summary>
+    private async Task DeliverAsync(string messageId, ChatResponse answer)
+    {
+        using var awake = context.TaskHistory.KeepAwake();
+        var delivered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            await PassAsync(() =>
+            {
+                _order.AddAnswer(messageId, answer);
+                _undelivered[messageId] = delivered;
+            });
+            if (context.Exchange is { } exchange)
+                await delivered.Task.WaitAsync(DeliveryTimeout, exchange.Ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        catch (Exception error)
+        {
+            context.Models.Fail(error);
+        }
+    }
+
+    /// <summary>Changes the order of the messages, and passes on what has its turn then.</summary>
+    private async Task PassAsync(Action change)
+    {
+        await _passing.WaitAsync();
+        try
+        {
+            change();
+            foreach (var (update, member) in _order.Take()) await (update is null ? EndMessageAsync() : AddAsync(update, member));
+            foreach (var (id, delivered) in _undelivered)
+                if (_order.HasEnded(id) && _undelivered.Remove(id)) delivered.SetResult();
+        }
+        finally
+        {
+            _passing.Release();
+        }
+    }
+
+    private async Task AddAsync(AgentResponseUpdate update, string? member)
+    {
+        // The output of a workflow may repeat the conversation.
+        var isRepeated = (!_passed.Add(update.MessageId) || update.Role == ChatRole.User) && update.RawRepresentation is WorkflowEvent;
+        if (context.Exchange is { } exchange && !isRepeated) await exchange.AddAsync(update.MessageId, member, update.Role, update.Contents);
+        if (update.Role == ChatRole.User) return;
+
+        HasFile |= update.Contents.Any(MessageFiles.IsStored);
+        await _text.AddAsync(update.MessageId, member, update.Text);
+    }
+
+    private async Task EndMessageAsync()
+    {
+        using var awake = context.TaskHistory.KeepAwake();
+        if (context.Exchange is { } exchange) await exchange.EndMessageAsync();
+        await _text.SendAsync();
+    }
 }

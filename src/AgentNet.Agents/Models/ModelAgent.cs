@@ -43,7 +43,7 @@ internal sealed class ModelAgent(
         chat.ResponseFormat = typed?.Format ?? chat.ResponseFormat;
         chat.AllowBackgroundResponses ??= agent.GetService<ChatOptions>()?.AllowBackgroundResponses;
 
-        var collector = new AnswerCollector(context, files);
+        var collector = new AnswerCollector(agent, members, context, files);
         var view = new ConversationView(context, unfinished.Paused, later);
         var host = new ModelHost(context, members, session, view, collector) { OwnFit = fit, Services = services };
         context.Models.Host = host;

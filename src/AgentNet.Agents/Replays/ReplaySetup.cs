@@ -15,11 +15,22 @@ internal sealed class ReplaySetup(ReplayPlan plan, ReplayableAgent source, IServ
 {
     private AIAgent Agent => field ??= CreateAgent();
 
-    public IChatClient GetClient()
+    /// <summary>Refuses a plan that changes the prompt of one agent, for a task with several.</summary>
+    public void Check(IReadOnlyList<Recording> runs)
+    {
+        if (plan.UsesCurrentBuild && runs.Any(run => run.Member is not null))
+            throw new NotReplayableException("Its team adds to the prompts of its members, and is not run. Leave out Build.");
+        if (plan.Instructions is not null && runs.DistinctBy(run => run.Member).Count() > 1)
+            throw new NotReplayableException("The members of its team have instructions of their own. Leave out Instructions.");
+    }
+
+    /// <param name="member">Null for the agent itself.</param>
+    public IChatClient GetClient(string? member)
     {
         var client = plan.Model is { } key
             ? services.GetKeyedService<IChatClient>(key) ?? services.GetRequiredService<IChatClient>()
-            : Agent.GetService<IChatClient>() ?? throw new NotReplayableException("Its agent has no IChatClient. Name a model with --set Model=NAME.");
+            : (member is null ? Agent : FindMember(member)).GetService<IChatClient>()
+                ?? throw new NotReplayableException("Its agent has no IChatClient. Name a model with --set Model=NAME.");
         return PlainClient.Of(client);
     }
 
@@ -30,6 +41,13 @@ internal sealed class ReplaySetup(ReplayPlan plan, ReplayableAgent source, IServ
         options.Instructions = plan.Instructions ?? options.Instructions;
         if (plan.Model is not null) options.ModelId = null;
         return options;
+    }
+
+    private AIAgent FindMember(string name)
+    {
+        var members = TeamMembers.Of(Agent).ByName;
+        return members.GetValueOrDefault(name) ?? members.FirstOrDefault(member => Recording.IsNumbered(name, member.Key)).Value
+            ?? throw new NotReplayableException($"Its team has no member '{name}' now. Name a model with --set Model=NAME.");
     }
 
     private AIAgent CreateAgent()

@@ -23,19 +23,24 @@ internal sealed class TaskReplay(ReplayPlan plan, ReplayableAgent source, IServi
     {
         try
         {
-            var recording = await Recording.ReadAsync(services.GetRequiredService<StepClient>(), taskId, _stop);
-            IChatClient client;
-            ChatOptions options;
+            var recordings = await Recording.ReadAsync(services.GetRequiredService<StepClient>(), taskId, _stop);
+            List<(IChatClient Client, ChatOptions Options, Recording Recording)> runs = [];
 
             // A program may choose the model or the instructions by customer.
             using (Tenant.UseTrusted(TenantId.TenantOf(taskId), original.Request.Person))
             {
                 var setup = new ReplaySetup(plan, source, services);
-                client = setup.GetClient();
-                options = await setup.GetOptionsAsync(recording.Options, original.Request, _stop);
+                setup.Check(recordings);
+                foreach (var run in recordings) runs.Add((setup.GetClient(run.Member), await setup.GetOptionsAsync(run.Options, original.Request, _stop), run));
             }
 
-            return await CompareAsync(taskId, original, recording, await AskAsync(client, options, recording));
+            foreach (var (client, options, run) in runs)
+            {
+                if (await AskAsync(client, options, run) is var (outcome, reason))
+                    return await CompareAsync(taskId, original, recordings, (outcome, run.Member is null ? reason : $"{run.Member}: {reason}"));
+            }
+
+            return await CompareAsync(taskId, original, recordings, stopped: null);
         }
         catch (NotReplayableException refused)
         {
@@ -47,6 +52,16 @@ internal sealed class TaskReplay(ReplayPlan plan, ReplayableAgent source, IServi
     private static bool EndsReplay(Exception error) =>
         error is TaskPostponedException or AgentNetException { Code: "attempt-outdated" }
         || (error is PermanentTaskException { Code: not ("model-refused" or "context-exceeded" or "answer-cut-off") });
+
+    /// <summary>A run also ends with calls whose results its model does not read, such as a handoff.</summary>
+    private static bool EndsRun(ChatResponse answer, Recording recording, List<(ReplayCall Call, object? Result)> unused)
+    {
+        var last = Recording.CallsOf(recording.Answers[^1]).Select(Recording.ToCall).ToList();
+        var calls = Recording.CallsOf(answer).Select(Recording.ToCall).ToList();
+
+        // A model words the reason for a handoff anew each time, so only the names count.
+        return calls.TrueForAll(call => last.Exists(known => known.Name == call.Name) && !unused.Exists(known => known.Call.Matches(call)));
+    }
 
     private static ReplayAnswer Describe(IEnumerable<ChatResponse> answers, IReadOnlyList<TaskStep?> steps, IReadOnlyList<TaskScore> scores) => new(
         string.Join("\n\n", answers.Select(answer => answer.Text).Where(text => text != "")),
@@ -73,6 +88,8 @@ internal sealed class TaskReplay(ReplayPlan plan, ReplayableAgent source, IServi
                 return (ReplayOutcome.Failed, error.Message);
             }
 
+            if (EndsRun(_answers[^1], recording, unused)) return null;
+
             List<AIContent> results = [];
             foreach (var call in Recording.CallsOf(_answers[^1]))
             {
@@ -82,8 +99,6 @@ internal sealed class TaskReplay(ReplayPlan plan, ReplayableAgent source, IServi
                 results.Add(new FunctionResultContent(call.CallId, unused[index].Result));
                 unused.RemoveAt(index);
             }
-
-            if (results.Count == 0) return null;
 
             messages.AddRange(_answers[^1].Messages);
             messages.Add(new ChatMessage(ChatRole.Tool, results));
@@ -112,25 +127,26 @@ internal sealed class TaskReplay(ReplayPlan plan, ReplayableAgent source, IServi
         }
     }
 
-    private async Task<ReplayedTask> CompareAsync(string taskId, TaskInfo original, Recording recording, (ReplayOutcome Outcome, string Reason)? stopped)
+    private async Task<ReplayedTask> CompareAsync(string taskId, TaskInfo original, List<Recording> runs, (ReplayOutcome Outcome, string Reason)? stopped)
     {
         // Tasks are replayed one at a time, so the newest steps are those of this one.
         var own = (await services.GetRequiredService<TaskClient>().GetAsync(context.TaskId, _stop)).Steps;
         var stored = await services.GetRequiredService<ScoreClient>().GetAsync(taskId, _stop);
-        var before = Describe(recording.Answers, [.. recording.Steps.Select(name => original.Steps.LastOrDefault(step => step.Name == name))], stored);
+        var timed = runs.SelectMany(run => run.Steps).Select(name => ListedStep.FindTimed(original, name));
+        var before = Describe(runs.SelectMany(run => run.Answers), [.. timed], stored);
         var after = Describe(_answers, stopped is not null || own.Count < _answers.Count ? [null] : [.. own.TakeLast(_answers.Count)], []);
         var isSame = before.Text == after.Text && ReplayReport.HaveSameCalls(before, after);
         var result = new ReplayedTask(taskId, stopped?.Outcome ?? (isSame ? ReplayOutcome.Same : ReplayOutcome.Changed), stopped?.Reason)
         {
-            Question = recording.Messages.LastOrDefault(message => message.Role == ChatRole.User)?.Text, Original = before, Replay = after,
+            Question = runs[0].Messages.LastOrDefault(message => message.Role == ChatRole.User)?.Text, Original = before, Replay = after,
         };
         if (stopped is not null) return result;
 
         try
         {
             // An equal answer is scored once, so that the chance in a judge's answers shows no difference.
-            var first = await Scorer.RunAllAsync(services, plan.Capability, recording.Messages, before.Text, _stop);
-            var second = before.Text == after.Text ? first : await Scorer.RunAllAsync(services, plan.Capability, recording.Messages, after.Text, _stop);
+            var first = await Scorer.RunAllAsync(services, plan.Capability, runs[0].Messages, before.Text, _stop);
+            var second = before.Text == after.Text ? first : await Scorer.RunAllAsync(services, plan.Capability, runs[0].Messages, after.Text, _stop);
             return result with { Original = before with { Scores = [.. first.UnionBy(stored, score => score.Name)] }, Replay = after with { Scores = second } };
         }
         catch (Exception error) when (error is not TaskPostponedException && !_stop.IsCancellationRequested)

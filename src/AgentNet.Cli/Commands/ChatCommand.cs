@@ -65,6 +65,7 @@ internal static class ChatCommand
         var schema = capability.InputSchema is { } known ? Encoding.UTF8.GetString(known.Utf8.Span) : "";
         var input = new RawJson(JsonSerializer.SerializeToUtf8Bytes(JsonInput.OfText(text, schema)));
         var (task, isBegun) = (new RemoteTaskOptions { Id = Guid.CreateVersion7().ToString("n"), Agent = conversation, Only = only }, false);
+        string? member = null;
         try
         {
             await foreach (var part in context.Node.StreamTextAsync(capability.Name, input, task, answer => Format.Result(JsonMarshal.GetRawUtf8Value(answer)), context.CancellationToken))
@@ -74,7 +75,9 @@ internal static class ChatCommand
                 else if (part.StartsOver) context.Out.WriteLine();
 
                 isBegun = part.Text != "";
-                context.Out.Write(part.Text);
+                var isNewMember = part.Member is not null && part.Member != member;
+                context.Out.Write(isNewMember ? part.Text.Insert(part.Text.Length - part.Text.TrimStart('\n').Length, $"[{part.Member}] ") : part.Text);
+                member = part.Member;
                 context.Out.Flush();
             }
 

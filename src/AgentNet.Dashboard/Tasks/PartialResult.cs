@@ -8,6 +8,7 @@ namespace AgentNet.Dashboard.Tasks;
 internal sealed class PartialResult
 {
     private readonly StringBuilder _text = new();
+    private string _member = "";
 
     public string Text
     {
@@ -27,7 +28,10 @@ internal sealed class PartialResult
             // Larger parts are in the store, and too large to show.
             if (!part.TryRead(out var content)) return;
             var value = JsonElement.Parse(content.Span);
-            _text.Append(value.ValueKind == JsonValueKind.String ? value.GetString() : $"{value.GetRawText()}\n");
+            var text = value.ValueKind == JsonValueKind.String ? value.GetString()! : $"{value.GetRawText()}\n";
+            var isNewMember = part.Member != "" && (part.Member != _member || _text.Length == 0);
+            _text.Append(isNewMember ? text.Insert(text.Length - text.TrimStart('\n').Length, $"[{part.Member}] ") : text);
+            _member = part.Member;
         }
     }
 

@@ -2,6 +2,9 @@ namespace AgentNet.Messages;
 
 public sealed partial class TaskStep
 {
+    /// <summary>The number of steps that a task lists. Older ones are dropped.</summary>
+    internal const int MaxListed = 100;
+
     private const string Refused = "refused ";
     private const string Warning = "warning ";
 

@@ -13,7 +13,7 @@ public sealed partial class TaskQueue
     // The minimum number of tokens for a useful answer.
     private const int ShortestAnswer = 50;
 
-    private const int StepsToRemember = 100;
+    private const int StepsToRemember = TaskStep.MaxListed;
 
     internal CostLedger Costs { get; } = new();
 

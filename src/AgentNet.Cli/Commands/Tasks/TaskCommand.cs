@@ -5,6 +5,7 @@ using AgentNet.Gateway.Cluster;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Messages;
 using AgentNet.Signals;
+using AgentNet.Steps;
 using AgentNet.Tasks;
 
 namespace AgentNet.Cli.Commands.Tasks;
@@ -106,6 +107,7 @@ internal static class TaskCommand
         ("priority", task.FinishedAt is null ? $"{task.Priority}" : null),
         ("agent", task.AgentId is null ? null : $"{task.AgentId} on {Format.NodeOf(task.Node, cluster)}{(task.Attempts[^1].Choice is { } choice ? $": {choice}" : "")}"),
         ("used", task.Usage is null ? null : UsageOf(task.Usage, task.Budget)),
+        ("by member", UsageByMember(task)),
         ("may use", task.Only is null ? null : task.Only.Count == 0 ? "nothing" : $"only {string.Join(", ", task.Only)}"),
         ("region", task.Region),
         ("refused", RefusalsOf(task)),
@@ -153,6 +155,14 @@ internal static class TaskCommand
         return used.Cost == 0 && budget?.Cost is null ? tokens : $"{tokens}, cost {used.Cost:0.00##}{(budget?.Cost is { } limit ? $" of {limit:0.00##}" : "")}";
     }
 
+    private static string? UsageByMember(TaskResource task)
+    {
+        var members = (task.Steps ?? []).Where(step => step is { Member: not null, Usage: not null }).GroupBy(step => step.Member, step => step.Usage!)
+            .Select(used => $"{used.Key}: {UsageOf(new(used.Sum(one => one.InputTokens), used.Sum(one => one.OutputTokens), used.Sum(one => one.Cost)))}")
+            .ToList();
+        return members.Count == 0 ? null : string.Join("; ", members) + StepText.DescribeLimit(task.Steps!.Count);
+    }
+
     private static string OutcomeOf(AttemptResource attempt) => attempt switch
     {
         { Problem.Code: TaskDeclinedException.Code or TaskPostponedException.Code or "held" } => attempt.Problem.Code,
@@ -180,10 +190,12 @@ internal static class TaskCommand
         {
             var attempt = task.Attempts.LastOrDefault(attempt => attempt.AssignedAt <= step.StartedAt);
             var took = step.EndedAt is { } end ? Format.Duration((end - step.StartedAt!.Value).TotalMilliseconds) : "not ended";
+            var member = step.Member is null ? "" : $"{step.Member}: ";
             if (TaskStep.IsRefusal(step.Name)) events.Add((step.StartedAt!.Value, step.Name, attempt, "the task may not use this"));
             else if (TaskStep.FindWarningCode(step.Name) is { } warning) events.Add((step.StartedAt!.Value, "warning", attempt, $"{step.What} ({warning})"));
-            else if (step.IsFailed == true) events.Add((step.StartedAt!.Value, $"{step.What} failed", attempt, $"{took}, see --steps"));
-            else events.Add((step.StartedAt!.Value, step.Usage is null ? $"used {step.What}" : $"asked {step.What}", attempt, step.Usage is null ? took : $"{took}, {UsageOf(step.Usage)}"));
+            else if (step.IsFailed == true) events.Add((step.StartedAt!.Value, $"{member}{step.What} failed", attempt, $"{took}, see --steps"));
+            else if (step.Usage is null) events.Add((step.StartedAt!.Value, $"{member}used {step.What}", attempt, took));
+            else events.Add((step.StartedAt!.Value, $"{member}asked {step.What}", attempt, $"{took}, {UsageOf(step.Usage)}"));
         }
 
         // Only the beginning and end of sub-tasks are shown here. Each has its own timeline.

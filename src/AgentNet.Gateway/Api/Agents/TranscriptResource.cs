@@ -15,7 +15,7 @@ public sealed record ExchangeResource(string TaskId, DateTimeOffset SentAt, Exch
     internal static ExchangeResource Of(Exchange exchange)
     {
         var parts = exchange.Input.Concat(exchange.Answer)
-            .SelectMany(message => message.Contents, (message, content) => ExchangePartResource.Of(message.Role.Value, content));
+            .SelectMany(message => message.Contents, ExchangePartResource.Of);
         return new ExchangeResource(exchange.TaskId, exchange.SentAt, exchange.State, [.. parts.OfType<ExchangePartResource>()]);
     }
 }
@@ -42,7 +42,13 @@ public sealed record ExchangePartResource(string Role, string Type)
 
     public string? MediaType { get; init; }
 
-    internal static ExchangePartResource? Of(string role, AIContent content) => content switch
+    /// <summary>The member of a team that has written it, or has made the call.</summary>
+    public string? Member { get; init; }
+
+    internal static ExchangePartResource? Of(ChatMessage message, AIContent content) =>
+        Describe(message.Role.Value, content) is { } part ? part with { Member = message.Role == ChatRole.Assistant ? message.AuthorName : null } : null;
+
+    private static ExchangePartResource? Describe(string role, AIContent content) => content switch
     {
         TextContent text => new(role, "text") { Text = text.Text },
         TextReasoningContent reasoning => new(role, "reasoning") { Text = reasoning.Text },

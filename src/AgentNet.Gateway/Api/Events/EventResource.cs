@@ -8,6 +8,9 @@ public sealed record EventResource(
     string Kind, DateTimeOffset? At, string? TaskId, string? Capability, string? AgentId, string? Node,
     TaskState? State, ProgressResource? Progress, RawJson? Content, Problem? Problem, DateTimeOffset? RetryAt, StepResource? Step, long? Epoch)
 {
+    /// <summary>In task-partial: the member of a team that has written the part.</summary>
+    public string? Member { get; init; }
+
     public static EventResource Of(TaskEvent happened) => new(
         KindOf(happened),
         happened.At.ToTime(),
@@ -21,7 +24,10 @@ public sealed record EventResource(
         happened.AttemptEnded?.Problem ?? happened.Ended?.Problem,
         (happened.AttemptEnded?.RetryAt ?? happened.Slept?.WakeAt)?.ToTime(),
         StepResource.Of(happened.Step),
-        happened.CoordinatorStarted?.Epoch ?? happened.Token?.Epoch);
+        happened.CoordinatorStarted?.Epoch ?? happened.Token?.Epoch)
+    {
+        Member = happened.Part?.Member.OrNull(),
+    };
 
     public static string KindOf(TaskEvent happened) => happened.KindCase switch
     {

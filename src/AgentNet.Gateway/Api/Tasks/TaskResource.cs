@@ -121,9 +121,15 @@ public sealed record StepResource(string Name, string What, DateTimeOffset? Star
     /// <summary>True for a function that has thrown an exception. GET /v1/tasks/{id}/steps has the exception.</summary>
     public bool? IsFailed { get; init; }
 
+    /// <summary>The member of a team whose step it is.</summary>
+    public string? Member { get; init; }
+
     public static StepResource? Of(TaskStep? step) => step is null
         ? null
-        : new(step.Name, step.What, step.StartedAt.ToTime(), step.EndedAt.ToTime(), UsageResource.Of(step.Usage)) { IsFailed = step.Failed ? true : null };
+        : new(step.Name, step.What, step.StartedAt.ToTime(), step.EndedAt.ToTime(), UsageResource.Of(step.Usage))
+        {
+            IsFailed = step.Failed ? true : null, Member = step.Member.OrNull(),
+        };
 }
 
 /// <summary>The tokens and cost of language models for a task and all its sub-tasks.</summary>

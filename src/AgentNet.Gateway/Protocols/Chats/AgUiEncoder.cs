@@ -84,7 +84,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         {
             foreach (var end in Close()) yield return end;
             _openText = view.Step.Id;
-            yield return new { type = "TEXT_MESSAGE_START", messageId = _openText, role = "assistant" };
+            yield return new { type = "TEXT_MESSAGE_START", messageId = _openText, role = "assistant", name = view.Step.Member };
         }
 
         yield return new { type = "TEXT_MESSAGE_CONTENT", messageId = _openText, delta };

@@ -17,6 +17,7 @@ internal static class AgUiMessages
             {
                 step.Id,
                 role = "assistant",
+                name = step.Member,
                 content = step.Text == "" ? null : step.Text,
                 toolCalls = step.Calls.Count == 0 ? null : calls,
 

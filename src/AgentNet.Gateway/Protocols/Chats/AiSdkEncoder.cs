@@ -15,6 +15,9 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
     // The client keeps the start of a step that was reset.
     private bool _isReset;
 
+    /// <summary>The calls whose results the client has. Those of members are not repeated, since the client may have them in an earlier step.</summary>
+    public HashSet<string> KnownResults { get; init; } = [];
+
     public bool CanRetract => version >= 7;
 
     // The client reads each answer into its own message, so the stream of the earlier exchange shows this one.
@@ -59,8 +62,16 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
     ];
 
     // Without providerExecuted, the page would be asked to run the tool.
-    private static object Input(CallView call) =>
-        new { type = "tool-input-available", toolCallId = call.Id, toolName = call.Name, input = call.Arguments, dynamic = true, providerExecuted = true };
+    private static object Input(CallView call) => new
+    {
+        type = "tool-input-available",
+        toolCallId = call.Id,
+        toolName = call.Name,
+        input = call.Arguments,
+        dynamic = true,
+        providerExecuted = true,
+        providerMetadata = AiSdkMessages.MetadataOf(call.Member),
+    };
 
     private object[] EncodeProgress(ExchangeUpdate update) => update switch
     {
@@ -72,7 +83,7 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         ExchangeUpdate.StepFinished => [.. Close(), new { type = "finish-step" }],
         ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call =>
             [.. Output(call), .. Show(AiSdkMessages.BegunCallsOf(view.Step))],
-        ExchangeUpdate.Paused => [.. Close(), .. Questions(), .. Finish("other")],
+        ExchangeUpdate.Paused => [.. Close(), .. Show(AiSdkMessages.WaitingCallsOf(view)), .. Questions(), .. Finish("other")],
         ExchangeUpdate.Ended { State: ExchangeState.Stopped } => [.. Close(), .. LostCalls(), new { type = "abort" }, .. Finish("other")],
         ExchangeUpdate.Ended => [.. Close(), .. Finish("stop")],
         _ => [],
@@ -82,7 +93,7 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
 
     private object[] Show(IEnumerable<CallView> calls) => [.. calls.Where(call => _shownCalls.Add(call.Id)).Select(Input)];
 
-    private object[] Output(CallView call) => IsDenied(call) ? [] :
+    private object[] Output(CallView call) => IsDenied(call) || (call.Member is not null && KnownResults.Contains(call.Id)) ? [] :
         [.. Show([call]), new { type = "tool-output-available", toolCallId = call.Id, output = call.Result, dynamic = true, providerExecuted = true }];
 
     private object[] Add(string kind, string delta)
@@ -92,7 +103,7 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         var ends = Close();
         _openKind = kind;
         _parts++;
-        return [.. ends, new { type = $"{kind}-start", id = PartId }, .. Add(kind, delta)];
+        return [.. ends, new { type = $"{kind}-start", id = PartId, providerMetadata = AiSdkMessages.MetadataOf(view.Step.Member) }, .. Add(kind, delta)];
     }
 
     private object[] Close()

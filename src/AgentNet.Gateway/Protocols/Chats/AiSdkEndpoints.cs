@@ -12,10 +12,10 @@ internal static class AiSdkEndpoints
         routes.Map("GET", "/ai-sdk/{thread}/stream", ResumeAsync, Refuse);
     }
 
-    public static IResult Stream(ChatRequest request, AnswerRun run, Dictionary<string, bool>? decisions = null)
+    public static IResult Stream(ChatRequest request, AnswerRun run, Dictionary<string, bool>? decisions = null, HashSet<string>? knownResults = null)
     {
         request.Http.Response.Headers["x-vercel-ai-ui-message-stream"] = "v1";
-        return new AnswerStream(run, new AiSdkEncoder(run.View, request.Options.AiSdkVersion, decisions ?? []));
+        return new AnswerStream(run, new AiSdkEncoder(run.View, request.Options.AiSdkVersion, decisions ?? []) { KnownResults = knownResults ?? [] });
     }
 
     // The client uses the body as the message of its error.
@@ -64,7 +64,8 @@ internal static class AiSdkEndpoints
 
         // The stream repeats the results of the last step. A call that was denied earlier must stay so.
         var decided = responded.Concat(parts.Where(part => part.Text("state") == "output-denied"));
-        return Stream(request, run, decided.DistinctBy(CallIdOf).ToDictionary(CallIdOf, IsApproved));
+        var ended = parts.Where(part => part.Text("state") == "output-available").Select(CallIdOf);
+        return Stream(request, run, decided.DistinctBy(CallIdOf).ToDictionary(CallIdOf, IsApproved), [.. ended]);
 
         static string CallIdOf(JsonElement part) => part.Text("toolCallId") ?? "";
         static bool IsApproved(JsonElement part) => part.Field("approval").Flag("approved") == true;

@@ -13,11 +13,19 @@ internal static class AiSdkMessages
         object[] text = message.Text == "" ? [] : [new { type = "text", message.Text }];
         yield return new { message.Id, role = "user", parts = message.Files.Select(PartOf).Concat(text) };
 
-        var parts = exchange.Steps.SelectMany(step => PartsOf(exchange, step)).Concat(exchange.Questions.Except(ApprovalsOf(exchange)).Select(PartOf));
+        var isOpen = exchange.State is ExchangeState.Running or ExchangeState.Paused;
+        var waiting = isOpen ? WaitingCallsOf(exchange).Except(exchange.Steps.SelectMany(BegunCallsOf)) : [];
+        var parts = exchange.Steps.SelectMany(step => PartsOf(step).Concat(CallParts(isOpen ? BegunCallsOf(step) : step.Calls)))
+            .Concat(CallParts(waiting))
+            .Concat(exchange.Questions.Except(ApprovalsOf(exchange)).Select(PartOf));
         yield return new { exchange.Id, role = "assistant", metadata = MetadataOf(exchange), parts };
+
+        IEnumerable<object> CallParts(IEnumerable<CallView> calls) => calls.Select(call => PartOf(exchange, call, isLost: call.Result is null && !isOpen));
     }
 
     public static object MetadataOf(ExchangeView exchange) => new { exchange.State, exchange.Questions };
+
+    public static object? MetadataOf(string? member) => member is null ? null : new { agentnet = new { member } };
 
     /// <summary>Returns the questions that the client can show as the approval of a call, which has only one at a time.</summary>
     public static IEnumerable<QuestionView> ApprovalsOf(ExchangeView exchange) =>
@@ -26,37 +34,46 @@ internal static class AiSdkMessages
     /// <summary>Leaves out calls that wait for their turn. The client does not send an approval by itself while another call has no result.</summary>
     public static IEnumerable<CallView> BegunCallsOf(StepView step)
     {
-        var current = step.Calls.Find(call => call.Result is null);
+        var current = step.Calls.Find(call => call is { Result: null, Member: null });
         return step.Calls.Where(call => call.Result is not null || ReferenceEquals(call, current));
     }
+
+    /// <summary>
+    /// Returns the calls to show at a pause. The client sends only the approvals of the last step by itself, and other members may still add steps. So
+    /// the open calls of members are held back until here.
+    /// </summary>
+    public static IEnumerable<CallView> WaitingCallsOf(ExchangeView exchange) => ApprovalsOf(exchange).Any()
+        ? exchange.Steps.SelectMany(step => step.Calls).IntersectBy(ApprovalsOf(exchange).Select(question => question.CallId), call => call.Id)
+        : exchange.Steps.SelectMany(step => step.Calls.Where(call => call.Result is null).Take(1));
 
     public static object PartOf(QuestionView question) => new { type = "data-question", question.Id, data = question };
 
     public static object PartOf(FileView file) => new { type = "file", file.Url, file.MediaType, filename = file.Name };
 
-    private static IEnumerable<object> PartsOf(ExchangeView exchange, StepView step)
+    private static IEnumerable<object> PartsOf(StepView step)
     {
+        var providerMetadata = MetadataOf(step.Member);
         yield return new { type = "step-start" };
-        if (step.Reasoning != "") yield return new { type = "reasoning", text = step.Reasoning, state = "done" };
-        if (step.Text != "") yield return new { type = "text", step.Text, state = "done" };
+        if (step.Reasoning != "") yield return new { type = "reasoning", text = step.Reasoning, state = "done", providerMetadata };
+        if (step.Text != "") yield return new { type = "text", step.Text, state = "done", providerMetadata };
         foreach (var file in step.Files) yield return PartOf(file);
-        var isOpen = exchange.State is ExchangeState.Running or ExchangeState.Paused;
-        foreach (var call in isOpen ? BegunCallsOf(step) : step.Calls)
+    }
+
+    private static object PartOf(ExchangeView exchange, CallView call, bool isLost)
+    {
+        var approval = ApprovalsOf(exchange).FirstOrDefault(question => question.CallId == call.Id);
+        return new
         {
-            var approval = ApprovalsOf(exchange).FirstOrDefault(question => question.CallId == call.Id);
-            var isLost = call.Result is null && !isOpen;
-            yield return new
-            {
-                type = "dynamic-tool",
-                toolCallId = call.Id,
-                toolName = call.Name,
-                state = call.Result is not null ? "output-available" : isLost ? "output-error" : approval is null ? "input-available" : "approval-requested",
-                input = call.Arguments,
-                output = call.Result,
-                errorText = isLost ? NoResult : null,
-                providerExecuted = true,
-                approval = approval is null ? null : new { approval.Id, requestReason = approval.Text },
-            };
-        }
+            type = "dynamic-tool",
+            toolCallId = call.Id,
+            toolName = call.Name,
+            state = call.Result is not null ? "output-available" : isLost ? "output-error" : approval is null ? "input-available" : "approval-requested",
+            input = call.Arguments,
+            output = call.Result,
+            errorText = isLost ? NoResult : null,
+            providerExecuted = true,
+            callProviderMetadata = MetadataOf(call.Member),
+            approval = approval is null ? null : new { approval.Id, requestReason = approval.Text },
+        };
     }
 }

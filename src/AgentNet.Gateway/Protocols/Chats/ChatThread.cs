@@ -118,7 +118,7 @@ internal sealed class ChatThread
     public async Task<ExchangeView> ShowAsync(Exchange exchange)
     {
         var view = Show(exchange);
-        if (exchange.State == ExchangeState.Paused) view.Ask(await Inbox.GetAsync(exchange.TaskId, Aborted));
+        if (exchange.State == ExchangeState.Paused) view.Ask(await _request.Get<ExchangeQuestions>().FindAsync(exchange.TaskId, exchange.Calls, Aborted));
         return view;
     }
 

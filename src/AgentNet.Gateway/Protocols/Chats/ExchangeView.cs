@@ -62,8 +62,8 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
         Questions = [];
         switch (update)
         {
-            case ExchangeUpdate.StepStarted:
-                Steps.Add(new StepView($"{id}-{Steps.Count + 1}"));
+            case ExchangeUpdate.StepStarted started:
+                Steps.Add(new StepView($"{id}-{Steps.Count + 1}", started.Member));
                 _isStepOpen = true;
                 break;
             case ExchangeUpdate.ReasoningAdded added:
@@ -76,7 +76,8 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
                 Step.Files.Add(ViewOf(added.File));
                 break;
             case ExchangeUpdate.ToolCalled { Call: var call }:
-                Step.Calls.Add(new CallView($"{Step.Id}-{Step.Calls.Count + 1}", call.Name, ToJson(call.Arguments ?? (object)new { }), call.CallId));
+                var arguments = ToJson(call.Arguments ?? (object)new { });
+                Step.Calls.Add(new CallView($"{Step.Id}-{Step.Calls.Count + 1}", call.Name, arguments, call.CallId, Step.Member));
                 break;
             case ExchangeUpdate.StepFinished:
                 _isStepOpen = false;
@@ -98,14 +99,10 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
         }
     }
 
-    /// <summary>Sets the open questions. Calls run one after the other, so they belong to the first call without a result.</summary>
-    public void Ask(IEnumerable<OpenQuestion> questions)
-    {
-        var waiting = Steps.LastOrDefault()?.Calls.Find(call => call.Result is null);
-        Questions = [.. questions.Select(question => QuestionView.Of(question, waiting))];
-    }
+    public void Ask(IEnumerable<(OpenQuestion Question, string? CallId)> questions) =>
+        Questions = [.. questions.Select(open => QuestionView.Of(open.Question, FindCall(open.CallId)))];
 
-    public CallView? FindCall(string modelId) => Steps.SelectMany(step => step.Calls).LastOrDefault(call => call.ModelId == modelId);
+    public CallView? FindCall(string? modelId) => Steps.SelectMany(step => step.Calls).LastOrDefault(call => call.ModelId == modelId);
 
     private static JsonElement ToJson(object? value) => JsonSerializer.SerializeToElement(value, AIJsonUtilities.DefaultOptions);
 
@@ -120,7 +117,9 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
             FunctionResultContent result => new ExchangeUpdate.ToolReturned(result),
             _ => null,
         })).OfType<ExchangeUpdate>();
-        return message.Role == ChatRole.Assistant ? [new ExchangeUpdate.StepStarted(""), .. updates, new ExchangeUpdate.StepFinished()] : updates;
+        return message.Role == ChatRole.Assistant
+            ? [new ExchangeUpdate.StepStarted("", message.AuthorName), .. updates, new ExchangeUpdate.StepFinished()]
+            : updates;
     }
 
     private FileView ViewOf(HostedFileContent file) =>

@@ -5,12 +5,15 @@ using AgentNet.People;
 namespace AgentNet.Gateway.Chats;
 
 /// <summary>One answer of the model, with the results of its calls.</summary>
-internal sealed class StepView(string id)
+internal sealed class StepView(string id, string? member)
 {
     private readonly StringBuilder _reasoning = new();
     private readonly StringBuilder _text = new();
 
     public string Id => id;
+
+    /// <summary>The member of a team that speaks.</summary>
+    public string? Member => member;
 
     public string Reasoning => _reasoning.ToString();
 
@@ -26,7 +29,7 @@ internal sealed class StepView(string id)
 }
 
 /// <param name="Id">Unique in the thread. The ids of some models repeat in each answer, which clients take for the same call.</param>
-internal sealed record CallView(string Id, string Name, JsonElement Arguments, [property: JsonIgnore] string ModelId)
+internal sealed record CallView(string Id, string Name, JsonElement Arguments, [property: JsonIgnore] string ModelId, [property: JsonIgnore] string? Member)
 {
     public JsonElement? Result { get; set; }
 }

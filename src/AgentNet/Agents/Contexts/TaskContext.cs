@@ -125,10 +125,14 @@ public sealed partial class TaskContext : AgentContext
         });
 
     /// <summary>Publishes a part of the result while the task runs. The result itself must still be complete.</summary>
-    public async ValueTask PartialAsync<T>(T part)
+    public ValueTask PartialAsync<T>(T part) => PartialAsync(part, member: null);
+
+    /// <param name="member">The member of a team that has written the part.</param>
+    internal async ValueTask PartialAsync<T>(T part, string? member)
     {
-        var content = JsonSerializer.SerializeToUtf8Bytes(part, AgentJson.Options);
-        _reports.Part(await _payloads.SaveAsync(TaskId, content, cancellationToken: CancellationToken));
+        var payload = await _payloads.SaveAsync(TaskId, JsonSerializer.SerializeToUtf8Bytes(part, AgentJson.Options), cancellationToken: CancellationToken);
+        payload.Member = member ?? "";
+        _reports.Part(payload);
     }
 
     /// <summary>Reads the content of a payload, such as a turn of the <see cref="History"/>.</summary>

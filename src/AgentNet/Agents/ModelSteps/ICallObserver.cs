@@ -6,7 +6,7 @@ namespace AgentNet.ModelSteps;
 internal interface ICallObserver
 {
     /// <summary>Reports that an answer of a model is complete and stored.</summary>
-    void Answered(string messageId);
+    void Answered(ModelRun run, string messageId, ChatResponse answer);
 
     Task BeginCallAsync(ModelCall call);
 

@@ -1,6 +1,5 @@
 using System.Runtime.ExceptionServices;
-using System.Text;
-using AgentNet.Tasks;
+using AgentNet.Exchanges;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
@@ -40,8 +39,7 @@ internal sealed class ModelRun(TaskModels models, string prefix)
 
     public LoopGuard Guard => field ?? Interlocked.CompareExchange(ref field, new LoopGuard(), null) ?? field;
 
-    public string MessageIdOf(int number) =>
-        prefix == "" ? $"{models.Context.TaskId}-{number}" : $"{models.Context.TaskId}-{TaskIds.Hash(Encoding.UTF8.GetBytes(prefix))}-{number}";
+    public string MessageIdOf(int number) => AnswerId.Create(models.Context.TaskId, prefix, number);
 
     public int TakeNumber()
     {

@@ -173,7 +173,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         models.Runs.Expect(calls);
         if (calls.Count == 0 || Run.Loop is null) models.NoteAnswer(Step);
         foreach (var call in calls.Where(call => FindTool(call.Content.Name) is null)) HandleUnknown(call);
-        Run.Host?.Calls.Answered(Run.MessageIdOf(Number));
+        Run.Host?.Calls.Answered(Run, Run.MessageIdOf(Number), answer);
     }
 
     private AITool? FindTool(string name) => (options?.Tools ?? []).Concat(Run.Loop?.AdditionalTools ?? []).FirstOrDefault(tool => tool.Name == name);

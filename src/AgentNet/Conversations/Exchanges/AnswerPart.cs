@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+using AgentNet.Agents;
 using AgentNet.Messages;
 
 namespace AgentNet.Exchanges;
@@ -14,18 +16,27 @@ internal sealed record AnswerPart(long Writer, int Index, int ReasoningOffset = 
 {
     public const string ContentType = "application/vnd.agentnet.answer+json";
 
+    /// <summary>The member of a team that writes. A stored part has it in its payload, since earlier versions refuse unknown fields in the JSON.</summary>
+    [JsonIgnore]
+    public string Member { get; init; } = "";
+
+    public static AnswerPart Read(ReadOnlySpan<byte> json, Payload payload) =>
+        JsonSerializer.Deserialize<AnswerPart>(json, AgentJson.Options)! with { Member = payload.Member };
+
     public static long WriterOf(Token attempt) => (attempt.Epoch << 40) + attempt.Number;
 
-    public static AnswerPart Of(AnswerPiece piece) => new(piece.Writer, piece.Index, piece.ReasoningOffset, piece.TextOffset, piece.Reasoning, piece.Text);
+    public static AnswerPart Of(AnswerPiece piece) =>
+        new(piece.Writer, piece.Index, piece.ReasoningOffset, piece.TextOffset, piece.Reasoning, piece.Text) { Member = piece.Member };
 
     public AnswerPiece ToPiece(long taskNumber) => new()
     {
         TaskNumber = taskNumber, Writer = Writer, Index = Index, ReasoningOffset = ReasoningOffset, TextOffset = TextOffset, Reasoning = Reasoning, Text = Text,
+        Member = Member,
     };
 
     /// <summary>Returns both parts as one, or null if the other one does not continue this one.</summary>
     public AnswerPart? TryJoin(AnswerPart next) =>
         (next.Writer, next.Index, next.ReasoningOffset, next.TextOffset) == (Writer, Index, ReasoningOffset + Reasoning.Length, TextOffset + Text.Length)
-            ? this with { Reasoning = Reasoning + next.Reasoning, Text = Text + next.Text }
+            ? this with { Reasoning = Reasoning + next.Reasoning, Text = Text + next.Text, Member = next.Member }
             : null;
 }

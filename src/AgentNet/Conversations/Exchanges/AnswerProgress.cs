@@ -9,18 +9,17 @@ namespace AgentNet.Exchanges;
 /// </summary>
 internal sealed class AnswerProgress(string taskId)
 {
-    private readonly List<FunctionCallContent> _openCalls = [];
     private readonly Draft _draft = new();
     private readonly Draft _shown = new();
     private long _writer;
+    private string? _member;
     private bool _isStarted;
     private bool _isAgreed;
 
     /// <summary>The index of the next entry.</summary>
     public int Next { get; private set; } = 1;
 
-    /// <summary>The first call without a result. Calls run one after the other, so it is the one that runs or waits.</summary>
-    public FunctionCallContent? OpenCall => _openCalls.FirstOrDefault();
+    public ExchangeCalls Calls { get; } = new();
 
     public bool IsJoined { get; private set; }
 
@@ -32,7 +31,7 @@ internal sealed class AnswerProgress(string taskId)
 
         // After a gap, the message continues with a part that covers the gap, or arrives whole with its entry.
         var (reasoning, text) = _draft.FindNew(part);
-        return reasoning == "" && text == "" ? [] : Append(reasoning, text, isWhole: false);
+        return reasoning == "" && text == "" ? [] : Append(part.Member == "" ? null : part.Member, reasoning, text, isWhole: false);
     }
 
     /// <summary>Adds a part of an agent without a model. Such parts arrive once and in order.</summary>
@@ -40,18 +39,20 @@ internal sealed class AnswerProgress(string taskId)
     public List<ExchangeUpdate> AddText(string text, bool isFirst)
     {
         if (isFirst) BeginDraft();
-        return Append("", text, isWhole: false);
+        return Append(member: null, "", text, isWhole: false);
     }
 
     public List<ExchangeUpdate> Add(TranscriptEntry entry)
     {
         IsJoined |= entry.JoinedTo is not null;
+        Calls.Add(entry);
+        if (entry.Call is not null) BeginDraft();
         var updates = entry.Messages switch
         {
             [var message] when message.Role == ChatRole.User => [.. Retract(), new Steered(message)],
             [var message] when message.Role == ChatRole.Tool => [.. Retract(), .. message.Contents.Select(Describe).OfType<ExchangeUpdate>()],
             [var message] => Finish(message),
-            _ => Retract(),
+            _ => entry.Call is null ? Retract() : [],
         };
         Next++;
         return updates;
@@ -64,7 +65,8 @@ internal sealed class AnswerProgress(string taskId)
     {
         BeginDraft();
         var reasoning = string.Concat(message.Contents.OfType<TextReasoningContent>().Select(content => content.Text));
-        List<ExchangeUpdate> updates = [.. Append(reasoning, message.Text, isWhole: true), .. message.Contents.Select(Describe).OfType<ExchangeUpdate>()];
+        var updates = Append(message.AuthorName, reasoning, message.Text, isWhole: true);
+        updates.AddRange(message.Contents.Select(Describe).OfType<ExchangeUpdate>());
         updates.Add(new StepFinished());
         Clear();
         return updates;
@@ -76,7 +78,7 @@ internal sealed class AnswerProgress(string taskId)
         _isAgreed = false;
     }
 
-    private List<ExchangeUpdate> Append(string reasoning, string text, bool isWhole)
+    private List<ExchangeUpdate> Append(string? member, string reasoning, string text, bool isWhole)
     {
         _draft.Append(reasoning, text);
         List<ExchangeUpdate> updates = [];
@@ -85,15 +87,16 @@ internal sealed class AnswerProgress(string taskId)
         if (!_isAgreed)
         {
             if (!isWhole && _draft.Length < _shown.Length && _shown.StartsWith(_draft)) return updates;
-            if (!_draft.StartsWith(_shown)) updates = Retract(keepsDraft: true);
+            if (member != _member || !_draft.StartsWith(_shown)) updates = Retract(keepsDraft: true);
             (reasoning, text) = _draft.After(_shown);
             _isAgreed = true;
         }
 
-        if (!_isStarted) updates.Add(new StepStarted(ExchangeServices.MessageIdOf(taskId, Next)));
+        if (!_isStarted) updates.Add(new StepStarted(ExchangeServices.MessageIdOf(taskId, Next), member));
         if (reasoning != "") updates.Add(new ReasoningAdded(reasoning));
         if (text != "") updates.Add(new TextAdded(text));
         _isStarted = true;
+        _member = member;
         _shown.Append(reasoning, text);
         return updates;
     }
@@ -112,18 +115,10 @@ internal sealed class AnswerProgress(string taskId)
         _isStarted = false;
     }
 
-    private ExchangeUpdate? Describe(AIContent content)
+    private static ExchangeUpdate? Describe(AIContent content) => content switch
     {
-        switch (content)
-        {
-            case FunctionCallContent call:
-                _openCalls.Add(call);
-                return new ToolCalled(call);
-            case FunctionResultContent result:
-                _openCalls.RemoveAll(open => open.CallId == result.CallId);
-                return new ToolReturned(result);
-            default:
-                return MessageFiles.IsStored(content) ? new FileAdded((HostedFileContent)content) : null;
-        }
-    }
+        FunctionCallContent call => new ToolCalled(call),
+        FunctionResultContent result => new ToolReturned(result),
+        _ => MessageFiles.IsStored(content) ? new FileAdded((HostedFileContent)content) : null,
+    };
 }

@@ -14,6 +14,8 @@ internal sealed class Draft
 
     public int TextLength => _text.Length;
 
+    public string Text => _text.ToString();
+
     /// <summary>Returns what a part adds to this draft: nothing if the draft has all of it, or lacks what came before it.</summary>
     public (string Reasoning, string Text) FindNew(AnswerPart part)
     {

@@ -14,13 +14,14 @@ internal sealed class DraftPublisher(LiveAnswers live, long taskNumber, long wri
     private Task? _delayedStore;
 
     /// <param name="index">The entry of the transcript that the message will become.</param>
-    public Task AddAsync(int index, string reasoning, string text)
+    public Task AddAsync(int index, string? member, string reasoning, string text)
     {
         if (reasoning == "" && text == "") return Task.CompletedTask;
 
         lock (_unstored)
         {
             if (index != _start.Index) Begin(index);
+            if (member is not null) _start = _start with { Member = member };
             Send(Skip(_start, _unstored) with { Reasoning = reasoning, Text = text });
             _unstored.Append(reasoning, text);
             if (_start is { ReasoningOffset: 0, TextOffset: 0 }) return StoreDraftAsync();

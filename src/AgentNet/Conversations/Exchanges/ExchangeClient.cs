@@ -1,7 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Definitions;
 using AgentNet.Messages;
-using AgentNet.People;
 using AgentNet.Registry;
 using AgentNet.Storage;
 using AgentNet.Tasks;
@@ -10,7 +9,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.Exchanges;
 
 /// <summary>Sends messages to an agent and follows its answers, on any node.</summary>
-internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup agents, InboxClient inbox, StoreFormat format)
+internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup agents, ExchangeQuestions questions, StoreFormat format)
 {
     /// <summary>Creates the task for messages. Refuses files that the agent cannot read.</summary>
     /// <param name="agent">The name of an agent with one capability, or of a capability.</param>
@@ -51,7 +50,7 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
 
     /// <summary>Returns the answer of a task from its beginning, as it is written.</summary>
     public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, CancellationToken cancellationToken) =>
-        new ExchangeReader(exchanges, inbox, taskId).ReadAsync(cancellationToken);
+        new ExchangeReader(exchanges, questions, taskId).ReadAsync(cancellationToken);
 
     /// <summary>Returns the file that an update refers to.</summary>
     public async Task<AIContent> OpenAsync(TaskRequest request, HostedFileContent file, CancellationToken cancellationToken) =>

@@ -12,6 +12,7 @@ internal static class ExchangeHosting
         .AddActor<AnswerSender>(AnswerSender.Name)
         .AddActor<AnswerReceiver>(AnswerReceiver.Name)
         .AddSingleton<ExchangeServices>()
+        .AddSingleton<ExchangeQuestions>()
         .AddSingleton<ExchangeClient>()
         .AddSingleton(provider => new TranscriptClient(provider.GetRequiredService<ExchangeServices>()));
 }

@@ -10,7 +10,7 @@ using static AgentNet.Exchanges.ExchangeUpdate;
 namespace AgentNet.Exchanges;
 
 /// <summary>Follows one answer. Finished messages come from the transcript, and the one that is being written from its writer and the task's events.</summary>
-internal sealed class ExchangeReader(ExchangeServices exchanges, InboxClient inbox, string taskId)
+internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestions asked, string taskId)
 {
     private readonly TaskClient _tasks = exchanges.Tasks;
     private readonly AnswerProgress _answer = new(taskId);
@@ -98,7 +98,7 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, InboxClient inb
 
         var content = await exchanges.Payloads.Patient.ReadAsync(happened.Part, cancellationToken);
         if (happened.Part.ContentType == AnswerPart.ContentType)
-            return await AddAsync(JsonSerializer.Deserialize<AnswerPart>(content.Span, AgentJson.Options)!, cancellationToken);
+            return await AddAsync(AnswerPart.Read(content.Span, happened.Part), cancellationToken);
 
         // An agent without a model publishes plain parts.
         return content.Span is [(byte)'"', ..] ? _answer.AddText(ChatInput.TextOf(content), isFirst: happened.PartNumber == 0) : [];
@@ -117,9 +117,13 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, InboxClient inb
         }
 
         var updates = await ReadEntriesAsync(_answer.Next, cancellationToken);
-        var questions = _task.AsksPersonSince == 0 ? [] : await inbox.GetAsync(taskId, cancellationToken);
-        var pause = $"{_answer.Next} {string.Join(' ', questions.Select(question => question.Id))}";
-        if (pause != _pause) updates.Add(new Paused(_answer.OpenCall, questions));
+
+        // A pause ends the response of a chat. Other members or calls may still write or ask until the turn sleeps.
+        if (_answer.Calls.HasNotes && _task.AsleepSince == 0 && AgentId.IsConversation(_task.Request.Agent)) return updates;
+
+        var questions = _task.AsksPersonSince == 0 ? [] : await asked.FindAsync(taskId, _answer.Calls, cancellationToken);
+        var pause = $"{_answer.Next} {string.Join(' ', questions.Select(open => open.Question.Id))}";
+        if (pause != _pause) updates.Add(new Paused(_answer.Calls.Current?.Content, questions));
         _pause = pause;
         return updates;
     }

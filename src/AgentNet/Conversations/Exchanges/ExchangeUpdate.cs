@@ -6,12 +6,13 @@ namespace AgentNet.Exchanges;
 
 /// <summary>
 /// What a reader of an answer learns next. An answer consists of steps, one for each answer of the model: <see cref="StepStarted"/>, reasoning and
-/// text in pieces, files, calls, and <see cref="StepFinished"/>. The results of the calls follow before the next step.
+/// text in pieces, files, calls, and <see cref="StepFinished"/>. The results of the calls follow before the next step of the same member.
 /// </summary>
 internal abstract record ExchangeUpdate
 {
     /// <param name="MessageId">The id of the step's message in the transcript.</param>
-    public sealed record StepStarted(string MessageId) : ExchangeUpdate;
+    /// <param name="Member">The member of a team that speaks; null for the agent itself.</param>
+    public sealed record StepStarted(string MessageId, string? Member = null) : ExchangeUpdate;
 
     public sealed record ReasoningAdded(string Text) : ExchangeUpdate;
 
@@ -33,8 +34,8 @@ internal abstract record ExchangeUpdate
 
     /// <summary>The answer waits for people, a time or a signal, perhaps for days. More updates follow when it continues.</summary>
     /// <param name="Call">The call that waits, if any.</param>
-    /// <param name="Questions">The open questions that the reader may answer. Those for others are left out.</param>
-    public sealed record Paused(FunctionCallContent? Call, IReadOnlyList<OpenQuestion> Questions) : ExchangeUpdate;
+    /// <param name="Questions">The open questions that the reader may answer, each with the call that waits for it. Those for others are left out.</param>
+    public sealed record Paused(FunctionCallContent? Call, IReadOnlyList<(OpenQuestion Question, string? CallId)> Questions) : ExchangeUpdate;
 
     /// <summary>The last update.</summary>
     /// <param name="Problem">Why the exchange has failed, in words for the person. It contains no text of an exception.</param>

@@ -6,22 +6,29 @@ using Microsoft.Extensions.AI;
 
 namespace AgentNet.Exchanges;
 
-/// <summary>Writes the answer of one attempt: each finished message into the transcript, and the unfinished one to a <see cref="DraftPublisher"/>.</summary>
-internal sealed class ExchangeWriter : IAsyncDisposable
+/// <summary>
+/// Writes the answer of one attempt: each finished message into the transcript, and the unfinished one to a <see cref="DraftPublisher"/>. Messages
+/// arrive one after the other, and calls from any thread.
+/// </summary>
+internal sealed partial class ExchangeWriter : IAsyncDisposable
 {
     private static readonly TimeSpan TimeAfterStop = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _end = new();
+    private readonly SemaphoreSlim _writing = new(1);
+    private readonly Draft _draft = new();
     private readonly List<ChatResponseUpdate> _updates = [];
     private readonly List<TranscriptEntry> _entries;
-    private readonly HashSet<string> _stored;
+    private readonly EarlierMessages _earlier;
+    private readonly string _taskId;
     private readonly DraftPublisher? _drafts;
     private readonly CancellationToken _stop;
     private string? _messageId;
-    private string? _stepId;
+    private string? _member;
+    private bool _isPublished;
 
     private ExchangeWriter(
-        ExchangeServices exchanges, TaskInfo task, Token attempt, ChatInput input, List<TranscriptEntry> entries, Action<Payload>? publish,
+        ExchangeServices exchanges, string taskId, TaskInfo task, Token attempt, ChatInput input, List<TranscriptEntry> entries, Action<Payload>? publish,
         CancellationToken stop)
     {
         Services = exchanges;
@@ -29,16 +36,22 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         Input = input;
         Owner = ExchangeServices.OwnerOf(task.Request);
         _entries = entries;
-        _stored = [.. entries.Skip(1).SelectMany(entry => entry.Messages).Select(message => message.MessageId).OfType<string>()];
+        _earlier = new EarlierMessages(entries);
+        _calls = ExchangeCalls.Of(entries);
+        _taskId = taskId;
         _stop = stop;
         if (publish is null) return;
 
-        var taskId = Tenant.Current.Enter(task.Request.Id);
+        var storedId = Tenant.Current.Enter(task.Request.Id);
         _drafts = new DraftPublisher(exchanges.Live, task.Number, AnswerPart.WriterOf(attempt), StorePartAsync, Ended);
 
-        async Task StorePartAsync(AnswerPart part) =>
-            publish(await exchanges.Payloads.Patient.SaveAsync(
-                taskId, JsonSerializer.SerializeToUtf8Bytes(part, AgentJson.Options), AnswerPart.ContentType, stop));
+        async Task StorePartAsync(AnswerPart part)
+        {
+            var content = JsonSerializer.SerializeToUtf8Bytes(part, AgentJson.Options);
+            var payload = await exchanges.Payloads.Patient.SaveAsync(storedId, content, AnswerPart.ContentType, stop);
+            payload.Member = part.Member;
+            publish(payload);
+        }
     }
 
     public ExchangeServices Services { get; }
@@ -62,6 +75,8 @@ internal sealed class ExchangeWriter : IAsyncDisposable
     /// <summary>What the conversation remembers of the transcript with this turn, see <see cref="UnfinishedExchanges"/>.</summary>
     public (long Last, IReadOnlyList<long> Open)? Positions { get; set; }
 
+    private bool HasStableId => AnswerId.IsOf(_taskId, _messageId);
+
     public static Task<ExchangeWriter> OpenAsync(
         ExchangeServices exchanges, string taskId, Token attempt, ChatInput input, Action<Payload>? publish, CancellationToken stop) =>
         Retry.WhileUnavailableAsync(
@@ -70,42 +85,23 @@ internal sealed class ExchangeWriter : IAsyncDisposable
                 var task = await exchanges.Tasks.GetAsync(taskId, stop);
                 var entries = await exchanges.Store.ReadAsync(ExchangeServices.OwnerOf(task.Request), task.Number, 0, stop);
                 if (entries.Count == 0) entries.Add(await exchanges.BeginAsync(task, input, await exchanges.GetLastTurnAsync(stop), stop));
-                return new ExchangeWriter(exchanges, task, attempt, input, entries, publish, stop);
+                return new ExchangeWriter(exchanges, taskId, task, attempt, input, entries, publish, stop);
             },
             stop);
 
     /// <summary>Adds what the agent has streamed. Another id begins the next message.</summary>
-    public async Task AddAsync(string? messageId, ChatRole? role, IList<AIContent> contents)
+    /// <param name="member">Null for the hosted agent itself.</param>
+    public Task AddAsync(string? messageId, string? member, ChatRole? role, IList<AIContent> contents) => WriteAsync(async () =>
     {
-        foreach (var result in contents.OfType<FunctionResultContent>()) await AddResultAsync(result);
-        List<AIContent> own = [.. contents.Where(content => content is not (FunctionResultContent or UsageContent or TextContent { Text: "" }))];
-        if (own.Count == 0) return;
+        foreach (var content in contents)
+        {
+            if (content is FunctionCallContent call && IsRepeated(call, messageId, member)) continue;
+            if (content is FunctionResultContent result) await AddStreamedResultAsync(member, result);
+            else if (content is not (UsageContent or TextContent { Text: "" })) await AddToDraftAsync(messageId, member, role ?? ChatRole.Assistant, content);
+        }
+    });
 
-        if (!string.IsNullOrEmpty(messageId) && messageId != _messageId) await FinishMessageAsync();
-        _messageId = string.IsNullOrEmpty(messageId) ? _messageId : messageId;
-        _updates.Add(new ChatResponseUpdate(role ?? ChatRole.Assistant, own));
-
-        // A replay passes the messages that earlier attempts have stored.
-        if (_drafts is null || role == ChatRole.User || (_messageId is not null && _stored.Contains(_messageId))) return;
-
-        await _drafts.AddAsync(_entries.Count, string.Concat(own.OfType<TextReasoningContent>().Select(content => content.Text)), _updates[^1].Text);
-    }
-
-    /// <summary>Stores the call of a function that is about to run, so that the next exchange knows of every call that may have had an effect.</summary>
-    public async Task BeginCallAsync()
-    {
-        await FinishMessageAsync();
-        await HaltIfEndedAsync();
-    }
-
-    /// <summary>Notes that the current call cannot have an effect yet. A replay finds the notes of the earlier attempt.</summary>
-    public Task BeginApprovalAsync() => _entries[^1].AwaitsApproval is null ? AppendAsync(new([]) { AwaitsApproval = true }, _stop) : Task.CompletedTask;
-
-    public async Task EndApprovalAsync()
-    {
-        if (_entries[^1].AwaitsApproval == true) await AppendAsync(new([]) { AwaitsApproval = false }, _stop);
-        await HaltIfEndedAsync();
-    }
+    public Task EndMessageAsync() => WriteAsync(() => StoreDraftAsync());
 
     /// <summary>Does not return if the task has ended. An attempt learns of that only after a moment, and later than of its sub-tasks.</summary>
     public async Task HaltIfEndedAsync()
@@ -114,26 +110,18 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         if (task.EndedAt > 0) await Task.Delay(Timeout.InfiniteTimeSpan, _stop);
     }
 
-    /// <summary>Stores the result of a call. A function that ends after the exchange was stopped has had its effect, so its result is stored too.</summary>
-    public async Task AddResultAsync(FunctionResultContent result, HostedFileContent? file = null)
-    {
-        await FinishMessageAsync();
-
-        // Some servers use the same id for a call in each answer.
-        var message = new ChatMessage(ChatRole.Tool, [new FunctionResultContent(result.CallId, result.Result)]) { MessageId = $"{_stepId} {result.CallId}" };
-        if (file is not null) message.Contents.Add(file);
-        if (_stop.IsCancellationRequested) await StoreAfterStopAsync(message);
-        else await StoreAsync(message, isLast: false, _stop);
-    }
-
     /// <summary>Completes the exchange. The result of an agent that has written no messages becomes its answer.</summary>
-    public async Task FinishAsync(ReadOnlyMemory<byte> result)
+    public Task FinishAsync(ReadOnlyMemory<byte> result) => WriteAsync(async () =>
     {
         if (_entries[^1].IsLast) return;
+        if (_updates.Count == 0 && _entries.Count == 1) _updates.Add(new ChatResponseUpdate(ChatRole.Assistant, ChatInput.TextOf(result)));
 
-        var message = TakeMessage() ?? (_entries.Count == 1 ? new ChatMessage(ChatRole.Assistant, ChatInput.TextOf(result)) : null);
-        await StoreAsync(message, isLast: true, _stop);
-    }
+        // The person gets the file of a function, even if the agent has hidden its call.
+        foreach (var file in _calls.All.Where(call => call.Entry is null).SelectMany(call => call.Result?.Contents.OfType<HostedFileContent>() ?? []))
+            _updates.Add(new ChatResponseUpdate(ChatRole.Assistant, [file]));
+        await StoreDraftAsync(isLast: !_calls.HasNotes);
+        if (!_entries[^1].IsLast) await AppendAsync(new([]) { IsLast = true }, _stop);
+    });
 
     public Task<HostedFileContent> StoreFileAsync(DataContent file) =>
         Retry.WhileUnavailableAsync(() => Services.Files.StoreAsync(Owner, file, _stop), _stop);
@@ -152,8 +140,10 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         await _end.CancelAsync();
         try
         {
-            if (_stop.IsCancellationRequested && TakeMessage() is { Text: not "" } draft)
-                await StoreAfterStopAsync(new ChatMessage(ChatRole.Assistant, draft.Text) { MessageId = draft.MessageId });
+            // The next attempt must find the entry that is being written.
+            await _writing.WaitAsync();
+            _writing.Release();
+            if (_stop.IsCancellationRequested && _draft.TextLength > 0) await WriteAfterStopAsync(StoreStoppedDraftAsync);
         }
         finally
         {
@@ -161,32 +151,72 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         }
     }
 
-    private async Task FinishMessageAsync()
+    private async Task AddToDraftAsync(string? messageId, string? member, ChatRole role, AIContent content)
     {
-        if (TakeMessage() is { } message) await StoreAsync(message, isLast: false, _stop);
+        if (!string.IsNullOrEmpty(messageId) && messageId != _messageId) await StoreDraftAsync();
+        _messageId = string.IsNullOrEmpty(messageId) ? _messageId : messageId;
+        _member = member;
+        _updates.Add(new ChatResponseUpdate(role, [content]));
+        if (role == ChatRole.User) return;
+
+        var (reasoning, text) = ((content as TextReasoningContent)?.Text ?? "", (content as TextContent)?.Text ?? "");
+        _draft.Append(reasoning, text);
+        if (_isPublished) await _drafts!.AddAsync(_entries.Count, member, reasoning, text);
+        else if (_drafts is not null && !_earlier.MayHave(HasStableId ? _messageId : null, member, _draft)) await PublishDraftAsync();
     }
 
-    private ChatMessage? TakeMessage()
+    private Task PublishDraftAsync()
     {
-        if (_updates.Count == 0) return null;
+        _isPublished = true;
+        var (reasoning, text) = _draft.After(new Draft());
+        return _drafts!.AddAsync(_entries.Count, _member, reasoning, text);
+    }
 
+    private async Task StoreDraftAsync(bool isLast = false)
+    {
+        if (_updates.Count == 0) return;
+
+        var streamed = _updates.ToChatResponse().Messages.SelectMany(message => message.Contents).ToList();
+        var message = new ChatMessage(_updates[0].Role!.Value, streamed.ConvertAll(ToStored)) { MessageId = _messageId, AuthorName = _member };
+        var hasStableId = HasStableId;
+        ClearDraft();
+
+        // A replay passes the messages that earlier attempts have stored.
+        message = await Retry.WhileUnavailableAsync(() => Services.Files.StoreAsync(Owner, message, _stop), _stop);
+        var index = _earlier.Take(message, hasStableId) ?? _entries.Count;
+        if (index == _entries.Count) await AppendAsync(new([message]) { IsLast = isLast }, _stop);
+        foreach (var (place, content) in message.Contents.Index())
+        {
+            var messageId = _entries[index].Messages[0].MessageId ?? $"{index}";
+            if (content is FunctionCallContent stored && _calls.Find(ExchangeCall.KeyOf(messageId, stored.CallId)) is { } call)
+                _streamedCalls.Add((message.AuthorName, (FunctionCallContent)streamed[place], call));
+        }
+
+        await ShowNotedResultsAsync(_stop);
+    }
+
+    private async Task StoreStoppedDraftAsync(CancellationToken time)
+    {
+        var message = new ChatMessage(ChatRole.Assistant, _draft.Text) { MessageId = _messageId, AuthorName = _member };
+        if (_earlier.Take(message, HasStableId) is null) await AppendAsync(new([message]), time);
+        ClearDraft();
+        await ShowNotedResultsAsync(time);
+    }
+
+    private AIContent ToStored(AIContent content) => content switch
+    {
         // Signatures and encrypted reasoning are of no use to readers, and stay in the session.
-        var contents = _updates.ToChatResponse().Messages.SelectMany(message => message.Contents)
-            .Select(content => content is TextReasoningContent reasoning ? new TextReasoningContent(reasoning.Text) : content);
-        var taken = new ChatMessage(_updates[0].Role!.Value, [.. contents]) { MessageId = _messageId };
-        _stepId = _messageId ?? $"{_entries.Count}";
-        _messageId = null;
-        _updates.Clear();
-        return taken;
-    }
+        TextReasoningContent reasoning => new TextReasoningContent(reasoning.Text),
+        FunctionCallContent call => WithUniqueId(call, _messageId, _member),
+        _ => content,
+    };
 
-    private async Task StoreAsync(ChatMessage? message, bool isLast, CancellationToken stop)
+    private void ClearDraft()
     {
-        if (message?.MessageId is { } id && _stored.Contains(id)) message = null;
-        if (message is null && !isLast) return;
-
-        ChatMessage[] stored = message is null ? [] : [await Retry.WhileUnavailableAsync(() => Services.Files.StoreAsync(Owner, message, stop), stop)];
-        await AppendAsync(new TranscriptEntry(stored) { IsLast = isLast }, stop);
+        _messageId = _member = null;
+        _isPublished = false;
+        _updates.Clear();
+        _draft.Clear();
     }
 
     private async Task AppendAsync(TranscriptEntry entry, CancellationToken stop)
@@ -194,21 +224,46 @@ internal sealed class ExchangeWriter : IAsyncDisposable
         entry = entry with { AfterTurn = await Retry.WhileUnavailableAsync(() => Services.GetLastTurnAsync(stop), stop) };
         await Retry.WhileUnavailableAsync(() => Services.Store.AddAsync(Owner, Info.Number, _entries.Count, entry, stop), stop);
         _entries.Add(entry);
-        if (entry.Messages is [{ MessageId: { } id }]) _stored.Add(id);
-        if (_drafts is not null && !entry.IsLast && !_stop.IsCancellationRequested) await _drafts.AnnounceAsync(_entries.Count);
+        _calls.Add(entry);
+        if (_drafts is null || entry.IsLast || _stop.IsCancellationRequested) return;
+
+        await _drafts.AnnounceAsync(_entries.Count);
+
+        // A note has taken the place of the unfinished message.
+        if (_isPublished) await PublishDraftAsync();
     }
 
-    private async Task StoreAfterStopAsync(ChatMessage message)
+    /// <summary>Throws after the end of the attempt, since members of a team may outlive it.</summary>
+    private async Task WriteAsync(Func<Task> write)
     {
+        await _writing.WaitAsync();
+        try
+        {
+            Ended.ThrowIfCancellationRequested();
+            await write();
+        }
+        finally
+        {
+            _writing.Release();
+        }
+    }
+
+    private async Task WriteAfterStopAsync(Func<CancellationToken, Task> write)
+    {
+        await _writing.WaitAsync();
         using var time = new CancellationTokenSource(TimeAfterStop);
         try
         {
             // An attempt is also cancelled when another one takes over, which then writes the transcript.
-            if ((await Services.Tasks.GetAsync(Info.Request.Id, time.Token)).State == TaskState.Cancelled) await StoreAsync(message, isLast: false, time.Token);
+            if ((await Services.Tasks.GetAsync(Info.Request.Id, time.Token)).State == TaskState.Cancelled) await write(time.Token);
         }
         catch (Exception error) when (error is AgentNetException or OperationCanceledException)
         {
             // The task was forgotten, or the node is stopping. The transcript then shows the call without its result.
+        }
+        finally
+        {
+            _writing.Release();
         }
     }
 }

@@ -4,6 +4,7 @@ namespace AgentNet.Exchanges;
 internal sealed class LatestDraft
 {
     private readonly Draft _draft = new();
+    private string _member = "";
 
     public long Writer { get; private set; }
 
@@ -15,6 +16,7 @@ internal sealed class LatestDraft
         if (order < 0) return;
         if (order > 0) _draft.Clear();
         (Writer, Index) = (part.Writer, part.Index);
+        if (_draft.Length == 0) _member = part.Member;
         var (reasoning, text) = _draft.FindNew(part);
         _draft.Append(reasoning, text);
     }
@@ -22,6 +24,6 @@ internal sealed class LatestDraft
     public AnswerPart ToPart()
     {
         var (reasoning, text) = _draft.After(new Draft());
-        return new AnswerPart(Writer, Index, Reasoning: reasoning, Text: text);
+        return new AnswerPart(Writer, Index, Reasoning: reasoning, Text: text) { Member = _member };
     }
 }

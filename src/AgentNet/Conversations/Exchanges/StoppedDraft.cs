@@ -1,4 +1,3 @@
-using AgentNet.Agents;
 using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Tasks;
@@ -17,14 +16,18 @@ internal static class StoppedDraft
     /// <summary>Returns the entries of an exchange, with its unfinished text if it has one.</summary>
     public static async Task<List<TranscriptEntry>> AddToAsync(List<TranscriptEntry> entries, TaskInfo task, ExchangeServices exchanges, CancellationToken stop)
     {
-        var wasWriting = entries.Count == 1 || entries[^1].Messages is [var last] && last.Role != ChatRole.Assistant;
+        var wasWriting = entries.Count == 1 || entries[^1].Call is not null
+            || (entries[^1].Messages is [var last] && (last.Role != ChatRole.Assistant || last.AuthorName is not null));
         if (!wasWriting || task is not { State: TaskState.Cancelled, AttemptCount: > 0 } || !ChatInput.Is(task.Request.Input)) return entries;
 
         var draft = await ReadPartsAsync(task.Request.Id, entries[^1].AfterTurn, exchanges, stop);
         foreach (var part in await exchanges.Live.FindDraftsAsync(task.Number, stop)) draft.Add(part);
         var owner = ExchangeServices.OwnerOf(task.Request);
-        if (draft.Index == entries.Count && draft.ToPart().Text is { Length: > 0 } text)
-            await exchanges.Store.AddAsync(owner, task.Number, entries.Count, new TranscriptEntry([new ChatMessage(ChatRole.Assistant, text)]), stop);
+        if (draft.Index == entries.Count && draft.ToPart() is { Text: not "" } written)
+        {
+            var message = new ChatMessage(ChatRole.Assistant, written.Text) { AuthorName = written.Member == "" ? null : written.Member };
+            await exchanges.Store.AddAsync(owner, task.Number, entries.Count, new TranscriptEntry([message]), stop);
+        }
 
         // A writer without a draft may have stored it meanwhile.
         return await exchanges.Store.ReadAsync(owner, task.Number, 0, stop) is { Count: > 0 } stored ? stored : entries;
@@ -47,7 +50,7 @@ internal static class StoppedDraft
                 if (happened.Part?.ContentType != AnswerPart.ContentType) continue;
 
                 var content = await exchanges.Payloads.Patient.ReadAsync(happened.Part, time.Token);
-                draft.Add(JsonSerializer.Deserialize<AnswerPart>(content.Span, AgentJson.Options)!);
+                draft.Add(AnswerPart.Read(content.Span, happened.Part));
             }
         }
         catch (Exception error) when (error is AgentNetException { Code: "events-expired" } or OperationCanceledException && !stop.IsCancellationRequested)

@@ -73,6 +73,7 @@ public sealed class TranscriptClient
     private static Exchange Describe(long position, List<TranscriptEntry> entries, ExchangeState state)
     {
         var taskId = Tenant.Current.LeaveId(entries[0].TaskId!);
+        var calls = ExchangeCalls.Of(entries);
         var answer = new List<ChatMessage>();
         for (var index = 1; index < entries.Count; index++)
         {
@@ -83,6 +84,6 @@ public sealed class TranscriptClient
             answer.Add(message);
         }
 
-        return new Exchange(taskId, position, DateTimeOffset.FromUnixTimeMilliseconds(entries[0].SentAt), state, entries[0].Messages, answer);
+        return new Exchange(taskId, position, DateTimeOffset.FromUnixTimeMilliseconds(entries[0].SentAt), state, entries[0].Messages, answer) { Calls = calls };
     }
 }

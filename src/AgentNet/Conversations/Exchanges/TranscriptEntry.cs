@@ -20,6 +20,9 @@ internal sealed record TranscriptEntry(IReadOnlyList<ChatMessage> Messages)
     /// <summary>In an entry without a message: true when the next call begins to wait for approval, and false when it has been approved.</summary>
     public bool? AwaitsApproval { get; init; }
 
+    /// <summary>In an entry without a message. It does not end the message that is being written, which moves on to the next entry.</summary>
+    public CallNote? Call { get; init; }
+
     /// <summary>The task whose exchange the input has steered. It has no answer of its own then.</summary>
     public string? JoinedTo { get; init; }
 }

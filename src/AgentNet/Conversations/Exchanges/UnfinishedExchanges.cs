@@ -44,7 +44,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
                 var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
                 var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
-                found.Ended.AddRange(Close(whole, whole[^1].AwaitsApproval == true ? NotRun : Uncertain, NotRun, note));
+                found.Ended.AddRange(Close(whole, Uncertain, NotRun, note));
             }
         }
 
@@ -52,28 +52,34 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
         return found;
     }
 
-    /// <summary>Returns an exchange in the form that models require: each call has a result, and the agent has the last word.</summary>
-    /// <param name="current">The result for the first call that has none. Calls run one after the other, so the later ones have not begun.</param>
-    private static List<ChatMessage> Close(List<TranscriptEntry> entries, string current, string later, string note)
+    /// <summary>Returns an exchange in the form that models require: each call is followed by a result, and the agent has the last word.</summary>
+    /// <param name="running">The result for a call that may be running.</param>
+    /// <param name="waiting">The result for a call that waits for its turn or for approval.</param>
+    private static List<ChatMessage> Close(List<TranscriptEntry> entries, string running, string waiting, string note)
     {
         List<ChatMessage> messages = [.. entries[0].Messages];
-        var open = new List<string>();
-        foreach (var message in entries.Skip(1).SelectMany(entry => entry.Messages))
+        var calls = ExchangeCalls.Of(entries);
+        var byEntry = calls.All.ToLookup(call => call.Entry);
+        foreach (var (index, entry) in entries.Index().Skip(1))
         {
-            List<AIContent> contents = [.. message.Contents.Where(content => IsForModel(message.Role, content))];
-            open.AddRange(contents.OfType<FunctionCallContent>().Select(call => call.CallId));
-            contents.RemoveAll(content => content is FunctionResultContent result && !open.Remove(result.CallId));
-            if (contents.Count > 0) messages.Add(new ChatMessage(message.Role, contents));
+            // Providers refuse reasoning without its signature, and files in other messages than those of the user.
+            if (entry.Messages is [var message])
+                Add(message.Role, message.Contents.Where(content => message.Role == ChatRole.User || content is TextContent), byEntry[index]);
         }
 
-        List<AIContent> results = [.. open.Select((id, index) => new FunctionResultContent(id, index == 0 ? current : later))];
-        if (results.Count > 0) messages.Add(new ChatMessage(ChatRole.Tool, results));
+        foreach (var hidden in byEntry[null]) Add(ChatRole.Assistant, [], [hidden]);
         if (messages[^1].Role == ChatRole.Assistant) messages[^1] = new ChatMessage(ChatRole.Assistant, $"{messages[^1].Text}\n\n{note}");
         else messages.Add(new ChatMessage(ChatRole.Assistant, note));
         return messages;
-    }
 
-    // Providers refuse reasoning without its signature, and files in other messages than those of the user.
-    private static bool IsForModel(ChatRole role, AIContent content) =>
-        role == ChatRole.User || content is TextContent or FunctionCallContent or FunctionResultContent;
+        void Add(ChatRole role, IEnumerable<AIContent> said, IEnumerable<ExchangeCall> made)
+        {
+            List<AIContent> contents = [.. said, .. made.Select(call => call.Content)];
+            if (contents.Count > 0) messages.Add(new ChatMessage(role, contents));
+            if (made.Any()) messages.Add(new ChatMessage(ChatRole.Tool, [.. made.Select(ResultOf)]));
+        }
+
+        AIContent ResultOf(ExchangeCall call) => call.Result?.Contents[0]
+            ?? new FunctionResultContent(call.Content.CallId, calls.IsRunning(call) && call.AwaitsApproval != true ? running : waiting);
+    }
 }

@@ -45,7 +45,9 @@ internal sealed class ListedStep(int number, string kind, string name)
             }
             else if (entry.RequestFailed is { } failed)
             {
-                asking?.Failures.Add(new StepFailure(failed.Message, OrNull(failed.Stack), failed.Answer.IsEmpty ? null : StepJson.Read(failed.Answer.Span)));
+                // Earlier releases have sent one request at a time, and have not named it.
+                var step = failed.Step == "" ? asking : unanswered.GetValueOrDefault(failed.Step);
+                step?.Failures.Add(new StepFailure(failed.Message, OrNull(failed.Stack), failed.Answer.IsEmpty ? null : StepJson.Read(failed.Answer.Span)));
             }
             else if (entry.Begun is not null)
             {
@@ -92,10 +94,19 @@ internal sealed class ListedStep(int number, string kind, string name)
     }
 
     /// <summary>Returns the answer of the model that has called a function, and the position of the call in it.</summary>
-    public (string Answer, int Index) FindCall() =>
-        Name[(Function.Length + 1)..].Split('.') is [var round, var index] ? ($"{Model} {int.Parse(round, null) + 1}", int.Parse(index, null)) : default;
+    public (string Answer, int Index) FindCall() => Name[(Name.LastIndexOf(' ') + 1)..].Split('.') is [var round, var index]
+        ? ($"{RunOf(Name)}{Model} {int.Parse(round, null) + 1}", int.Parse(index, null))
+        : default;
 
-    private static string KindOf(string name) => name.Split(' ') switch
+    /// <summary>Returns the run of an agent to which a step belongs: "cashier/" for "cashier/model 2", and "" for the hosted agent itself.</summary>
+    public static string RunOf(string name) => name[..(name.LastIndexOf('/') + 1)];
+
+    /// <summary>Finds a step in the timeline, where a request without an agent has the name of its run.</summary>
+    public static TaskStep? FindTimed(TaskInfo task, string name) =>
+        task.Steps.LastOrDefault(step => step.Name == name)
+        ?? (KindOf(name) == Model ? task.Steps.LastOrDefault(step => step.Usage is not null && $"{step.Name}/" == RunOf(name)) : null);
+
+    public static string KindOf(string name) => name[RunOf(name).Length..].Split(' ') switch
     {
         [Model, var count] when IsNumber(count) => Model,
         [Function, var place] when place.Split('.') is [var round, var index] && IsNumber(round) && IsNumber(index) => Function,

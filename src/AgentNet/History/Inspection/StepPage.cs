@@ -18,6 +18,9 @@ internal sealed record StepDetails(int Number, string Kind, string Name, string 
     /// <summary>The name of the model or function.</summary>
     public string? What { get; init; }
 
+    /// <summary>The member of a team whose step it is, as long as the timeline lists the step.</summary>
+    public string? Member { get; init; }
+
     public int? Attempt { get; init; }
 
     public DateTimeOffset? StartedAt { get; init; }

@@ -42,12 +42,13 @@ internal sealed class StepReader(
 
     private StepDetails AddTimeline(StepDetails details)
     {
-        if (task.Steps.LastOrDefault(step => step.Name == details.Name) is not { } timed) return details;
+        if (ListedStep.FindTimed(task, details.Name) is not { } timed) return details;
 
         var attempt = task.Attempts.ToList().FindIndex(attempt => attempt.Token.Equals(timed.Token));
         return details with
         {
             What = timed.What, Attempt = attempt < 0 ? null : NumberOf(task, attempt), StartedAt = ToTime(timed.StartedAt), EndedAt = ToTime(timed.EndedAt),
+            Member = timed.Member == "" ? null : timed.Member,
         };
     }
 
@@ -77,6 +78,7 @@ internal sealed class StepReader(
         var call = (await FindValueAsync(history.NameOf(Slots.OfStep(answer))))?.ItemsOf("messages").SelectMany(message => message.ItemsOf("contents"))
             .Where(content => content.TextOf("$type") == "functionCall" && content.Find("informationalOnly")?.ValueKind != JsonValueKind.True)
             .ElementAtOrDefault(index);
+        if (details.Result is { } stored) details = details with { Result = FunctionOutcome.Read(stored).Result };
         var hasThrown = details.Result is { ValueKind: JsonValueKind.String } result
             && result.GetString()!.StartsWith(FunctionFailed, StringComparison.Ordinal);
         return details with { What = details.What ?? call?.TextOf("name"), Input = call?.Find("arguments"), State = hasThrown ? Failed : details.State };

@@ -1,4 +1,5 @@
 using System.Text.Encodings.Web;
+using AgentNet.Messages;
 
 namespace AgentNet.Steps;
 
@@ -47,13 +48,16 @@ internal static class StepText
     public static string Describe(StepFailure failure) =>
         failure.Stack is not { } stack ? failure.Message : stack.Contains(failure.Message, StringComparison.Ordinal) ? stack : $"{failure.Message}\n{stack}";
 
-    /// <summary>Returns "function look-up" or "model 2: llama3.2".</summary>
+    /// <summary>Returns "function look-up" or "cashier/model 2: llama3.2".</summary>
     public static string TitleOf(StepDetails step) => step.Kind switch
     {
         ListedStep.Model => step.What is null ? step.Name : $"{step.Name}: {step.What}",
-        ListedStep.Function => step.What is null ? step.Name : $"{step.Kind} {step.What}",
+        ListedStep.Function => step.What is null ? step.Name : $"{ListedStep.RunOf(step.Name)}{step.Kind} {step.What}",
         _ => $"{step.Kind} {step.Name}",
     };
+
+    /// <summary>Returns a remark for a sum over the steps that a task lists, if it may have had more.</summary>
+    public static string DescribeLimit(int listed) => listed < TaskStep.MaxListed ? "" : $" (in the newest {TaskStep.MaxListed} steps)";
 
     private static string Cut(string text, int length)
     {

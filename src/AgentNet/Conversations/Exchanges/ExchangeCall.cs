@@ -1,0 +1,29 @@
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>What the entries of an exchange say about one call of a function.</summary>
+internal sealed class ExchangeCall(string key, FunctionCallContent content)
+{
+    /// <summary>The ids of its message and of the call, since some servers use the same id for a call in each answer.</summary>
+    public string Key => key;
+
+    public FunctionCallContent Content => content;
+
+    /// <summary>The index of the entry with its message; null if only notes have the call.</summary>
+    public int? Entry { get; set; }
+
+    public bool IsNoted { get; set; }
+
+    /// <summary>The step of its function in the history of the task, if the call is noted.</summary>
+    public string? Step { get; set; }
+
+    /// <summary>True while it waits for approval, and false once it has been approved.</summary>
+    public bool? AwaitsApproval { get; set; }
+
+    public ChatMessage? Result { get; set; }
+
+    public bool IsResultShown { get; set; }
+
+    public static string KeyOf(string messageId, string callId) => $"{messageId} {callId}";
+}

@@ -1,0 +1,116 @@
+using System.Text;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>
+/// Calls and their results. A function never waits for the stream of its agent, which may lag behind or hide the call: what cannot be shown yet is
+/// stored as a <see cref="CallNote"/>.
+/// </summary>
+internal sealed partial class ExchangeWriter
+{
+    // The length that the strictest provider accepts.
+    private const int CallIdLength = 9;
+
+    // The calls that the agent has streamed, and whose results it has not.
+    private readonly List<(string? Member, FunctionCallContent Streamed, ExchangeCall Call)> _streamedCalls = [];
+    private readonly Dictionary<string, int> _callsByMember = [];
+    private readonly ExchangeCalls _calls;
+
+    /// <summary>Stores the call of a function that is about to run, so that the next exchange knows of every call that may have had an effect.</summary>
+    public async Task BeginCallAsync(Invocation invocation)
+    {
+        await WriteAsync(() => NoteAsync(invocation, awaitsApproval: null));
+        await HaltIfEndedAsync();
+    }
+
+    /// <summary>Notes that a call cannot have an effect yet. A replay finds the notes of the earlier attempt.</summary>
+    public Task BeginApprovalAsync(Invocation invocation) => WriteAsync(() => NoteAsync(invocation, awaitsApproval: true));
+
+    public async Task EndApprovalAsync(Invocation invocation)
+    {
+        await WriteAsync(() => NoteAsync(invocation, awaitsApproval: false));
+        await HaltIfEndedAsync();
+    }
+
+    /// <summary>Stores the result of a call. A function that ends after the exchange was stopped has had its effect, so its result is stored too.</summary>
+    public Task AddResultAsync(Invocation invocation, object? result, HostedFileContent? file) => _stop.IsCancellationRequested
+        ? WriteAfterStopAsync(time => StoreResultAsync(Find(invocation), result, file, time))
+        : WriteAsync(() => StoreResultAsync(Find(invocation), result, file, _stop));
+
+    private async Task NoteAsync(Invocation invocation, bool? awaitsApproval)
+    {
+        if (invocation.IsOwn && _member is null) await StoreDraftAsync();
+        var call = Find(invocation);
+        var isKnown = awaitsApproval is null ? call.IsNoted : call.AwaitsApproval == awaitsApproval || call.AwaitsApproval == false;
+        if (isKnown || call.Result is not null) return;
+
+        if (!invocation.IsOwn || call.IsNoted || call != _calls.Current || _updates.Count > 0)
+            await AppendAsync(new([]) { Call = NoteOf(call) with { Step = invocation.Step, AwaitsApproval = awaitsApproval } }, _stop);
+        else if (awaitsApproval is not null)
+            await AppendAsync(new([]) { AwaitsApproval = awaitsApproval }, _stop);
+    }
+
+    /// <summary>Adds a result that no function of this task may have returned, such as that of a handoff.</summary>
+    private async Task AddStreamedResultAsync(string? member, FunctionResultContent result)
+    {
+        await StoreDraftAsync();
+
+        // If an agent runs twice at once with equal ids, a function has reported its result before the stream does.
+        var fitting = _streamedCalls.FindAll(one => one.Member == member && one.Streamed.CallId == result.CallId);
+        if (fitting.Count == 0) return;
+
+        var found = fitting.FirstOrDefault(one => one.Call.Result is not null, fitting[^1]);
+        _streamedCalls.Remove(found);
+
+        // A function loop reports a sleep as a failure, but the next attempt continues that call.
+        if (result.Exception is null) await StoreResultAsync(found.Call, result.Result, file: null, _stop);
+    }
+
+    private Task StoreResultAsync(ExchangeCall call, object? result, HostedFileContent? file, CancellationToken stop)
+    {
+        if (call.Result is not null) return Task.CompletedTask;
+
+        var message = new ChatMessage(ChatRole.Tool, [new FunctionResultContent(call.Content.CallId, result)]) { MessageId = call.Key };
+        if (file is not null) message.Contents.Add(file);
+        return AppendAsync(call.Entry is not null && _updates.Count == 0 ? new([message]) : new([]) { Call = NoteOf(call) with { Result = message } }, stop);
+    }
+
+    /// <summary>Shows the results that have arrived before their calls, or during another message.</summary>
+    private async Task ShowNotedResultsAsync(CancellationToken stop)
+    {
+        foreach (var call in _calls.All.Where(call => call is { Entry: not null, Result: not null, IsResultShown: false }).ToList())
+            await AppendAsync(new([call.Result!]), stop);
+    }
+
+    /// <summary>An agent that has returned a call for approval streams it again when it continues.</summary>
+    private bool IsRepeated(FunctionCallContent call, string? messageId, string? member) => _streamedCalls.Exists(one =>
+        (one.Member, one.Streamed.CallId, one.Streamed.Name) == (member, call.CallId, call.Name)
+        && (!AnswerId.IsOf(_taskId, messageId) || one.Call.Key == ExchangeCall.KeyOf(messageId, one.Call.Content.CallId)));
+
+    private ExchangeCall Find(Invocation invocation)
+    {
+        var content = WithUniqueId(invocation.Content, invocation.MessageId, member: null);
+        var key = ExchangeCall.KeyOf(invocation.MessageId, content.CallId);
+
+        // A middleware may have changed the id of the message.
+        return _calls.Find(key) ?? _streamedCalls.Find(one => one.Streamed == invocation.Content).Call ?? new ExchangeCall(key, content);
+    }
+
+    private CallNote NoteOf(ExchangeCall call) => new(call.Key) { Content = _calls.Find(call.Key) is null ? call.Content : null };
+
+    /// <summary>Members may use the same id at the same time, and readers match results by it. The calls of the agent itself keep their ids.</summary>
+    private FunctionCallContent WithUniqueId(FunctionCallContent call, string? messageId, string? member)
+    {
+        var scope = AnswerId.IsOf(_taskId, messageId) ? (AnswerId.IsOfFirstRun(_taskId, messageId) ? null : messageId)
+            : member is null ? null
+            : $"{_taskId} {member} {_callsByMember[member] = _callsByMember.GetValueOrDefault(member) + 1}";
+        return scope is null ? call : new(TaskIds.Hash(Encoding.UTF8.GetBytes($"{scope} {call.CallId}"))[..CallIdLength], call.Name, call.Arguments);
+    }
+
+    /// <summary>A call as the function loop of an agent runs it.</summary>
+    /// <param name="MessageId">The id of the model's answer that has the call.</param>
+    /// <param name="IsOwn">Whether the hosted agent itself has made the call, and not a member of its team.</param>
+    public sealed record Invocation(FunctionCallContent Content, string MessageId, string Step, bool IsOwn);
+}
