@@ -1,5 +1,8 @@
 using AgentNet.Agents;
 using AgentNet.Sealing;
+using AgentNet.Steps;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Testing.Tests;
 
@@ -33,6 +36,26 @@ public sealed class SealedValueTests
         refused.Code.ShouldBe("schema-violation");
         refused.Message.ShouldContain("Seal it with Sealer.Seal");
         refused.Message.ShouldNotContain(Number);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_prompt_is_stored_unless_its_method_has_opened_a_value(bool opens)
+    {
+        Sealer sealer = null!;
+        await using var network = await TestNetwork.StartAsync(net => net.AddAgent("fraud", "check", CheckAsync), Options);
+        sealer = network.Services.GetRequiredService<Sealer>();
+
+        var check = await network.SubmitAsync<string>("check");
+        await check.ResultAsync();
+
+        var steps = await network.Services.GetRequiredService<StepClient>().ListAsync(check.Id, 0, int.MaxValue, _ => true, default);
+        steps.Steps.Count.ShouldBe(opens ? 0 : 1);
+        (await check.GetAsync()).Steps.Any(step => step.Name.Contains("not-durable")).ShouldBe(opens);
+
+        async Task<string> CheckAsync(TaskContext context) =>
+            (await new Costs.CountingModel().AsDurable().GetResponseAsync(opens ? sealer.Open(sealer.Seal(Number, "billing")) : "No card")).Text;
     }
 
     [Agent("till")]

@@ -39,14 +39,19 @@ internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext con
             return null;
         }
 
-        if (update is { AgentId: { } id, RawRepresentation: ChatResponseUpdate } && _speakers.Add(id) && !host.HasServed(id))
-            context.TaskHistory.Advise(CodeWarnings.NotDurable(update.AuthorName ?? "agent", "its chat client is unknown, also to budgets. Call AsDurable() on it."));
+        if (update is { AgentId: { } id, RawRepresentation: ChatResponseUpdate } && _speakers.Add(id) && !host.Knows(id))
+        {
+            context.TaskHistory.Advise(
+                CodeWarnings.NotDurable(update.AuthorName ?? "agent", "its chat client is unknown, also to budgets. Call AsDurable() on it."));
+        }
+
         if (!update.Contents.Any(IsHidden)) return update;
 
         _approvals.AddRange(update.Contents.OfType<ToolApprovalRequestContent>().Select(request => (request, update.RawRepresentation is RequestInfoEvent)));
 
         // The agent keeps the original for its history. A workflow repeats the request of its member.
-        var shown = update.Contents.Select(content => content is ToolApprovalRequestContent request ? request.ToolCall : content).Where(content => !IsHidden(content));
+        var shown = update.Contents.Select(content => content is ToolApprovalRequestContent request ? request.ToolCall : content)
+            .Where(content => !IsHidden(content));
         return update.RawRepresentation is RequestInfoEvent ? null : new AgentResponseUpdate(update.Role, [.. shown])
         {
             AgentId = update.AgentId, AuthorName = update.AuthorName, MessageId = update.MessageId, ResponseId = update.ResponseId,

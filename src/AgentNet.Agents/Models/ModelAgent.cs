@@ -6,6 +6,7 @@ using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Tasks;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace AgentNet.ReadyAgents.Models;
@@ -21,6 +22,7 @@ internal sealed class ModelAgent(
         var input = context.Exchange?.Input ?? ChatInput.Of(message);
         var (unfinished, later) = await EnterConversationAsync(context);
         var members = TeamMembers.Of(agent);
+        services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, members);
         var session = await StoredSession.OpenAsync(agent, members, context);
         var declared = new DeclaredTools(input, agent, session.Session);
         var messages = declared.PairCalls([.. session.Missed, .. unfinished.Ended]);

@@ -6,6 +6,7 @@ using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace AgentNet;
 
@@ -89,6 +90,7 @@ public static class ModelAgentHosting
         if (options.MaxFileSize is < 1 or > LargestFileSize)
             throw new ArgumentException($"MaxFileSize of '{name}' is {options.MaxFileSize}. Use 1 to {LargestFileSize} bytes.");
 
+        net.Services.TryAddSingleton<TeamWarnings>();
         ReplayableAgent.Add(net, name, create, options.Tools);
         return net.AddAgent(AgentDefinition.Of(
             new AgentAttribute(name) { Tags = ["model"] },

@@ -41,7 +41,9 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Stored
     public IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, CancellationToken cancellationToken) =>
         _senders.GetOrAdd(request.Run, run => new ModelSender(context, this, run, request.Client)).AnswerAsync(request, cancellationToken);
 
-    public bool HasServed(string agentId) => _senders.Any(sender => sender.Key.Agent!.Agent.Id == agentId);
+    /// <summary>Whether an agent has sent its requests here, or is one without a chat client.</summary>
+    public bool Knows(string agentId) => _senders.Any(sender => sender.Key.Agent!.Agent.Id == agentId)
+        || members.ByName.Values.Any(member => member.Id == agentId && member.GetService<IChatClient>() is null);
 
     /// <summary>Begins a run of the hosted agent itself, whose ChatClientFactory this is.</summary>
     public IChatClient BeginRun(IChatClient client)
@@ -52,7 +54,8 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Stored
         if (loop.MaximumIterationsPerRequest == UsualIterations) loop.MaximumIterationsPerRequest = HostedIterations;
 
         var rules = new ToolRules(context, context.Models.Runs.BeginOwn(AIAgent.CurrentRunContext!, loop));
-        return new ConfigureOptionsChatClient(client, options => options.Tools = options.Tools is { } tools ? FittedFunction.Fit(tools.Select(rules.Guard)) : null);
+        return new ConfigureOptionsChatClient(
+            client, options => options.Tools = options.Tools is { } tools ? FittedFunction.Fit(tools.Select(rules.Guard)) : null);
     }
 
     /// <summary>Returns what an agent says instead of an answer when the budget is used up.</summary>

@@ -131,7 +131,8 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         prepared.MaxOutputTokens = limit ?? prepared.MaxOutputTokens;
 
         // This is not a separate message, since many models allow only one system message, which must come first.
-        if (isNearlyUsed) prepared.Instructions = $"{prepared.Instructions}\n\nYour budget is nearly used up. Come to an end now: answer with what you have.".TrimStart();
+        if (isNearlyUsed)
+            prepared.Instructions = $"{prepared.Instructions}\n\nYour budget is nearly used up. Come to an end now: answer with what you have.".TrimStart();
         return prepared;
     }
 
@@ -197,7 +198,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         {
             return await meter.MoveNextAsync(answer);
         }
-        catch (Exception error) when (error is not PermanentTaskException && !cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is not (PermanentTaskException or TaskSleepsException) && !cancellationToken.IsCancellationRequested)
         {
             // The message may contain prompts and keys, so it is only logged at the level Trace.
             _logger.LogTrace(error, "The language model failed.");

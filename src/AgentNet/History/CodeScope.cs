@@ -39,6 +39,9 @@ internal sealed class CodeScope(TaskHistory history, StepOperation? step, Cancel
     /// <summary>The number of operations that this code has begun and that have not ended.</summary>
     public int OpenCount { get; set; }
 
+    /// <summary>Whether this code has opened a sealed value, which its prompts may then contain.</summary>
+    public bool HasOpenedSealedValue { get; set; }
+
     /// <summary>Whether this code belongs to a branch that has lost its race.</summary>
     public bool IsWithdrawn => step?.Record is { } outer && (outer.IsDecided || outer.IsWithdrawn);
 }

@@ -11,7 +11,7 @@ namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>
 /// Finds the agents inside an agent or a workflow, and makes their clients durable. The framework does not list them, so this reads the fields of its
-/// objects, whatever their names are. Of the program's own objects, it reads only agents, executors and what delegates have captured.
+/// objects, whatever their names are. Of the program's own objects, it reads only agents, executors, providers and what delegates have captured.
 /// </summary>
 internal sealed class TeamMembers
 {
@@ -34,6 +34,7 @@ internal sealed class TeamMembers
         {
             if (!seen.Add(next.Value)) continue;
             if (next.Value is AIAgent agent and not DelegatingAIAgent) Add(agent, next.Place);
+            if (next.Value is not ChatClientAgent) WrapClients(next.Value);
 
             var inside = next.Place.Enter(next.Value);
             foreach (var part in PartsOf(next.Value).OfType<object>()) open.Enqueue((part, inside));
@@ -42,6 +43,9 @@ internal sealed class TeamMembers
 
     /// <summary>All agents without the layers around them, including the outermost one, by names that are the same in each process.</summary>
     public IReadOnlyDictionary<string, AIAgent> ByName => _byName;
+
+    /// <summary>The program's own providers, executors and agents that have a client which is not durable.</summary>
+    public HashSet<Type> OwnersOfPlainClients { get; } = [];
 
     public static TeamMembers Of(object agentOrWorkflow) => Known.GetValue(agentOrWorkflow, root => new TeamMembers(root));
 
@@ -77,13 +81,14 @@ internal sealed class TeamMembers
     {
         List<FieldInfo> fields = [];
         for (var level = MayHoldMembers(type) ? type : null; level is not null; level = level.BaseType)
-            fields.AddRange(level.GetFields(OwnFields).Where(field => !field.FieldType.IsPrimitive && field.FieldType != typeof(string)).OrderBy(field => field.MetadataToken));
-        return [.. fields];
+            fields.AddRange(level.GetFields(OwnFields).OrderBy(field => field.MetadataToken));
+        return [.. fields.Where(field => !field.FieldType.IsPrimitive && field.FieldType != typeof(string))];
     }
 
     private static bool MayHoldMembers(Type type) => !type.IsAssignableTo(typeof(IChatClient)) && !type.IsAssignableTo(typeof(AgentSession))
         && (FrameworkInternals.IsOfFramework(type) || type.IsDefined(typeof(CompilerGeneratedAttribute)) || type == typeof(ChatOptions)
-            || type.IsAssignableTo(typeof(AIAgent)) || type.IsAssignableTo(typeof(Executor)) || type.IsAssignableTo(typeof(AIFunction)));
+            || type.IsAssignableTo(typeof(AIAgent)) || type.IsAssignableTo(typeof(Executor)) || type.IsAssignableTo(typeof(AIFunction))
+            || type.IsAssignableTo(typeof(AIContextProvider)) || type.IsAssignableTo(typeof(IChatReducer)));
 
     private void Add(AIAgent agent, Place place)
     {
@@ -91,6 +96,19 @@ internal sealed class TeamMembers
         for (var count = 2; !_byName.TryAdd(name, agent); count++) name = $"{agent.Name ?? "agent"} #{count}";
         _members[agent] = new Member(name, place.HasApprovalRules, place.IsInWorkflow);
         if (agent is ChatClientAgent { ChatClient: var client }) DurableChatClient.InsertInto(client);
+    }
+
+    /// <summary>Wraps the clients with which the framework summarizes or judges. Objects of the program stay as they are, since it may cast theirs.</summary>
+    private void WrapClients(object owner)
+    {
+        var type = owner.GetType();
+        foreach (var field in Fields.GetOrAdd(type, FieldsOf).Where(field => field.FieldType == typeof(IChatClient)))
+        {
+            if (field.GetValue(owner) is not IChatClient client || client.GetService<DurableChatClient>() is not null) continue;
+
+            if (FrameworkInternals.IsOfFramework(type) || owner is SummarizingChatReducer) field.SetValue(owner, client.AsDurable());
+            else if (!type.IsDefined(typeof(CompilerGeneratedAttribute))) OwnersOfPlainClients.Add(type);
+        }
     }
 
     /// <param name="IsInWorkflow">Whether only code of the framework lies between a workflow and here.</param>

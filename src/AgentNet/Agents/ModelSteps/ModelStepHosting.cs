@@ -1,4 +1,6 @@
+using AgentNet.History;
 using AgentNet.Metering;
+using AgentNet.Sealing;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -11,6 +13,7 @@ internal static class ModelStepHosting
     {
         var prices = new ModelPrices(configuration);
         services.AddSingleton(prices);
+        services.AddSingleton<Sealer.OpeningHandler>(() => CodeScope.Current?.HasOpenedSealedValue = true);
         if (!options.WrapChatClients) return services;
 
         for (var index = 0; index < services.Count; index++)
@@ -41,16 +44,16 @@ internal static class ModelStepHosting
     public static void Wrap(IServiceCollection services, int index, Func<IChatClient, object?, bool, IChatClient> wrap)
     {
         var own = services[index];
-        services[index] = new ServiceDescriptor(typeof(IChatClient), own.ServiceKey, Create, own.Lifetime);
 
         // Only the container can pass the key to a constructor.
         var keyedType = own.IsKeyedService ? own.KeyedImplementationType : null;
         if (keyedType is not null) services.TryAdd(new ServiceDescriptor(keyedType, own.ServiceKey, keyedType, own.Lifetime));
+        services[index] = new ServiceDescriptor(typeof(IChatClient), own.ServiceKey, Create, own.Lifetime);
 
         IChatClient Create(IServiceProvider provider, object? key)
         {
             if (InstanceOf(own) is { } instance) return wrap(instance, key, false);
-            if (own is { IsKeyedService: true, KeyedImplementationType: { } type }) return wrap((IChatClient)provider.GetRequiredKeyedService(type, key), key, false);
+            if (keyedType is not null) return wrap((IChatClient)provider.GetRequiredKeyedService(keyedType, key), key, false);
 
             var created = own.IsKeyedService
                 ? own.KeyedImplementationFactory!(provider, key)

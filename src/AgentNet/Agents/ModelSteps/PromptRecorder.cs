@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using AgentNet.Definitions;
@@ -20,14 +21,15 @@ internal sealed class PromptRecorder(TaskContext context)
         context.TaskHistory.Services.Options.RecordSteps ? new PromptWriter(context.Services.GetRequiredService<PromptStore>(), context.TaskHistory) : null;
 
     // The requests of an attempt repeat the same objects, which are written only once.
-    private readonly Dictionary<object, PromptWriter.Part> _parts = new(ReferenceEqualityComparer.Instance);
+    private readonly ConditionalWeakTable<object, PromptWriter.Part> _parts = [];
     private readonly SemaphoreSlim _writing = new(1);
 
     public static string HashOf(string? instructions) =>
         instructions is null ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(instructions)), 0, HashBytes);
 
     /// <param name="toReference">Replaces the files of a conversation.</param>
-    public async Task AddAsync(string step, TaskStep timed, IEnumerable<ChatMessage> messages, ChatOptions? options, Func<AIContent, AIContent>? toReference = null)
+    public async Task AddAsync(
+        string step, TaskStep timed, IEnumerable<ChatMessage> messages, ChatOptions? options, Func<AIContent, AIContent>? toReference = null)
     {
         var request = new ModelRequest
         {
@@ -76,7 +78,7 @@ internal sealed class PromptRecorder(TaskContext context)
         content is DataContent file ? new TextContent($"[A file of the type {file.MediaType} with {file.Data.Length} bytes, {NotRecorded}") : content;
 
     private PromptWriter.Part GetPart<T>(T source, Func<T, byte[]> write)
-        where T : class => _parts.TryGetValue(source, out var part) ? part : _parts[source] = _writer!.CreatePart(write(source));
+        where T : class => _parts.GetValue(source, _ => _writer!.CreatePart(write(source)));
 
     private (PromptWriter.Part, PromptWriter.Part, List<PromptWriter.Part>)? TryWrite(
         IEnumerable<ChatMessage> messages, ChatOptions? options, Func<AIContent, AIContent>? toReference)
@@ -93,8 +95,8 @@ internal sealed class PromptRecorder(TaskContext context)
         }
 
         // Ids and times are not sent to the model, and would make a message differ from one turn to the next.
-        byte[] WriteMessage(ChatMessage message) =>
-            Write(new Message(message.Role, message.AuthorName, [.. message.Contents.Select(content => WithoutBytes(toReference?.Invoke(content) ?? content))]));
+        byte[] WriteMessage(ChatMessage message) => Write(
+            new Message(message.Role, message.AuthorName, [.. message.Contents.Select(content => WithoutBytes(toReference?.Invoke(content) ?? content))]));
     }
 
     private sealed record Message(ChatRole Role, string? AuthorName, AIContent[] Contents);

@@ -10,18 +10,21 @@ internal sealed class RunNames
 {
     private const string RunNote = "model run";
     private const string RejectionNote = "rejected answer";
+    private const string ReplacementNote = "replaced run";
 
     private readonly Lock _lock = new();
     private readonly TaskHistory _history;
     private readonly Dictionary<string, Series> _series = [];
     private readonly Dictionary<string, Series> _byPrefix = [];
     private readonly HashSet<string> _rejected;
+    private readonly HashSet<string> _replaced;
     private Entry? _unwritten;
 
     public RunNames(TaskHistory history)
     {
         _history = history;
         _rejected = [.. history.FindNotes(RejectionNote)];
+        _replaced = [.. history.FindNotes(ReplacementNote)];
         foreach (var entry in history.FindNotes(RunNote).Select(note => JsonSerializer.Deserialize<Entry>(note)!))
         {
             var series = _byPrefix[entry.Prefix] = SeriesOf(entry.Series);
@@ -44,8 +47,10 @@ internal sealed class RunNames
             var series = SeriesOf(name);
             series.Overlaps |= series.Busy > 0;
             var known = series.Unclaimed.Find(entry => entry.Request == request) ?? FindSimilar(series, input, followsOrder);
+            if ((known is null || !HasAnswer(known)) && _history.IsToReuse(name)) known = FindLeftOver(series) ?? known;
             if (known is not null)
             {
+                if (!HasAnswer(known)) series.Added.Add(known.Prefix);
                 series.Unclaimed.Remove(known);
                 return known.Prefix;
             }
@@ -65,13 +70,18 @@ internal sealed class RunNames
         lock (_lock) _byPrefix[run.Prefix].Busy += count;
     }
 
-    /// <summary>Returns a warning if a run is new, while one of the same agent that earlier attempts have stored is left over.</summary>
-    public CodeWarning? FindChange(ModelRun run)
+    /// <summary>Warns if a run is new, while one of the same agent that earlier attempts have stored is left over. Returns false if the task is held.</summary>
+    public bool CheckForChange(ModelRun run)
     {
         lock (_lock)
         {
             var series = _byPrefix[run.Prefix];
-            return series.Added.Remove(run.Prefix) && series.Unclaimed.Exists(HasAnswer) ? CodeWarnings.PromptChanged(series.Name) : null;
+            if (!series.Added.Remove(run.Prefix) || FindLeftOver(series) is not { } earlier) return true;
+            if (!_history.Warn(CodeWarnings.PromptChanged(series.Name))) return false;
+
+            _replaced.Add(earlier.Prefix);
+            _history.AddNote(ReplacementNote, earlier.Prefix);
+            return true;
         }
     }
 
@@ -91,14 +101,11 @@ internal sealed class RunNames
         _ => $"{name} {count}/",
     };
 
-    private Entry? FindSimilar(Series series, string? input, bool followsOrder)
-    {
-        if (series.Unclaimed.Count == 0) return null;
-        if (_history.IsToReuse(series.Name)) return series.Unclaimed.Find(HasAnswer);
-        if (series.Overlaps || input is null) return null;
+    private static Entry? FindSimilar(Series series, string? input, bool followsOrder) => series.Overlaps || input is null
+        ? null
+        : series.Unclaimed.Find(entry => entry.Input == input) ?? (followsOrder ? series.Unclaimed.FirstOrDefault() : null);
 
-        return series.Unclaimed.Find(entry => entry.Input == input) ?? (followsOrder ? series.Unclaimed[0] : null);
-    }
+    private Entry? FindLeftOver(Series series) => series.Unclaimed.Find(entry => !_replaced.Contains(entry.Prefix) && HasAnswer(entry));
 
     private bool HasAnswer(Entry entry) =>
         _history.HasValue(Slots.OfStep(Enumerable.InfiniteSequence(1, 1).Select(number => StepOf(entry.Prefix, number)).First(step => !IsRejected(step))));
@@ -127,6 +134,7 @@ internal sealed class RunNames
 
         public List<Entry> Unclaimed { get; } = [];
 
+        /// <summary>The runs that have no answer yet.</summary>
         public HashSet<string> Added { get; } = [];
 
         public int Count { get; set; }

@@ -88,7 +88,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
 
         // What a hosted agent's providers ask may differ, since its conversation goes on while it sleeps.
         var mayDiffer = models.Host is not null && Run is { Agent: null, IsNested: false };
-        if (!mayDiffer && models.Names.FindChange(Run) is { } change && !_context.TaskHistory.Warn(change))
+        if (!mayDiffer && !models.Names.CheckForChange(Run))
         {
             _answer = null;
             return;
@@ -178,7 +178,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
 
     private AITool? FindTool(string name) => (options?.Tools ?? []).Concat(Run.Loop?.AdditionalTools ?? []).FirstOrDefault(tool => tool.Name == name);
 
-    /// <summary>The model may have made the function up, or an update has removed it. It must not hear that a call has failed which has had an effect.</summary>
+    /// <summary>The model may have made the function up, or an update has removed it. A call that has had an effect must not seem to fail.</summary>
     private void HandleUnknown(ModelCall call)
     {
         var (history, name) = (_context.TaskHistory, call.Content.Name);

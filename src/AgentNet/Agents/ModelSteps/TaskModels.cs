@@ -29,7 +29,7 @@ internal sealed class TaskModels
     {
         not { TaskHistory: not null } => null,
         var context when StoredRequest.IsSending(context) || ModelMeter.IsCounting(context) => null,
-        { HasEnded: false } context => context.Models,
+        { HasEnded: false } context => context.Models.MayStore() ? context.Models : null,
 
         // Code may outlive its task, but the agents of an unfinished attempt must stop, since the next attempt continues their work.
         { ModelState: TaskModels { _hasCompleted: false } models } when AIAgent.CurrentRunContext is not null => models,
@@ -93,6 +93,21 @@ internal sealed class TaskModels
 
     /// <summary>Notes that the code has received a final answer.</summary>
     public void NoteAnswer(string step) => _answers.Enqueue((step, Context.TaskHistory.BegunCount));
+
+    /// <summary>Other programs read the store, so an opened value must get there only if the code returns it, or gives it to a hosted agent.</summary>
+    private bool MayStore()
+    {
+        for (var scope = CodeScope.Current; scope is not null && (scope.Step is not null || Host is null); scope = scope.Step?.Scope)
+        {
+            if (!scope.HasOpenedSealedValue) continue;
+
+            if (Context.TaskHistory.CurrentStep is null)
+                Context.TaskHistory.Advise(CodeWarnings.NotDurable("request", "it may contain a sealed value, and is not stored. Ask inside a step."));
+            return false;
+        }
+
+        return true;
+    }
 
     /// <summary>Code that throws because it cannot use an answer needs a new one. Answers on which a call, step or wait may depend always stay.</summary>
     private void RejectLastAnswers(Exception error)

@@ -10,6 +10,11 @@ public sealed class Sealer
     private readonly NamedSettings<ServiceKey> _publicKeys;
     private readonly string _service;
 
+    /// <summary>Called on the thread that opens a value.</summary>
+    internal delegate void OpeningHandler();
+
+    internal OpeningHandler? Opening { get; init; }
+
     internal Sealer(AgentNetOptions options)
     {
         _privateKeys = options.Seal.ReadPrivateKeys();
@@ -33,6 +38,7 @@ public sealed class Sealer
     /// <exception cref="PermanentTaskException">The content does not fit the type.</exception>
     public T Open<T>(Sealed<T> value)
     {
+        Opening?.Invoke();
         ArgumentNullException.ThrowIfNull(value);
         var json = _privateKeys.Select(key => key.TryOpen(value.ToString())).FirstOrDefault(opened => opened is not null) ?? throw new AgentNetException(
             "wrong-private-key",

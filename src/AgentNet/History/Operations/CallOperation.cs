@@ -22,7 +22,8 @@ internal sealed class CallOperation : Operation
     /// <param name="hash">Equal for calls with the same capability and input, or the same key.</param>
     /// <param name="hasOwnId">Whether the code has chosen the id of the sub-task.</param>
     public CallOperation(TaskRequest request, string hash, bool hasKey, bool hasOwnId, Type resultType, ISubTaskFollower? follower = null)
-        : base(OperationKind.Call, request.Capability, hasKey || follower is not null ? hash : $"{hash} {request.Agent} {(hasOwnId ? request.Id : "")}".TrimEnd())
+        : base(OperationKind.Call, request.Capability,
+            hasKey || follower is not null ? hash : $"{hash} {request.Agent} {(hasOwnId ? request.Id : "")}".TrimEnd())
     {
         (_request, _hash, _resultType) = (request, hash, resultType);
         _ownId = hasOwnId ? request.Id : null;

@@ -53,7 +53,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         }
     }
 
-    private static bool EndsAttempt(Exception error) => error is TaskSleepsException or PermanentTaskException { Code: "signal-mismatch" };
+    private static bool EndsAttempt(Exception error) =>
+        error is TaskSleepsException or TaskPostponedException or PermanentTaskException { Code: "signal-mismatch" };
 
     /// <summary>Adds a result to the transcript, and returns it for the model. A file goes to the person, and the model learns only that.</summary>
     private async Task<object?> KeepAsync(object? result)
@@ -163,7 +164,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         if (History.Pause is not null && TaskHistory.CausesOf(error).Any(cause => cause is OperationCanceledException)) return false;
 
         var limit = call.Run.Loop?.MaximumConsecutiveErrorsPerRequest ?? UsualErrorLimit;
-        return !EndsAttempt(error) && !models.IsFailureOfAgent(error) && ((call.IsOwn && limit == UsualErrorLimit) || call.Run.CountFailuresBefore(call) < limit);
+        return !EndsAttempt(error) && !models.IsFailureOfAgent(error)
+            && ((call.IsOwn && limit == UsualErrorLimit) || call.Run.CountFailuresBefore(call) < limit);
     }
 
     /// <summary>Arguments that have never fitted are a mistake of the model, and not the result of an update.</summary>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.AI;
 
 namespace AgentNet.ModelSteps;
 
-/// <summary>Applies a task to the tools of a run: what it may use, who approves calls, and its context as a parameter. Doing so twice changes nothing.</summary>
+/// <summary>Applies a task to the tools of a run: what it may use, who approves calls, and its context as a parameter. This is idempotent.</summary>
 internal readonly struct ToolRules(TaskContext context, ModelRun run)
 {
     /// <summary>Returns the options for the model. It does not see refused functions, but may still call one that it knows from a document.</summary>

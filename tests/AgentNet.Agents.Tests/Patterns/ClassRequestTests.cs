@@ -1,0 +1,125 @@
+using AgentNet.Messages;
+using AgentNet.ModelSteps;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace AgentNet.ReadyAgents.Tests.Patterns;
+
+/// <summary>A method that asks a model or runs an agent itself.</summary>
+public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternNode>
+{
+    private readonly Trial _trial = new();
+
+    [Fact]
+    public async Task Each_request_gets_its_own_answer_in_whatever_order_they_come()
+    {
+        var model = _trial.Model("desk").AsDurable();
+
+        var ended = await node.RunMethodAsync(async context =>
+        {
+            string[] rooms = context.Attempt == 1 ? ["1", "2", "2"] : ["2", "2", "1"];
+            var answers = await Task.WhenAll(rooms.Select(room => model.GetResponseAsync(room)));
+            await PatternNode.SleepAsync(context);
+            return string.Concat(answers.Select(answer => answer.Text));
+        });
+
+        (ended.Answer, _trial.Log.Count, ended.Task.Usage.Tokens).ShouldBe(("<desk: 2><desk: 2><desk: 1>", 3, 3 * PlanModel.Tokens));
+        ended.Warnings.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Parallel_runs_of_one_agent_keep_their_own_steps()
+    {
+        var ended = await node.RunMethodAsync(async context =>
+        {
+            var clean = AIFunctionFactory.Create(() => _trial.DoAsync($"clean {FunctionInvokingChatClient.CurrentContext!.Messages[0]}"), "clean");
+            var maid = _trial.Model("maid", "clean").AsDurable().AsAIAgent(tools: [clean]);
+            string[] rooms = context.Attempt == 1 ? ["1", "2"] : ["2", "1"];
+            var answers = await Task.WhenAll(rooms.Select(room => maid.RunAsync(room)));
+            await PatternNode.SleepAsync(context);
+            return string.Concat(answers.Select(answer => answer.Text));
+        });
+
+        (ended.Answer, _trial.Log.Count).ShouldBe(("<maid: clean 2><maid: clean 1>", 6));
+    }
+
+    [Fact]
+    public async Task A_prompt_that_changes_gets_a_warning()
+    {
+        var ended = await node.RunMethodAsync(async context =>
+        {
+            var answer = await _trial.Model("desk").AsDurable().GetResponseAsync($"Day {context.Attempt}");
+            await PatternNode.SleepAsync(context);
+            return answer.Text;
+        });
+
+        ended.Answer.ShouldBe("<desk: Day 2>");
+        ended.Warnings.ShouldHaveSingleItem().ShouldEndWith("call-changed request");
+    }
+
+    [Fact]
+    public async Task A_method_that_throws_gets_a_new_answer_unless_a_step_has_followed_it()
+    {
+        var model = _trial.Model("desk").AsDurable();
+
+        var ended = await node.RunMethodAsync(async context =>
+        {
+            await model.GetResponseAsync("price");
+            await context.Steps.OnceAsync("offer", () => Task.CompletedTask);
+            var letter = await model.GetResponseAsync("letter");
+            return context.Attempt == 1 ? throw new FormatException() : letter.Text;
+        });
+
+        _trial.Log.Select(line => line.Split(' ')[^1]).ShouldBe(["price", "letter", "letter"]);
+        ended.Warnings.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_client_that_calls_functions_stores_them_and_keeps_to_the_list_of_the_task()
+    {
+        var model = _trial.Model("desk", "clean", "unlock").AsBuilder().UseFunctionInvocation().Build().AsDurable();
+        var shared = new ChatOptions { Tools = [_trial.Function("clean"), _trial.Function("unlock")] };
+
+        await node.RunMethodAsync(context => AskAndSleepAsync(model, shared, context), task => task.Only = CapabilityList.Of(["clean"]));
+
+        _trial.Effects.ShouldBe(["clean 7"]);
+        _trial.Log.Count.ShouldBe(4);
+        (await model.GetResponseAsync("Outside of a task", shared)).Text.ShouldBe("<desk: unlock 7>");
+    }
+
+    [Fact]
+    public async Task A_loop_that_is_added_later_is_named()
+    {
+        var model = _trial.Model("desk", "clean").AsDurable().AsBuilder().UseFunctionInvocation().Build();
+
+        var ended = await node.RunMethodAsync(context => AskAndSleepAsync(model, new ChatOptions { Tools = [_trial.Function("clean")] }, context));
+
+        ended.Warnings.ShouldContain(warning => warning.EndsWith("not-durable clean"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_client_gets_its_key_and_can_stay_unwrapped(bool wraps)
+    {
+        using var services = new ServiceCollection().AddKeyedSingleton<IChatClient, KeyedClient>(KeyedService.AnyKey)
+            .AddModelSteps(new ConfigurationManager(), new AgentNetOptions { WrapChatClients = wraps }).BuildServiceProvider();
+
+        var client = services.GetRequiredKeyedService<IChatClient>("small");
+
+        (client.GetRequiredService<KeyedClient>().Key, client is KeyedClient).ShouldBe(("small", !wraps));
+    }
+
+    private static async Task<string> AskAndSleepAsync(IChatClient model, ChatOptions options, TaskContext context)
+    {
+        var answer = await model.GetResponseAsync(PatternNode.Message, options);
+        await PatternNode.SleepAsync(context);
+        return answer.Text;
+    }
+
+    private sealed class KeyedClient([ServiceKey] string key) : DelegatingChatClient(new Trial().Model(key))
+    {
+        public string Key => key;
+    }
+}
