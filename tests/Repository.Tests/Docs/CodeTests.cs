@@ -23,6 +23,7 @@ public sealed class CodeTests
     [InlineData("docs/durable/durable-code.md")]
     [InlineData("docs/agents/messages.md")]
     [InlineData("docs/ai/model-agents.md")]
+    [InlineData("docs/ai/teams.md")]
     [InlineData("docs/agents/calls.md")]
     [InlineData("docs/ai/chat.md")]
     [InlineData("docs/ai/conversations.md")]
