@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using AgentNet.ModelSteps;
+using AgentNet.Testing.Crashes;
+using AgentNet.Testing.Runtime;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Testing;
@@ -37,13 +40,10 @@ public sealed class ScriptedModel : IChatClient
 
     Task<ChatResponse> IChatClient.GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken)
     {
-        _requests.Enqueue([.. messages]);
-        if (!_script.TryDequeue(out var next))
-        {
-            throw new PermanentTaskException(
-                "invalid-request", $"The scripted model has no answer for request {_requests.Count}. Add one with Reply or CallTool.");
-        }
+        var next = Answer([.. messages], options);
 
+        // A function loop marks the calls that it has handled.
+        if (next is FunctionCallContent call) next = new FunctionCallContent(call.CallId, call.Name, call.Arguments);
         var reason = next is FunctionCallContent ? ChatFinishReason.ToolCalls : ChatFinishReason.Stop;
         return Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, [next])) { FinishReason = reason });
     }
@@ -58,5 +58,26 @@ public sealed class ScriptedModel : IChatClient
 
     void IDisposable.Dispose()
     {
+    }
+
+    /// <summary>In a crash test, a repeated request gets its earlier answer, so that the rest of the script still fits.</summary>
+    private AIContent Answer(List<ChatMessage> messages, ChatOptions? options)
+    {
+        _requests.Enqueue(messages);
+        if (WaitObserver.Current is not Work { Trace: { } trace } || TaskContext.Current is not { } task) return TakeNext(messages);
+
+        var hash = RequestHash.Of(messages, options?.Instructions);
+        var request = new ScriptedRequest(hash, SourceLine.Find(), CodeScope.Current?.Step, StoredRequest.IsSending(task));
+        return request.Answer = trace.Run.AddRequest(trace, request)?.Answer ?? TakeNext(messages);
+    }
+
+    private AIContent TakeNext(List<ChatMessage> messages)
+    {
+        if (_script.TryDequeue(out var next)) return next;
+
+        var same = _requests.ToList().FindIndex(earlier => earlier != messages && RequestHash.Of(earlier) == RequestHash.Of(messages));
+        var hint = same < 0 ? "" : $", which repeats request {same + 1}";
+        throw new PermanentTaskException(
+            "invalid-request", $"The scripted model has no answer for request {_requests.Count}{hint}. Add one with Reply or CallTool.");
     }
 }

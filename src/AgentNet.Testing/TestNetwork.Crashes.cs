@@ -7,8 +7,8 @@ namespace AgentNet.Testing;
 public sealed partial class TestNetwork
 {
     /// <summary>
-    /// Runs a scenario once as it is. Then runs it again for each call, step and wait, and for the end of each durable method, with a crash at that place.
-    /// Each run has a new network, so create fakes inside the two functions.
+    /// Runs a scenario once as it is. Then runs it again for each call, step, wait and request to a model, and for the end of each durable method, with a
+    /// crash at that place. Each run has a new network, so create fakes inside the two functions.
     /// </summary>
     /// <param name="configure">Adds agents and services, as in AddAgentNet.</param>
     /// <param name="scenario">Submits tasks, sends signals, and checks the results.</param>
@@ -30,7 +30,7 @@ public sealed partial class TestNetwork
         }
 
         List<ScenarioRun> runs = [first];
-        foreach (var point in first.Trace.Points) runs.Add(await RunScenarioAsync(configure, scenario, options, point));
+        foreach (var point in first.Trace.Points) runs.Add(await RunScenarioAsync(configure, scenario, options, point, first.Trace));
         if (runs.Find(run => run.Mistakes.Count > 0 || run.Error is not null) is not { } failed) return runs.Count(run => run.Trace.HasCrashed);
 
         var mistakes = runs.SelectMany(run => run.Mistakes, (run, mistake) => (run, mistake)).DistinctBy(found => (found.mistake.Line, found.mistake.Kind));
@@ -42,10 +42,10 @@ public sealed partial class TestNetwork
     }
 
     private static async Task<ScenarioRun> RunScenarioAsync(
-        Action<AgentNetBuilder> configure, Func<TestNetwork, Task> scenario, TestNetworkOptions options, CrashPoint? crashAt)
+        Action<AgentNetBuilder> configure, Func<TestNetwork, Task> scenario, TestNetworkOptions options, CrashPoint? crashAt, RunTrace? uncrashed = null)
     {
         await using var network = await StartAsync(configure, options);
-        var trace = network._node.Trace = new RunTrace(crashAt, ignoresHolds: true);
+        var trace = network._node.Trace = new RunTrace(crashAt, ignoresHolds: true, uncrashed);
         Exception? error = null;
         try
         {

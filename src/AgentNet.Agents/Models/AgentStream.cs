@@ -69,7 +69,6 @@ internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext con
         _approvals.Clear();
         if (requests.Count == 0) return [];
 
-        await host.KeepForReplayAsync();
         List<AIContent> responses = [];
 
         // Members that run at the same time return their requests in any order.

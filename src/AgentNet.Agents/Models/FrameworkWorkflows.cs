@@ -1,8 +1,12 @@
-using System.Globalization;
-using System.Text.Json;
+using System.Reflection;
+using System.Runtime.ExceptionServices;
 using AgentNet.History;
+using AgentNet.ModelSteps;
+using AgentNet.ReadyAgents.Models;
+using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.ReadyAgents.Models.Workflows;
+using AgentNet.ReadyAgents.Models.Workflows.Checkpoints;
 using Microsoft.Agents.AI.Workflows;
-using Microsoft.Agents.AI.Workflows.Checkpointing;
 
 namespace AgentNet;
 
@@ -10,83 +14,71 @@ namespace AgentNet;
 public static class FrameworkWorkflows
 {
     /// <summary>
-    /// Runs a workflow to its end. Each of its steps is a checkpoint: when the node dies or the task is retried, the workflow continues
-    /// from the last one, on any node. If it had ended already, the steps that produced its outputs run again.
+    /// Runs a workflow until it ends or waits at a port. Each invocation of an executor, each request to a model and each function is a step: after a
+    /// crash, a retry or a sleep, only what is missing runs. See docs/ai/framework-workflows.md.
     /// </summary>
-    public static Task<Run> RunWorkflowAsync<TInput>(this TaskContext context, Workflow workflow, TInput input)
+    public static async Task<Run> RunWorkflowAsync<TInput>(this TaskContext context, Workflow workflow, TInput input)
         where TInput : notnull
     {
-        // The framework would report the exception of a sleep as the failure of an executor, and its checkpoints skip what executors have called.
+        // Run.ResumeAsync would report the exception of a sleep as the failure of an executor.
         context.TaskHistory.ThrowsToSleep = false;
-        return TaskHistory.OutsideOfOrderAsync(() => RunAsync(context, workflow, input));
+        var models = context.Models;
+        foreach (var part in TeamMembers.Of(workflow).Workflows) await part.ReleaseAsync();
+
+        var fingerprint = Fingerprint.Of($"{workflow.Name} {Fingerprint.WithoutRandomPart(workflow.StartExecutorId)} {Fingerprint.Of(input)}");
+        var run = await TaskWorkflows.Of(context).NameAsync(fingerprint, isNew => CheckpointedRun.IsNeededAsync(context, isNew)) is { } name
+            ? await RunAsync(context, name, workflow, input)
+            : await CheckpointedRun.RunAsync(context, workflow, input);
+
+        // The framework returns a cancelled run as if it had ended.
+        context.CancellationToken.ThrowIfCancellationRequested();
+        if (FindFailure(context, run) is { } failure)
+        {
+            await run.DisposeAsync();
+            ExceptionDispatchInfo.Throw(failure);
+        }
+
+        models.MethodEnded += error => CheckResumed(context, run, error);
+        return run;
     }
 
-    private static async Task<Run> RunAsync<TInput>(TaskContext context, Workflow workflow, TInput input)
+    private static async Task<Run> RunAsync<TInput>(TaskContext context, string name, Workflow workflow, TInput input)
         where TInput : notnull
     {
-        var (store, stop) = (new Checkpoints(context.Steps), context.CancellationToken);
-        var manager = CheckpointManager.CreateJson(store);
-        var done = await store.CountDoneAsync();
-        var run = done > 0
-            ? await InProcessExecution.ResumeAsync(workflow, new CheckpointInfo(context.TaskId, $"{done}"), manager, stop)
-            : await InProcessExecution.RunAsync(workflow, input, manager, context.TaskId, stop);
-        var failure = run.OutgoingEvents.OfType<WorkflowErrorEvent>().FirstOrDefault();
-        if (failure is null)
-        {
-            await store.NoteOutputsAsync(run);
-            return run;
-        }
-
-        await run.DisposeAsync();
-        throw new AgentNetException("agent-error", $"The workflow failed: {failure.Exception?.Message}", failure.Exception);
+        // The run has a loop of its own, which keeps this scope when the caller resumes it.
+        StepScope.Enter(context, () => name);
+        ExecutorProxy.IsBypassed.Value = false;
+        return await InProcessExecution.RunAsync(workflow, input, CheckpointManager.CreateInMemory(), context.TaskId, context.CancellationToken);
     }
 
-    /// <summary>Stores the checkpoints as steps of the task, each under the number of workflow steps that were done.</summary>
-    private sealed class Checkpoints(TaskSteps steps) : JsonCheckpointStore
+    /// <summary>Run.ResumeAsync never throws. Code that misses the outputs fails with another exception, which would hide the kind of the failure.</summary>
+    /// <param name="error">Null if the method of the task has returned.</param>
+    private static void CheckResumed(TaskContext context, Run run, Exception? error)
     {
-        private const string BeforeOutputs = "checkpoint before outputs";
+        if (HasKind(error) || FindFailure(context, run) is not { } failure) return;
+        if (error is not null) ExceptionDispatchInfo.Throw(failure);
 
-        private int _known;
-
-        /// <summary>The number of workflow steps that do not have to run again.</summary>
-        public async Task<int> CountDoneAsync()
-        {
-            JsonElement? last = null;
-            while (await FindAsync(_known + 1) is { } next) (last, _known) = (next, _known + 1);
-            if (last is null || !HasEnded(last.Value)) return _known;
-
-            // Checkpoints do not contain the outputs, and a workflow that resumes after its last step never ends. So its last steps run again.
-            return (await steps.FindAsync(BeforeOutputs))?.GetInt32() ?? _known - 1;
-        }
-
-        public async Task NoteOutputsAsync(Run run)
-        {
-            var before = run.OutgoingEvents.TakeWhile(happened => happened is not WorkflowOutputEvent).OfType<SuperStepStartedEvent>().LastOrDefault();
-            if (before is not null) await steps.FindOrRunAsync(BeforeOutputs, () => Task.FromResult(before.StepNumber));
-        }
-
-        public override async ValueTask<CheckpointInfo> CreateCheckpointAsync(string sessionId, JsonElement value, CheckpointInfo? parent = null)
-        {
-            // A step that runs again may have another result. The first one stays stored.
-            var number = parent is null ? 1 : int.Parse(parent.CheckpointId, CultureInfo.InvariantCulture) + 1;
-            if (number > _known) await steps.SaveAsync(NameOf(number), value);
-            _known = Math.Max(_known, number);
-            return new CheckpointInfo(sessionId, $"{number}");
-        }
-
-        public override async ValueTask<JsonElement> RetrieveCheckpointAsync(string sessionId, CheckpointInfo key) =>
-            await FindAsync(int.Parse(key.CheckpointId, CultureInfo.InvariantCulture)) ?? throw new KeyNotFoundException($"There is no checkpoint {key.CheckpointId}.");
-
-        public override ValueTask<IEnumerable<CheckpointInfo>> RetrieveIndexAsync(string sessionId, CheckpointInfo? withParent = null) =>
-            new(Enumerable.Range(1, _known).Select(number => new CheckpointInfo(sessionId, $"{number}")));
-
-        private static bool HasEnded(JsonElement checkpoint) =>
-            checkpoint.TryGetProperty("runnerData", out var runner)
-            && runner.TryGetProperty("queuedMessages", out var messages) && !messages.EnumerateObject().Any()
-            && runner.TryGetProperty("outstandingRequests", out var requests) && requests.GetArrayLength() == 0;
-
-        private static string NameOf(int number) => $"checkpoint {number}";
-
-        private Task<JsonElement?> FindAsync(int number) => steps.FindAsync(NameOf(number));
+        context.TaskHistory.Advise(new CodeWarning(
+            "workflow-failure-ignored",
+            context.Capability,
+            $"'{context.Capability}' has returned, although its workflow failed after ResumeAsync. To retry, throw the exception of the WorkflowErrorEvent."));
     }
+
+    private static Exception? FindFailure(TaskContext context, Run run)
+    {
+        if (run.OutgoingEvents.OfType<WorkflowErrorEvent>().FirstOrDefault() is not { } failure) return null;
+
+        var cause = failure.Exception;
+        while (cause is TargetInvocationException { InnerException: { } inner }) cause = inner;
+        if (HasKind(cause)) return cause;
+        if (cause is null || !context.Models.IsFailureOfAgent(cause) || Refusal.Of(cause) is null)
+            return new AgentNetException("agent-error", $"The workflow failed: {cause?.Message}", failure.Exception);
+
+        var ofModel = ModelFailure.Of(cause);
+        context.Models.NoteFailure(ofModel);
+        return ofModel;
+    }
+
+    private static bool HasKind(Exception? error) =>
+        error is AgentNetException or PermanentTaskException or TaskPostponedException or TaskDeclinedException or TaskSleepsException;
 }

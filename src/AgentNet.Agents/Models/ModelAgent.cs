@@ -47,14 +47,14 @@ internal sealed class ModelAgent(
 
         var collector = new AnswerCollector(agent, members, context, files);
         var view = new ConversationView(context, unfinished.Paused, later);
-        var host = new ModelHost(context, members, session, view, collector) { OwnFit = fit, Services = services };
+        var host = new ModelHost(context, members, view, collector) { OwnFit = fit, Services = services };
         context.Models.Host = host;
         var options = new ChatClientAgentRunOptions(chat) { ResponseFormat = chat.ResponseFormat, ChatClientFactory = host.BeginRun };
         var updates = new AgentStream(agent, host, context).RunAsync(messages, session.Session, options);
-        var answer = await collector.CollectAsync(declared.Watch(updates), isJson: chat.ResponseFormat is ChatResponseFormatJson);
+        var answer = await session.CheckFitAsync(collector.CollectAsync(declared.Watch(updates), isJson: chat.ResponseFormat is ChatResponseFormatJson));
         if (answer == "" && !collector.HasFile && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
 
-        await session.SaveAsync(input.Messages, answer);
+        await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
         return typed?.Read(answer) ?? answer;
     }
 

@@ -7,7 +7,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>Serves the requests of a hosted agent and its members during one attempt.</summary>
-internal sealed class ModelHost(TaskContext context, TeamMembers members, StoredSession session, ConversationView view, ICallObserver calls) : IModelHost
+internal sealed class ModelHost(TaskContext context, TeamMembers members, ConversationView view, ICallObserver calls) : IModelHost
 {
     // The default of FunctionInvokingChatClient, and what a hosted agent gets instead. Its budget and the LoopGuard limit it.
     private const int UsualIterations = 40;
@@ -35,8 +35,6 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Stored
     public bool HasCalled { get; set; }
 
     public Member? FindMember(AIAgent agent) => members.Find(agent);
-
-    public Task KeepForReplayAsync() => session.KeepForReplayAsync();
 
     public IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, CancellationToken cancellationToken) =>
         _senders.GetOrAdd(request.Run, run => new ModelSender(context, this, run, request.Client)).AnswerAsync(request, cancellationToken);

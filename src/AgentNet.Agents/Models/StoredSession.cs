@@ -1,25 +1,71 @@
+using System.Text.Json;
+using AgentNet.Agents;
+using AgentNet.ReadyAgents.Models.Workflows;
 using Microsoft.Agents.AI;
+using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>The session of a hosted agent, which its conversation keeps.</summary>
-internal sealed class StoredSession(AIAgent agent, AgentSession session, TaskContext context)
+/// <param name="team">Null for a single agent.</param>
+internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMembers? team, TaskContext context)
 {
     public AgentSession Session => session;
 
     /// <summary>Messages of the conversation that the session lacks.</summary>
-    public IReadOnlyList<ChatMessage> Missed => [];
+    public IReadOnlyList<ChatMessage> Missed { get; private init; } = [];
+
+    /// <summary>Whether later messages were answered since this exchange began.</summary>
+    private bool IsOvertaken { get; init; }
 
     public static async Task<StoredSession> OpenAsync(AIAgent agent, TeamMembers members, TaskContext context)
     {
-        var stop = context.CancellationToken;
-        var session = context.Session is { } kept ? await agent.DeserializeSessionAsync(kept, cancellationToken: stop) : await agent.CreateSessionAsync(stop);
-        return new StoredSession(agent, session, context);
+        foreach (var workflow in members.Workflows) await workflow.ReleaseAsync();
+        if (agent.GetService<WorkflowAgentMetadata>() is null || !AgentId.IsConversation(context.AgentId))
+            return new StoredSession(agent, await ReadAsync(context.Session), team: null, context);
+
+        // The session decides which member begins, so a replay needs the same one.
+        var now = new Beginning(context.History.LastOrDefault()?.TaskId, context.Session);
+        var first = await context.Steps.FindOrRunAsync("session of the team", () => Task.FromResult(now));
+        var session = await ReadAsync(first.Session is { } packed ? TeamSession.Unpack(packed, members.ByName) : null);
+        return new StoredSession(agent, session, members, context) { Missed = TeamSession.MissedOf(first.Session), IsOvertaken = first.After != now.After };
+
+        ValueTask<AgentSession> ReadAsync(JsonElement? stored) => stored is { } json
+            ? agent.DeserializeSessionAsync(json, cancellationToken: context.CancellationToken)
+            : agent.CreateSessionAsync(context.CancellationToken);
     }
 
-    public Task KeepForReplayAsync() => Task.CompletedTask;
+    /// <summary>Awaits an answer, and fails for good if the framework refuses the checkpoint of the session.</summary>
+    public async Task<T> CheckFitAsync<T>(Task<T> answer)
+    {
+        try
+        {
+            return await answer;
+        }
+        catch (InvalidDataException error) when (team is not null && error.Message.Contains("checkpoint is not compatible", StringComparison.Ordinal))
+        {
+            // The framework leaves this run open, which would block the other conversations.
+            if (team.Workflows is [var workflow, ..]) workflow.NoteRunOf(context);
+            throw new PermanentTaskException(
+                "team-changed", "The conversation began with a team that had other members, ids or edges. Begin a new one, or restore that team.", error);
+        }
+    }
 
-    public async Task SaveAsync(IReadOnlyList<ChatMessage> input, string answer) =>
-        context.Session = await agent.SerializeSessionAsync(session, cancellationToken: context.CancellationToken);
+    /// <param name="input">The messages of this exchange, without the missed ones.</param>
+    public async Task SaveAsync(IReadOnlyList<ChatMessage> input, string answer)
+    {
+        // Two sessions of a team cannot be merged.
+        if (IsOvertaken && context.Session is { } newer)
+        {
+            context.Session = TeamSession.AddMissed(newer, [.. input, new ChatMessage(ChatRole.Assistant, answer == "" ? "[Done.]" : answer)]);
+            return;
+        }
+
+        var json = await agent.SerializeSessionAsync(session, cancellationToken: context.CancellationToken);
+        context.Session = team is null ? json : TeamSession.Pack(json, team.ByName);
+    }
+
+    /// <param name="After">The task of the last turn before the exchange.</param>
+    private sealed record Beginning(string? After, JsonElement? Session);
 }

@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 
 namespace AgentNet.Testing.Crashes;
 
 /// <summary>What the code of one attempt has done, with its lines. Comparing it with the attempt before shows what a replay gets wrong.</summary>
 /// <param name="number">1 for the first task of its capability, 2 for the second, and so on.</param>
-internal sealed class AttemptTrace(RunTrace run, TaskRequest request, int number)
+internal sealed partial class AttemptTrace(RunTrace run, TaskRequest request, int number)
 {
     private readonly ConcurrentQueue<Begun> _operations = [];
     private readonly ConcurrentQueue<Effect> _effects = [];
@@ -18,25 +19,35 @@ internal sealed class AttemptTrace(RunTrace run, TaskRequest request, int number
     /// <summary>The round of a task that starts over.</summary>
     public int Round { get; set; }
 
+    public ConcurrentQueue<ScriptedRequest> Requests { get; } = [];
+
+    public RunTrace Run => run;
+
     public bool HasCrashed { get; private set; }
 
     /// <summary>Null while it runs, and if it was cancelled.</summary>
     public AttemptResult? Result { get; set; }
 
     /// <summary>Whether the next attempt is expected to repeat this one. After a failure, it may take another way.</summary>
-    private bool IsReplayed => HasCrashed || Result is { Sleeps: true, StartsOver: false };
+    public bool IsReplayed => HasCrashed || Result is { Sleeps: true, StartsOver: false };
+
+    /// <summary>The framework begins these steps, so they have no line. Their names are unique, also among parallel members.</summary>
+    [GeneratedRegex(@"(^|/)(function \d+\.\d+|executor .+ \d+( \w+)?)$")]
+    private static partial Regex StepOfFramework { get; }
 
     /// <param name="operation">Null at the end of the method.</param>
     public bool CrashesBefore(Operation? operation)
     {
-        // A method without calls, steps and waits is not durable code: it is one effect, which happens at least once.
-        if (operation is null && _operations.IsEmpty) return false;
+        // A method without calls, steps, waits and requests is not durable code: it is one effect, which happens at least once.
+        if (operation is null && _visits.IsEmpty && Requests.IsEmpty) return false;
 
-        var line = operation is null ? null : SourceLine.Find();
-        HasCrashed = run.CrashesAt(new CrashPoint(request.Capability, number, Round, line, _visits.AddOrUpdate(line ?? "", 1, (_, count) => count + 1)));
-        if (!HasCrashed && operation is not null) _operations.Enqueue(new Begun(operation, line!));
+        var line = operation is null ? null : StepOfFramework.IsMatch(operation.Begun.Name) ? $"the step '{operation.Begun.Name}'" : SourceLine.Find();
+        if (!CrashesAt(line) && operation is not null) _operations.Enqueue(new Begun(operation, line!));
         return HasCrashed;
     }
+
+    public bool CrashesAt(string? line) =>
+        HasCrashed = run.CrashesAt(new CrashPoint(request.Capability, number, Round, line, _visits.AddOrUpdate(line ?? "", 1, (_, count) => count + 1)));
 
     public void Add(CodeWarning warning) => _warnings.Enqueue(warning);
 
@@ -52,6 +63,11 @@ internal sealed class AttemptTrace(RunTrace run, TaskRequest request, int number
     {
         var warned = _warnings.Select(warning => new Mistake(FindLine(warning, earlier), warning.Code, warning.Message)).ToList();
         warned.AddRange(FindUnawaitedCalls());
+        warned.AddRange(Requests.Where(sent => sent.IsRepetition).Select(sent => new Mistake(
+            sent.Line,
+            "request-repeated",
+            $"The model got the same request twice, because the method of '{request.Capability}' ran again. "
+            + (sent.IsStored ? "Keep the names of agents and steps the same in each run." : "Take its client from the services, or call AsDurable() on it."))));
         if (earlier is not { IsReplayed: true }) return warned;
 
         // A call with another input also looks like another way.

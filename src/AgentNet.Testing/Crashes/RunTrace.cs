@@ -3,7 +3,8 @@ namespace AgentNet.Testing.Crashes;
 /// <summary>Records what the attempts of one run of a scenario do, and crashes one of them.</summary>
 /// <param name="crashAt">Null for a run without a crash.</param>
 /// <param name="ignoresHolds">Whether a task goes on after a mistake, so that later ones are found too.</param>
-internal sealed class RunTrace(CrashPoint? crashAt, bool ignoresHolds)
+/// <param name="uncrashed">The run of the same scenario without a crash.</param>
+internal sealed class RunTrace(CrashPoint? crashAt, bool ignoresHolds, RunTrace? uncrashed = null)
 {
     private readonly Lock _lock = new();
     private readonly List<AttemptTrace> _attempts = [];
@@ -44,6 +45,25 @@ internal sealed class RunTrace(CrashPoint? crashAt, bool ignoresHolds)
         }
     }
 
+    /// <summary>Records a request. Returns the one of the attempt before that it repeats, or null.</summary>
+    public ScriptedRequest? AddRequest(AttemptTrace attempt, ScriptedRequest request)
+    {
+        lock (_lock)
+        {
+            attempt.Requests.Enqueue(request);
+            if (_attempts.FindLast(other => other != attempt && other.Request.Id == attempt.Request.Id) is not { IsReplayed: true } earlier) return null;
+
+            // Durable code may ask the same again on purpose, but then it also does so without a crash.
+            var expected = uncrashed?.CountRequests(request.Hash) ?? 0;
+            if (request.IsStored && (expected == 0 || CountRequests(request.Hash) <= expected)) return null;
+
+            var first = earlier.Requests.FirstOrDefault(sent => sent.Hash == request.Hash && !sent.WasRepeated && sent.Step is not { Outcome: not null });
+            first?.WasRepeated = true;
+            request.IsRepetition = first is not null;
+            return first;
+        }
+    }
+
     public List<Mistake> FindMistakes()
     {
         List<AttemptTrace> attempts;
@@ -62,4 +82,6 @@ internal sealed class RunTrace(CrashPoint? crashAt, bool ignoresHolds)
 
         return mistakes;
     }
+
+    private int CountRequests(string hash) => _attempts.Sum(attempt => attempt.Requests.Count(request => request.Hash == hash));
 }

@@ -31,6 +31,7 @@ internal sealed class Continuations
     public bool Follow(Task task)
     {
         if (task.IsCompleted || !_waiting.Add(task)) return false;
+        if (IsLoopOfWorkflow(task)) return true;
         return Next.GetValue(task) is { } next ? Follow(next) : PassesOutcomeOn(task);
     }
 
@@ -57,6 +58,10 @@ internal sealed class Continuations
                 return link?.GetValue(next) is not { } inner || Follow(inner);
         }
     }
+
+    /// <summary>A workflow of Agent Framework runs its executors in a loop of its own, whose events reach the caller through a channel.</summary>
+    private static bool IsLoopOfWorkflow(Task task) =>
+        task.GetType().GenericTypeArguments is [_, { DeclaringType.FullName: "Microsoft.Agents.AI.Workflows.Execution.StreamingRunEventStream" }];
 
     /// <summary>Nothing awaits the task of an async iterator, or that of a worker of Parallel.ForEachAsync. They complete other objects.</summary>
     private static bool PassesOutcomeOn(Task task) => task.GetType().GenericTypeArguments is [_, var stateMachine]

@@ -56,6 +56,8 @@ internal sealed class Work(RunAttempt? run, Timeline timeline, AttemptTrace? tra
         return trace?.CrashesBefore(operation) == true;
     }
 
+    bool IHistoryObserver.CrashesBeforeRequest(string step) => trace?.CrashesAt($"the request '{step}'") == true;
+
     void IHistoryObserver.Warned(CodeWarning warning) => trace?.Add(warning);
 
     private bool AreAllWaiting(HistoryActivity activity)

@@ -38,6 +38,7 @@ public static class Feature
     internal const int Versions = 9;     // attempts that run on another node than their agent, and rollouts
     internal const int Regions = 10;     // earlier versions would run a bound task anywhere, so they must not open the store
     internal const int DeclaredTools = 11;   // earlier versions would not show them to the model
+    internal const int ExecutorSteps = 11;   // earlier versions would find no checkpoint, and run the whole workflow again
 }
 
 /// <summary>The list of formats. A test compares the constants in this file with it, and docs/upgrading.md tells how to add one.</summary>

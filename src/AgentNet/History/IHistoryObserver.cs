@@ -15,5 +15,8 @@ internal interface IHistoryObserver
     /// <param name="operation">What the code is about to begin; null when its method has returned.</param>
     bool CrashesBefore(Operation? operation);
 
+    /// <summary>Returns whether the attempt ends before this request to a model.</summary>
+    bool CrashesBeforeRequest(string step);
+
     void Warned(CodeWarning warning);
 }

@@ -67,7 +67,7 @@ internal static class ResultJson
 
     private static bool IsPlain(object value) => value is string or JsonElement or JsonNode or byte[] || value.GetType().IsPrimitive;
 
-    private static void UsePrivateMembers(JsonTypeInfo type)
+    public static void UsePrivateMembers(JsonTypeInfo type)
     {
         if (type.Kind != JsonTypeInfoKind.Object) return;
 

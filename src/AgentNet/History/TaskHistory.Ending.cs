@@ -44,6 +44,7 @@ internal sealed partial class TaskHistory
         }
 
         if (_waitsForSteps) await _left.Task;
+        if (_hasCrashed) await WaitForRequestsAsync();
         if (mustWrite) await WriteAsync();
         Dispose();
         if (Pause is { Result.Sleeps: true }) await RaiseFormatAsync();

@@ -30,6 +30,16 @@ internal sealed partial class TaskHistory
     /// <summary>Whether a step was found whose inner calls the history does not know.</summary>
     public bool HasSkippedUnrecordedStep { get; private set; }
 
+    /// <summary>Whether earlier attempts have begun operations outside of the order that this one has not met yet.</summary>
+    public bool HasUnorderedWork()
+    {
+        lock (_lock)
+        {
+            return _stored.Operations.Exists(record =>
+                record is { Live: null, IsInEndedStep: false, Begun: { IsUnordered: true, Kind: not (OperationKind.Saved or OperationKind.Value) } });
+        }
+    }
+
     private void BeginReplay()
     {
         if (_stored.Operations.Count == 0) return;

@@ -71,13 +71,39 @@ internal sealed partial class TaskHistory
         }
     }
 
+    /// <summary>Leaves the code before a request to a model, if the observer wants that.</summary>
+    public Task CrashIfWantedAsync(string step, Work request)
+    {
+        if (_observer is null) return Task.CompletedTask;
+        lock (_lock)
+        {
+            if (!_isClosed && _observer.CrashesBeforeRequest(step)) Crash();
+            if (!_hasCrashed) return Task.CompletedTask;
+
+            request.Dispose();
+            return HaltIfEndedAsync();
+        }
+    }
+
     /// <summary>
     /// Leaves the code where it is, if the observer wants that. Running steps are stored first, unlike in a real crash: that they would run again is no
     /// mistake of the code.
     /// </summary>
     private void CrashIfWanted(Operation? next)
     {
-        if (_isClosed || _observer?.CrashesBefore(next) != true) return;
+        if (!_isClosed && _observer?.CrashesBefore(next) == true) Crash();
+    }
+
+    /// <summary>The requests of parallel members are stored first too. One whose reader has crashed in the middle of its stream never ends.</summary>
+    private async Task WaitForRequestsAsync()
+    {
+        for (var since = TimeProvider.System.GetTimestamp(); TimeProvider.System.GetElapsedTime(since) < Times.QuietAfterOutcome; await Task.Delay(1))
+            lock (_lock)
+                if (!HasWork) return;
+    }
+
+    private void Crash()
+    {
         _hasCrashed = true;
         Pause = Postpone("The test has crashed it here.");
         _waitsForSteps = true;

@@ -1,5 +1,8 @@
+using System.Text.Json;
 using AgentNet.Messages;
+using AgentNet.ReadyAgents.Models.Workflows;
 using AgentNet.Tasks;
+using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -32,7 +35,7 @@ public sealed class FrameworkWorkflowTests : IDisposable
 
         var ended = await tasks.RunAsync(new TaskRequest { Capability = "publish", Input = Payload.FromObject("News") });
 
-        (await tasks.ReadAsync<string>(ended.Result)).ShouldBe("News: draft 1, review 3");
+        (await tasks.ReadAsync<string>(ended.Result)).ShouldBe("News: draft 1, review 2");
         await host.StopAsync();
 
         Workflow CreateWorkflow()
@@ -41,6 +44,22 @@ public sealed class FrameworkWorkflowTests : IDisposable
             var review = new Func<string, string>(text => ++reviews == 1 ? throw new InvalidOperationException("Out of ink.") : $"{text}, review {reviews}").BindAsExecutor("review");
             return new WorkflowBuilder(draft).AddEdge(draft, review).WithOutputFrom(review).Build();
         }
+    }
+
+    [Fact]
+    public void The_framework_has_each_hidden_member_that_workflows_need() =>
+        typeof(FrameworkMembers).GetProperties().ShouldAllBe(member => member.GetValue(null) != null);
+
+    [Fact]
+    public void A_session_of_an_earlier_release_gets_the_current_ids_of_its_members()
+    {
+        var member = new WorkflowBuilder(new ChatForwardingExecutor("start")).Build().AsAIAgent(name: "front desk");
+
+        var session = TeamSession.Unpack(JsonElement.Parse(SessionOf($"{Guid.NewGuid():N}")), new Dictionary<string, AIAgent> { ["front desk"] = member });
+
+        session.GetRawText().ShouldBe(SessionOf(member.Id));
+
+        static string SessionOf(string id) => $$"""{"front_desk_{{id}}":1,"previousAgentId":"{{id}}"}""";
     }
 
     public void Dispose() => _folder.Dispose();

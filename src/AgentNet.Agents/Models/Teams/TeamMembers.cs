@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using AgentNet.ModelSteps;
+using AgentNet.ReadyAgents.Models.Workflows;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
@@ -35,6 +36,7 @@ internal sealed class TeamMembers
             if (!seen.Add(next.Value)) continue;
             if (next.Value is AIAgent agent and not DelegatingAIAgent) Add(agent, next.Place);
             if (next.Value is not ChatClientAgent) WrapClients(next.Value);
+            if (next.Value is Workflow workflow) Workflows.Add(DurableWorkflow.Of(workflow));
 
             var inside = next.Place.Enter(next.Value);
             foreach (var part in PartsOf(next.Value).OfType<object>()) open.Enqueue((part, inside));
@@ -47,12 +49,16 @@ internal sealed class TeamMembers
     /// <summary>The program's own providers, executors and agents that have a client which is not durable.</summary>
     public HashSet<Type> OwnersOfPlainClients { get; } = [];
 
+    /// <summary>All workflows, the outermost first.</summary>
+    public List<DurableWorkflow> Workflows { get; } = [];
+
     public static TeamMembers Of(object agentOrWorkflow) => Known.GetValue(agentOrWorkflow, root => new TeamMembers(root));
 
     public Member? Find(AIAgent agent) => _members.GetValueOrDefault(agent);
 
     private static IEnumerable<object?> PartsOf(object value) => value switch
     {
+        Workflow workflow => DurableWorkflow.Of(workflow).Bindings,
         Delegate code => [code.Target],
         IDictionary map when IsPlainCollection(value) => Copy(map.Values),
         IEnumerable items when IsPlainCollection(value) => Copy(items),

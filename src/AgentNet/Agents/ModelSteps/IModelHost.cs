@@ -16,9 +16,6 @@ internal interface IModelHost
 
     /// <summary>Returns the stored answer, or sends the request and stores its answer.</summary>
     IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, CancellationToken cancellationToken);
-
-    /// <summary>Stores what a replay needs, before anything that may make the task sleep.</summary>
-    Task KeepForReplayAsync();
 }
 
 /// <summary>An agent inside a hosted agent.</summary>

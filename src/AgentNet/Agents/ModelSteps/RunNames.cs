@@ -33,6 +33,8 @@ internal sealed class RunNames
         }
     }
 
+    public bool HasEarlierRuns => _history.FindNotes(RunNote).Count > 0;
+
     public static string StepOf(string prefix, int number) => $"{prefix}model {number}";
 
     /// <summary>Returns the prefix for the steps of a run.</summary>

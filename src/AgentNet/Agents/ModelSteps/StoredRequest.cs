@@ -58,6 +58,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             try
             {
                 await BeginAsync();
+                if (Known is null) await _context.TaskHistory.CrashIfWantedAsync(Step, work);
                 var updates = Run.Host?.AnswerAsync(this, cancellationToken) ?? AnswerAsync(cancellationToken);
                 await using var answer = updates.GetAsyncEnumerator(cancellationToken);
                 while (await MoveNextAsync(answer, work)) yield return answer.Current;

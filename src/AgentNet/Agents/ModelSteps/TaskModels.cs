@@ -24,6 +24,9 @@ internal sealed class TaskModels
         Logger = context.Services.GetRequiredService<ILogger<TaskModels>>();
     }
 
+    /// <summary>Gets the exception of the method, or null if it has returned. A handler may throw another one.</summary>
+    public event Action<Exception?>? MethodEnded;
+
     /// <summary>Null where nothing is stored: outside of a task with a history, and below a layer that stores the request already.</summary>
     public static TaskModels? Current => TaskContext.Current switch
     {
@@ -52,6 +55,8 @@ internal sealed class TaskModels
     /// <summary>The exception that ends the attempt, even if the framework swallows it.</summary>
     public Exception? Failure => _failure;
 
+    public bool HasCompleted => _hasCompleted;
+
     /// <summary>Runs the method of a task.</summary>
     public static async Task<T> WatchAsync<T>(TaskContext context, Func<Task<T>> method)
     {
@@ -61,12 +66,14 @@ internal sealed class TaskModels
             if (context.ModelState is not TaskModels models) return result;
 
             models.ThrowIfFailed();
+            models.MethodEnded?.Invoke(null);
             models._hasCompleted = true;
             return result;
         }
         catch (Exception error) when (context.ModelState is TaskModels models)
         {
             if (error != models.Failure) models.ThrowIfFailed();
+            models.MethodEnded?.Invoke(error);
             models.RejectLastAnswers(error);
             throw;
         }

@@ -32,11 +32,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         try
         {
             await call.Run.HaltIfEndedAsync();
-            if (call.Run.Host is { } host)
-            {
-                await host.KeepForReplayAsync();
-                await host.Calls.BeginCallAsync(call);
-            }
+            if (call.Run.Host is { } host) await host.Calls.BeginCallAsync(call);
 
             var result = await KeepAsync(await GetResultAsync(cancellationToken));
             return call.IsOwn ? call.Run.Guard.Check(call, result) : result;

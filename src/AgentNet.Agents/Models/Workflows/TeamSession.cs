@@ -1,0 +1,78 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using AgentNet.Definitions;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ReadyAgents.Models.Workflows;
+
+/// <summary>Edits the JSON of a team's session. The framework, and thus earlier releases, ignore the properties that this adds.</summary>
+internal static partial class TeamSession
+{
+    private const string Ids = "agentNetMemberIds";
+    private const string Missed = "agentNetMissed";
+
+    /// <summary>Returns the session with the ids of its members, and without the checkpoints that no turn will read.</summary>
+    public static JsonElement Pack(JsonElement session, IReadOnlyDictionary<string, AIAgent> members)
+    {
+        var json = JsonObject.Create(session)!;
+        Prune(json, current: null);
+        json[Ids] = JsonSerializer.SerializeToNode(members.ToDictionary(member => member.Key, member => member.Value.Id));
+        return JsonSerializer.SerializeToElement(json);
+    }
+
+    /// <summary>Replaces the random ids that the members had in another process. The framework uses them in keys, values and the ids of executors.</summary>
+    public static JsonElement Unpack(JsonElement session, IReadOnlyDictionary<string, AIAgent> members)
+    {
+        var ids = session.TryGetProperty(Ids, out var stored) ? stored.Deserialize<Dictionary<string, string>>() : null;
+        var text = session.GetRawText();
+        foreach (var (name, member) in members)
+        {
+            var earlier = ids is null ? GuessId(text, name, member) : ids.GetValueOrDefault(name);
+            if (earlier == member.Id || !Guid.TryParse(earlier, out _)) continue;
+
+            text = text.Replace($"\"{earlier}\"", JsonSerializer.Serialize(member.Id)).Replace(InExecutorId(earlier), InExecutorId(member.Id));
+        }
+
+        return JsonElement.Parse(text);
+    }
+
+    public static List<ChatMessage> MissedOf(JsonElement? session) =>
+        session?.TryGetProperty(Missed, out var missed) == true ? missed.Deserialize<List<ChatMessage>>(ChatInput.Json)! : [];
+
+    public static JsonElement AddMissed(JsonElement session, IEnumerable<ChatMessage> messages)
+    {
+        var json = JsonObject.Create(session)!;
+        json[Missed] = JsonSerializer.SerializeToNode<List<ChatMessage>>([.. MissedOf(session), .. messages], ChatInput.Json);
+        return JsonSerializer.SerializeToElement(json);
+    }
+
+    /// <summary>Sessions of earlier releases have the id of a member only in that of its executor.</summary>
+    private static string GuessId(string session, string name, AIAgent member) => session.Contains($"\"{InExecutorId($"{member.Name}_{member.Id}")}\"")
+        ? member.Id
+        : Regex.Match(session, $"\"{InExecutorId($"{name}_")}([0-9a-f]{{32}})\"").Groups[1].Value;
+
+    private static string InExecutorId(string text) => Separators().Replace(text, "_");
+
+    /// <summary>A session continues from its current checkpoint, and an inner workflow from its newest one.</summary>
+    private static void Prune(JsonNode? node, string? current)
+    {
+        if (node is not JsonObject json) return;
+
+        current = IdOf(json["lastCheckpoint"]) ?? current;
+        if (json["checkpointIndex"] is JsonArray index && json["cache"] is JsonObject cache)
+        {
+            var unused = index.SkipLast(1).Select(IdOf).Where(id => id != current).ToHashSet();
+            index.RemoveAll(entry => unused.Contains(IdOf(entry)));
+            foreach (var key in cache.Select(entry => entry.Key).Where(key => unused.Contains(key.Split('|')[^1])).ToList()) cache.Remove(key);
+        }
+
+        foreach (var (_, child) in json) Prune(child, current);
+    }
+
+    private static string? IdOf(JsonNode? checkpoint) => (checkpoint as JsonObject)?["checkpointId"]?.ToString();
+
+    [GeneratedRegex("[^0-9A-Za-z]+")]
+    private static partial Regex Separators();
+}
