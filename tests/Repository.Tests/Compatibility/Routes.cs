@@ -30,7 +30,8 @@ internal sealed class Routes(JsonNode document)
     private List<string> Describe()
     {
         var operations = document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject().SelectMany(operation => Describe(operation.Value!, $"{operation.Key.ToUpperInvariant()} {path.Key}"))).ToList();
-        return [.. operations, .. _schemas.SelectMany(schema => Describe(schema.Value!, schema.Key, _sent.Contains(schema.Key), _answered.Contains(schema.Key)))];
+        var fields = _schemas.SelectMany(schema => Describe(schema.Value!, schema.Key, _sent.Contains(schema.Key), _answered.Contains(schema.Key)));
+        return [.. operations, .. fields];
     }
 
     private IEnumerable<string> Describe(JsonNode operation, string path)
