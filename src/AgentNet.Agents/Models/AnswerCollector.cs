@@ -31,8 +31,13 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
             var member = MemberOf(update);
             if (member is null && context.Models.Failure is not null) continue;
 
-            await files.StoreAsync(update.Contents);
-            await PassAsync(() => _order.Add(update, member));
+            // The team passes the original on to its next member, who needs the file and not a reference.
+            var shown = member is null || !update.Contents.Any(content => content is DataContent) ? update : new(update.Role, [.. update.Contents])
+            {
+                AgentId = update.AgentId, AuthorName = update.AuthorName, MessageId = update.MessageId, RawRepresentation = update.RawRepresentation,
+            };
+            await files.StoreAsync(shown.Contents);
+            await PassAsync(() => _order.Add(shown, member));
         }
 
         await PassAsync(_order.EndRun);

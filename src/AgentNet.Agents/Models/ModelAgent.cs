@@ -25,7 +25,7 @@ internal sealed class ModelAgent(
         services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, members);
         var session = await StoredSession.OpenAsync(agent, members, context);
         var declared = new DeclaredTools(input, agent, session.Session);
-        var messages = declared.PairCalls([.. session.Missed, .. unfinished.Ended]);
+        var messages = declared.PairCalls([.. session.Missed, .. await KeyedMembers.PinAsync(unfinished.Ended, agent, members, context)]);
         var files = new ModelFiles(context.Exchange);
         ContextFit? fit = null;
         if (agent.GetService<IChatClient>() is { } client)

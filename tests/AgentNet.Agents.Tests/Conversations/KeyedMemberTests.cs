@@ -19,7 +19,7 @@ public sealed class KeyedMemberTests(ConversationNode node) : IClassFixture<Conv
 
         (await node.ReadAsync(id)).Where(update => !update.StartsWith("Step") && !update.StartsWith("paused"))
             .ShouldBe(["One moment.", "call large-refund", "result refund 1", "Done.", "Completed"]);
-        paused[^1].ShouldEndWith("with 1 questions");
+        paused[^1].ShouldBe("paused at large-refund with 1 questions");
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Retries;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
@@ -54,25 +55,24 @@ public sealed class NetworkTeamTests
     }
 
     [Fact]
-    public async Task The_team_sleeps_while_a_member_waits_for_approval()
+    public async Task The_team_sleeps_while_a_member_waits_for_approval_and_takes_other_messages()
     {
         await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "approval"));
         using var tenant = Tenant.Use("acme");
+        var earlier = await SayAsync(network, "Zero.");
+        await network.AnswerAsync("no");
+        await earlier.ResultAsync();
 
-        var first = await SayAsync(network, "One.");
-        await Wait.UntilAsync(GetAfterADayAsync, task => task.AsleepSince > 0);
+        var first = await SayUntilAsleepAsync(network, "One.");
+        var second = await SayUntilAsleepAsync(network, "Two.");
+        await network.AnswerAsync("yes");
         await network.AnswerAsync("yes");
 
         (await first.ResultAsync()).ShouldBe("manager(One.)");
-        _shop.Effects.ShouldBe(["refund"]);
-        _shop.Requests.Count.ShouldBe(3);
+        (await second.ResultAsync()).ShouldBe("manager(Two.)");
+        _shop.Effects.ShouldBe(["refund", "refund"]);
+        _shop.Requests.Count.ShouldBe(9);
         EachCallShouldHaveOneResult();
-
-        async Task<TaskInfo> GetAfterADayAsync()
-        {
-            await network.AdvanceAsync(TimeSpan.FromDays(1));
-            return await first.GetAsync();
-        }
     }
 
     [Fact]
@@ -88,6 +88,54 @@ public sealed class NetworkTeamTests
         (await (await SayAsync(network, "Three.")).ResultAsync()).ShouldBe("cashier(Three.)");
         _shop.Effects.Count.ShouldBe(3);
         EachCallShouldHaveOneResult();
+    }
+
+    [Fact]
+    public async Task A_message_that_is_stopped_while_the_team_sleeps_does_not_change_its_replay()
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "approval"));
+        var first = await SayUntilAsleepAsync(network, "One.");
+        await (await SayUntilAsleepAsync(network, "Two.")).CancelAsync();
+
+        await network.AnswerAsync("yes");
+
+        (await first.ResultAsync()).ShouldBe("manager(One.)");
+        _shop.Effects.ShouldBe(["refund"]);
+    }
+
+    [Fact]
+    public async Task Concurrent_members_repeat_nothing_when_one_waits_for_approval()
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "concurrent"));
+        var task = await SayUntilAsleepAsync(network, "One.");
+
+        await network.AnswerAsync("yes");
+
+        (await task.ResultAsync()).Split("\n\n").ShouldBe(["cashier(One.)", "manager(One.)"], ignoreOrder: true);
+        _shop.Effects.ShouldBe(["charge", "refund"]);
+    }
+
+    [Fact]
+    public Task The_file_of_a_member_reaches_the_next_one() => TestNetwork.CrashEverywhereAsync(net => _shop.AddTeam(net, "printing"), async network =>
+    {
+        await (await SayAsync(network, "One.")).ResultAsync();
+
+        _shop.Requests.Single(request => request.StartsWith("desk")).ShouldEndWith("user: printer(One.) + file label.png");
+    });
+
+    [Fact]
+    public async Task A_retry_of_the_team_continues_the_member_that_has_failed()
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "sequence"));
+        _shop.WhileWriting = name => name == "shipper" ? throw new PermanentTaskException("no-van", "There is no van.") : Task.CompletedTask;
+        var failed = await SayAsync(network, "One.");
+        await Should.ThrowAsync<TestNetworkException>(failed.ResultAsync());
+        _shop.WhileWriting = _ => Task.CompletedTask;
+
+        var retry = await network.Services.GetRequiredService<RetryClient>().RetryAsync(failed.Id);
+
+        (await network.GetTask<string>(retry.RetryId).ResultAsync()).ShouldEndWith("shipper(cashier(One.))");
+        _shop.Effects.ShouldBe(["charge", "ship"]);
     }
 
     [Fact]
@@ -134,6 +182,19 @@ public sealed class NetworkTeamTests
 
     private static Task<TestTask<string>> SayAsync(TestNetwork network, string text) =>
         network.SubmitAsync<string>("team", text, task => task.Agent = "team@ada");
+
+    private static async Task<TestTask<string>> SayUntilAsleepAsync(TestNetwork network, string text)
+    {
+        var said = await SayAsync(network, text);
+        await Wait.UntilAsync(GetLaterAsync, task => task.AsleepSince > 0);
+        return said;
+
+        async Task<TaskInfo> GetLaterAsync()
+        {
+            await network.AdvanceAsync(TimeSpan.FromSeconds(1));
+            return await said.GetAsync();
+        }
+    }
 
     private void EachCallShouldHaveOneResult()
     {

@@ -26,6 +26,8 @@ internal sealed class Shop
         var workflow = kind switch
         {
             "sequence" => AgentWorkflowBuilder.BuildSequential(cashier, shipper),
+            "concurrent" => AgentWorkflowBuilder.BuildConcurrent([cashier, manager]),
+            "printing" => AgentWorkflowBuilder.BuildSequential(member("printer"), desk),
             "handoff" => handoff.WithHandoff(desk, cashier).Build(),
             "takeover" => handoff.WithHandoff(desk, cashier).EnableReturnToPrevious().Build(),
             _ => handoff.WithHandoff(desk, manager).Build(),
@@ -44,6 +46,7 @@ internal sealed class Shop
             {
                 "cashier" => [CreateTool("charge")],
                 "shipper" => [CreateTool("ship")],
+                "printer" => [AIFunctionFactory.Create(() => new DataContent(new byte[3], "image/png") { Name = "label.png" }, "print")],
                 "manager" => [new ApprovalRequiredAIFunction(CreateTool("refund"))],
                 _ => null,
             },
@@ -54,7 +57,7 @@ internal sealed class Shop
     {
         Requests.Clear();
         Effects.Clear();
-        foreach (var name in new[] { "desk", "cashier", "shipper", "manager" }) net.AddAgent(CreateMember(name));
+        foreach (var name in new[] { "desk", "cashier", "shipper", "printer", "manager" }) net.AddAgent(CreateMember(name));
         return net;
     }
 

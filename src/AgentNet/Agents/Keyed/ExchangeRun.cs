@@ -71,6 +71,9 @@ internal sealed class ExchangeRun(string name, TaskRequest request, TaskClient t
 
         // Files come last, since providers allow nothing between a call and its result.
         List<AIContent> files = [];
+
+        // The calls of a message are one update, since the team's transcript takes that for the end of the message.
+        List<AIContent> calls = [];
         await foreach (var update in exchanges.FollowAsync(taskId, stop))
         {
             switch (update)
@@ -84,6 +87,8 @@ internal sealed class ExchangeRun(string name, TaskRequest request, TaskClient t
                     Retract(id);
                     break;
                 case StepFinished:
+                    if (calls.Count > 0) Write(id, role, calls);
+                    calls.Clear();
                     isRetracted = false;
                     break;
                 case TextAdded added:
@@ -96,7 +101,7 @@ internal sealed class ExchangeRun(string name, TaskRequest request, TaskClient t
                     files.Add(await OpenAsync(added, stop));
                     break;
                 case ToolCalled called:
-                    Write(id, role, called.Call);
+                    calls.Add(called.Call);
                     break;
                 case ToolReturned { Result: var returned }:
                     if (role != ChatRole.Tool) (id, role) = ($"{id}-results", ChatRole.Tool);

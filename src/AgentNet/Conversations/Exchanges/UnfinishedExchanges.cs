@@ -57,7 +57,8 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     /// <param name="waiting">The result for a call that waits for its turn or for approval.</param>
     private static List<ChatMessage> Close(List<TranscriptEntry> entries, string running, string waiting, string note)
     {
-        List<ChatMessage> messages = [.. entries[0].Messages];
+        // The result of an earlier handoff comes again with the next message.
+        List<ChatMessage> messages = [.. entries[0].Messages.SkipWhile(message => message.Role == ChatRole.Tool)];
         var calls = ExchangeCalls.Of(entries);
         var byEntry = calls.All.ToLookup(call => call.Entry);
         foreach (var (index, entry) in entries.Index().Skip(1))
