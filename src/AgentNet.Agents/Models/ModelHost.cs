@@ -46,10 +46,10 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     /// <summary>Begins a run of the hosted agent itself, whose ChatClientFactory this is.</summary>
     public IChatClient BeginRun(IChatClient client)
     {
-        if (client.GetService<FunctionInvokingChatClient>() is null) client = new FunctionInvokingChatClient(client);
+        if (!ClientLayers.AlwaysReachLoop(client)) client = DurableChatClient.AddLoop(client);
 
         var loop = DurableChatClient.InsertInto(client)!;
-        if (loop.MaximumIterationsPerRequest == UsualIterations) loop.MaximumIterationsPerRequest = HostedIterations;
+        if (loop.MaximumIterationsPerRequest == UsualIterations && ClientLayers.IsOfOneAgent(loop)) loop.MaximumIterationsPerRequest = HostedIterations;
 
         var rules = new ToolRules(context, context.Models.Runs.BeginOwn(AIAgent.CurrentRunContext!, loop));
         return new ConfigureOptionsChatClient(

@@ -116,7 +116,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         }
         catch (Exception error)
         {
-            _prompts.AddFailure(request.Step, error.Message, rejected: response);
+            _prompts.AddFailure(request.Step, error.Message, rejected: run.IsStored ? response : null);
             throw;
         }
     }

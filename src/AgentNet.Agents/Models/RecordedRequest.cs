@@ -16,7 +16,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
     public async IAsyncEnumerable<ChatResponseUpdate> SendAsync(
         IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await context.Models.Prompts.AddAsync(request.Step, timed, messages, options, files.ToReference);
+        if (request.Run.IsStored) await context.Models.Prompts.AddAsync(request.Step, timed, messages, options, files.ToReference);
         await using var answer = ReadAsync(messages, options, cancellationToken).GetAsyncEnumerator(cancellationToken);
         while (await MoveNextAsync()) yield return answer.Current;
 

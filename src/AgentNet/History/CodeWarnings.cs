@@ -33,6 +33,12 @@ internal static class CodeWarnings
         $"A model was asked before in '{run}', and is now asked something else, so its answer may differ. "
         + "Take times and ids in the prompt from context.GetUtcNow() and context.NewGuid(), and read other changing data in a step.");
 
+    public static CodeWarning RunsAmbiguous(string run) => new(
+        "runs-ambiguous",
+        run,
+        $"'{run}' runs several times at once with the same prompt and tools, so a replay may swap the runs. "
+        + "Name the item in the message or in the agent's name, or put each run into a step with a name of its own.");
+
     public static CodeWarning FunctionChanged(string function, string problem) => StoredDataMismatch(function, $"call of the function '{function}'", problem);
 
     public static CodeWarning NotDurable(string part, string reason) => new("not-durable", part, $"'{part}' runs again after a crash or a sleep: {reason}");

@@ -43,6 +43,13 @@ internal sealed partial class TaskHistory
         lock (_lock) return _isClosed ? Refuse(CurrentScope, new TaskCompletionSource<object?>().Task) : Task.CompletedTask;
     }
 
+    /// <summary>Whether earlier attempts have begun calls, steps or waits that this one has not reached.</summary>
+    public bool IsBehind()
+    {
+        lock (_lock)
+            return _known.Any(known => known.Key.Kind is not (OperationKind.Value or OperationKind.Saved) && known.Value.Any(record => record.Live is null));
+    }
+
     public bool HasBegun(string step)
     {
         lock (_lock) return _known.ContainsKey(new OperationKey(OperationKind.Step, step, "", 0));

@@ -192,6 +192,9 @@ internal sealed partial class TaskHistory
 
         // A task that must never repeat a call has to know each one, also after a crash. So has a race, to cancel the calls of its losers.
         if (begun.Kind == OperationKind.Call && (HoldsFor(operation) || operation.Scope.IsInRace)) _decisiveEntries = entries;
+
+        // Functions of models may run at the same time, and only the entries tell whose sub-task is whose.
+        if (begun.Kind == OperationKind.Call && FunctionStepNames.FindCall(operation.Scope.Step?.Record) is not null) _decisiveEntries = entries;
         if (begun.Kind == OperationKind.Delay) _ = WriteAsync();
         operation.IsAdded |= begun.IsUnordered;
         Attach(operation, record);

@@ -76,6 +76,44 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
     }
 
     [Fact]
+    public async Task A_replay_that_throws_keeps_the_answer_that_was_approved()
+    {
+        await node.RunMethodAsync(async context =>
+        {
+            var price = await _trial.Model("desk").AsDurable().GetResponseAsync("price");
+            return context.Attempt == 2 ? throw new IOException() : $"{await context.ApproveAsync("Pay?")} {price}";
+        });
+
+        _trial.Log.ShouldHaveSingleItem();
+    }
+
+    [Fact]
+    public async Task An_agent_with_other_instructions_does_not_get_the_steps_of_the_first()
+    {
+        var ended = await node.RunMethodAsync(async context =>
+        {
+            await _trial.Model("maid", "clean").AsDurable().AsAIAgent($"Floor {context.Attempt}", tools: [_trial.Function("clean")]).RunAsync("Go");
+            await PatternNode.SleepAsync(context);
+            return "";
+        });
+
+        _trial.Effects.Count().ShouldBe(2);
+        ended.Warnings.ShouldContain("warning call-changed agent");
+    }
+
+    [Fact]
+    public async Task Parallel_runs_that_nothing_tells_apart_get_a_warning()
+    {
+        var maid = _trial.Model("maid", "clean").AsDurable()
+            .AsAIAgent(name: "maid", tools: [_trial.Function("clean").ApprovedBy(People.Addressee.Role("staff"))]);
+
+        var ended = await node.RunMethodAsync(async _ => $"{(await Task.WhenAll(maid.RunAsync("Go"), maid.RunAsync("Go"))).Length}");
+
+        ended.Warnings.ShouldContain("warning runs-ambiguous maid");
+        (ended.Questions.Count, _trial.Effects.Count()).ShouldBe((2, 2));
+    }
+
+    [Fact]
     public async Task A_client_that_calls_functions_stores_them_and_keeps_to_the_list_of_the_task()
     {
         var model = _trial.Model("desk", "clean", "unlock").AsBuilder().UseFunctionInvocation().Build().AsDurable();

@@ -1,4 +1,7 @@
 using Microsoft.Extensions.AI;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.Options;
 
 namespace AgentNet.ReadyAgents.Tests.Patterns;
 
@@ -103,6 +106,20 @@ public sealed class FunctionRuleTests(PatternNode node) : IClassFixture<PatternN
             .UseFunctionInvocation(configure: loop => loop.MaximumConsecutiveErrorsPerRequest = 0).Build().AsAIAgent(tools: [heat]));
 
         (ended.Answer, _trial.Log.Count).ShouldBe(("<desk: warm>", 2));
+    }
+
+    [Fact]
+    public async Task A_cache_around_the_loop_saves_requests_and_skips_no_function()
+    {
+        var cache = new MemoryDistributedCache(Options.Create(new MemoryDistributedCacheOptions()));
+        var desk = _trial.Model("desk", "clean").AsBuilder().UseDistributedCache(cache).UseFunctionInvocation().Build()
+            .AsAIAgent(tools: [_trial.Function("clean")]);
+
+        await node.RunAsync(_ => desk);
+        await node.RunAsync(_ => desk);
+
+        _trial.Effects.ShouldBe(["clean 7", "clean 7"]);
+        _trial.Log.Count(line => line.EndsWith(PatternNode.Message, StringComparison.Ordinal)).ShouldBe(1);
     }
 
     private async Task BillAsync(string room, TaskContext context)

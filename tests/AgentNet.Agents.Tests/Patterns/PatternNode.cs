@@ -36,7 +36,7 @@ public sealed class PatternNode : NodeFixture
         builder.AddAgentNet(net => net
             .AddAgent("hotel", services => (AIAgent)Invoke(services.GetRequiredService<TaskContext>()))
             .AddAgent("method", "method", (string _, TaskContext context) => (Task<string>)Invoke(context)));
-        builder.Services.AddSingleton(new HistoryTimes { QuietAfterOutcome = TimeSpan.FromMilliseconds(300), ReplayTimeout = TimeSpan.FromSeconds(30) });
+        builder.Services.AddSingleton(new HistoryTimes { QuietAfterOutcome = TimeSpan.FromMilliseconds(300), ReplayTimeout = TimeSpan.FromSeconds(3) });
         return builder.Build();
 
         object Invoke(TaskContext context) => _code[KeyOf(context)](context);

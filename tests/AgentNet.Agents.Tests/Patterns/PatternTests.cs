@@ -9,6 +9,8 @@ namespace AgentNet.ReadyAgents.Tests.Patterns;
 /// <summary>Compares agents in a node with the same agents under Agent Framework alone. docs/ai/teams.md lists the patterns.</summary>
 public sealed class PatternTests(PatternNode node) : IClassFixture<PatternNode>
 {
+    private const string MemberApproval = "approval of a member";
+
     private static readonly string[] Parallel = ["parallel calls", "concurrent"];
 
     private static readonly Dictionary<string, Func<Trial, AIAgent>> Patterns = new()
@@ -40,7 +42,10 @@ public sealed class PatternTests(PatternNode node) : IClassFixture<PatternNode>
         }),
         ["agent as tool"] = t => Delegating(t, t.Agent("service", t.Function("clean"))),
         ["team as tool"] = t => Delegating(t, AgentWorkflowBuilder.BuildSequential(Staff(t)).AsAIAgent(name: "service")),
-        ["sequential"] = t => Sequence(t.Agent("cashier", t.Function("count"), t.Approved("bill")), t.Agent("maid", t.Function("clean"), Throwing(t))),
+        ["sequential"] = t => Sequence(t.Agent("cashier", t.Function("bill")), t.Agent("maid", t.Function("clean"), Throwing(t))),
+
+        // After such an approval the framework alone runs the first member again. So the comparison is with a team that needs none.
+        [MemberApproval] = t => Sequence(Staff(t)[0], t.Agent("cashier", TaskContext.Current is null ? t.Function("bill") : t.Approved("bill"))),
         ["concurrent"] = t => AgentWorkflowBuilder.BuildConcurrent(Staff(t)).AsAIAgent(),
         ["handoff"] = t => Handoff(t.Model("desk", "handoff_to_1 {}").AsAIAgent(name: "desk"), t.Agent("cashier", t.Function("refund"))),
         ["group chat"] = t => AgentWorkflowBuilder
@@ -76,7 +81,7 @@ public sealed class PatternTests(PatternNode node) : IClassFixture<PatternNode>
             var place = $"{fault} before '{before}' {ended.Task.Problem}";
             log.ShouldBe(alone.Log, ignoreOrder: isParallel, place);
             ended.Answer.ShouldNotBeNull(place).Replace("\n", "").Split('<').ShouldBe(answer.Replace("\n", "").Split('<'), ignoreOrder: isParallel, place);
-            (ended.Questions.Count, hosted.HadFault).ShouldBe((approvals, fault != Fault.None), place);
+            (ended.Questions.Count, hosted.HadFault).ShouldBe((pattern == MemberApproval ? 1 : approvals, fault != Fault.None), place);
             ended.Warnings.ShouldBeEmpty(place);
             return ended;
         }

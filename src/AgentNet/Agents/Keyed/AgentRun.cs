@@ -135,7 +135,10 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
         {
             if (caller.Exchange is not null) await caller.Exchange.HaltIfEndedAsync();
             var failure = FailureOf(failed.Outcome, failed);
-            Models?.NoteFailure(failure);
+
+            // A model learns that its tool has failed, as it does for a capability. A workflow would hide the failure.
+            Models?.NoteFailure(failure, isOfAgent: false);
+            if (Models?.Host?.FindMember(AIAgent.CurrentRunContext!.Agent) is { FailsInSilence: true }) Models.Fail(failure);
             throw failure;
         }
     }

@@ -18,7 +18,7 @@ internal sealed class DurableChatClient : MeteredChatClient
     public IChatClient Model => InnerClient;
 
     /// <summary>The loop below which this layer was inserted. Null if it wraps a client that any loop may use.</summary>
-    public FunctionInvokingChatClient? Loop { get; private init; }
+    public FunctionInvokingChatClient? Loop { get; private set; }
 
     /// <summary>The outermost known layer, which may have settings of the model.</summary>
     public IChatClient Pipeline { get; private init; }
@@ -38,16 +38,32 @@ internal sealed class DurableChatClient : MeteredChatClient
         {
             if (IsBelow(loop)) return loop;
 
-            DelegatingChatClient above = loop;
-            for (var next = FrameworkInternals.InnerOf(loop); next is DelegatingChatClient layer; next = FrameworkInternals.InnerOf(layer))
-                if (UsesSession(layer)) above = layer;
-
+            var above = ClientLayers.Of(loop).OfType<DelegatingChatClient>().LastOrDefault(ClientLayers.UsesSession) ?? loop;
             var durable = new DurableChatClient(FrameworkInternals.InnerOf(above), entry, ownsClient: true) { Loop = loop, Pipeline = pipeline };
             FrameworkInternals.SetInner(above, durable);
             FunctionHook.AddTo(loop);
             Inserted.Add(loop, durable);
         }
 
+        return loop;
+    }
+
+    /// <summary>Puts a loop around a client that has none which all requests pass. It takes over the rules of an inner one.</summary>
+    public static FunctionInvokingChatClient AddLoop(IChatClient client)
+    {
+        var durable = new DurableChatClient(client, entry: null, ownsClient: false);
+        var loop = durable.Loop = new FunctionInvokingChatClient(durable);
+        Inserted.Add(loop, durable);
+        if (client.GetService<FunctionInvokingChatClient>() is not { } inner) return loop;
+
+        loop.FunctionInvoker = inner.FunctionInvoker;
+        loop.AllowConcurrentInvocation = inner.AllowConcurrentInvocation;
+        loop.IncludeDetailedErrors = inner.IncludeDetailedErrors;
+        loop.MaximumConsecutiveErrorsPerRequest = inner.MaximumConsecutiveErrorsPerRequest;
+        loop.MaximumIterationsPerRequest = inner.MaximumIterationsPerRequest;
+
+        // Otherwise the inner loop would answer calls of unknown functions, and ask again without a budget.
+        inner.TerminateOnUnknownCalls = true;
         return loop;
     }
 
@@ -62,8 +78,4 @@ internal sealed class DurableChatClient : MeteredChatClient
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => TaskModels.Current is { } models
         ? new StoredRequest(models, this, [.. messages], options, isStreaming: true).StreamAsync(cancellationToken)
         : base.GetStreamingResponseAsync(messages, options, cancellationToken);
-
-    /// <summary>Agent Framework's own layers keep histories and context, so a replay must pass them. Its telemetry should show only real requests.</summary>
-    private static bool UsesSession(IChatClient layer) =>
-        FrameworkInternals.IsOfFramework(layer.GetType()) && !layer.GetType().Name.Contains("Telemetry", StringComparison.Ordinal);
 }

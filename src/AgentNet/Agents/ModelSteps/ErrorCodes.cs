@@ -4,3 +4,5 @@ using AgentNet;
     "The message names the part and the remedy. Usually a chat client needs `.AsDurable()`. See docs/ai/teams.md.")]
 [assembly: ErrorCode("framework-unsupported", 200, "The program uses a version of Agent Framework or Microsoft.Extensions.AI that AgentNet cannot make durable",
     "Use the version on which AgentNet depends, or update AgentNet.")]
+[assembly: ErrorCode("runs-ambiguous", 200, "Parallel runs of an agent have the same prompt, so a replay cannot tell them apart",
+    "Name the item in the message or in the agent's name, or put each run into a step with a name of its own.")]

@@ -27,6 +27,9 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     /// <summary>Whether the hosted agent itself runs, and not a member of its team.</summary>
     public bool IsOwn { get; init; }
 
+    /// <summary>False if its prompts may contain a sealed value. The rules of the task still apply then.</summary>
+    public bool IsStored { get; } = models.MayStore();
+
     /// <summary>Whether it runs inside a function of another agent.</summary>
     public bool IsNested => Caller is not null;
 
@@ -40,6 +43,10 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     public LoopGuard Guard => field ?? Interlocked.CompareExchange(ref field, new LoopGuard(), null) ?? field;
 
     public string MessageIdOf(int number) => AnswerId.Create(models.Context.TaskId, prefix, number);
+
+    /// <summary>Whether the framework has made these options for this run. Any others may be shared by many tasks.</summary>
+    public bool Owns(ChatOptions options) => Agent is { Agent: var agent } && FrameworkInternals.IsOfFramework(agent.GetType())
+        && ((DurableChatClient.IsBelow(Loop!) && ClientLayers.IsOfOneAgent(Loop!)) || RunFinder.AreOf(agent, options) == true);
 
     public int TakeNumber()
     {

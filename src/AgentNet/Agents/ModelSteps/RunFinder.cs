@@ -1,3 +1,4 @@
+using AgentNet.History;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
@@ -11,6 +12,16 @@ internal sealed class RunFinder(TaskModels models)
     private readonly Lock _lock = new();
     private readonly Dictionary<(object Run, string Scope), ModelRun> _runs = [];
     private readonly List<ModelCall> _expected = [];
+    private readonly HashSet<string> _withTools = [];
+
+    /// <summary>Whether options have the instructions or the tools of an agent. Null if the agent has neither.</summary>
+    public static bool? AreOf(AIAgent agent, ChatOptions? options)
+    {
+        if (agent.GetService<ChatOptions>() is not (({ Instructions.Length: > 0 } or { Tools.Count: > 0 }) and var own)) return null;
+
+        return (own.Instructions is { Length: > 0 } text && options?.Instructions?.Contains(text, StringComparison.Ordinal) == true)
+            || own.Tools?.Any(tool => options?.Tools?.Any(sent => sent.Name == tool.Name) == true) == true;
+    }
 
     /// <summary>Begins a run of the hosted agent itself.</summary>
     public ModelRun BeginOwn(AgentRunContext agent, FunctionInvokingChatClient loop)
@@ -29,22 +40,39 @@ internal sealed class RunFinder(TaskModels models)
             var agent = FindAgent(options);
             var known = agent is null ? null : _runs.GetValueOrDefault((IdentityOf(agent), scope));
             var loop = known?.Loop ?? agent?.Agent.GetService<FunctionInvokingChatClient>();
-            if (agent is null || loop is null || (client.Loop is null ? DurableChatClient.IsBelow(loop) : client.Loop != loop))
+            if (agent is null || loop is null || !ComesThrough(loop, agent.Agent, isFirst: known is null))
                 return new ModelRun(models, Open(Request, input: null)) { Loop = client.Loop };
             if (known is not null) return known;
 
             var member = models.Host?.FindMember(agent.Agent);
-            var prefix = Open(member?.Name ?? agent.Agent.Name ?? "agent", RequestHash.Of(agent.RequestMessages));
+            var prefix = Open(member?.Name ?? agent.Agent.Name ?? "agent", member is null ? InputOf(agent) : RequestHash.Of(agent.RequestMessages));
             return _runs[(IdentityOf(agent), scope)] = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop };
         }
 
+        // A context provider may ask the same client before its agent does.
+        bool ComesThrough(FunctionInvokingChatClient loop, AIAgent agent, bool isFirst) =>
+            (client.Loop is null ? !DurableChatClient.IsBelow(loop) : client.Loop == loop)
+            && (!isFirst || (client.Loop is not null && ClientLayers.IsOfOneAgent(loop)) || AreOf(agent, options) != false);
+
+        // Code may create an agent or a session for each item, and send the same message to all.
+        string InputOf(AgentRunContext agent) => RequestHash.Of(
+            messages.Where(message => message.GetAgentRequestMessageSourceType() == AgentRequestMessageSourceType.ChatHistory).Concat(agent.RequestMessages),
+            agent.Agent.GetService<ChatOptions>()?.Instructions,
+            options?.ConversationId);
+
         string Open(string name, string? input)
         {
+            // Even a hash would give away a short secret.
+            if (!models.MayStore()) return models.Names.Open($"{scope}sealed {name}", "", input: null, followsOrder: false);
+
             var model = options?.ModelId ?? client.GetService<ChatClientMetadata>()?.DefaultModelId;
             var tools = options?.Tools?.Select(tool => tool.Name);
             var request = RequestHash.Of(
                 messages, model, options?.Instructions, options?.ConversationId, options?.Temperature, options?.Seed, options?.ResponseFormat, tools);
-            return models.Names.Open(scope + name, request, input, followsOrder: models.Host is not null && scope == "");
+            var prefix = models.Names.Open(scope + name, request, input, followsOrder: models.Host is not null && scope == "");
+            if (tools?.Any() == true && !_withTools.Add($"{scope}{name} {request}") && models.Names.HasOverlapped(prefix))
+                models.Context.TaskHistory.Advise(CodeWarnings.RunsAmbiguous(scope + name));
+            return prefix;
         }
     }
 

@@ -40,7 +40,7 @@ internal sealed class RunNames
     /// <summary>Returns the prefix for the steps of a run.</summary>
     /// <param name="name">The scope and the agent. Empty for the hosted agent itself.</param>
     /// <param name="request">The hash of its first request.</param>
-    /// <param name="input">The hash of what the agent was given, which an update of its instructions does not change. Null without an agent.</param>
+    /// <param name="input">The hash of what the agent was given, without what its context providers add. Null without an agent.</param>
     /// <param name="followsOrder">Whether the runs follow from the input of the task alone, so that any difference is one of detail.</param>
     public string Open(string name, string request, string? input, bool followsOrder)
     {
@@ -85,6 +85,11 @@ internal sealed class RunNames
             _history.AddNote(ReplacementNote, earlier.Prefix);
             return true;
         }
+    }
+
+    public bool HasOverlapped(string prefix)
+    {
+        lock (_lock) return _byPrefix[prefix].Overlaps;
     }
 
     public bool IsRejected(string step)

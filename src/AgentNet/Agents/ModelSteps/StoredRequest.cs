@@ -85,7 +85,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
     public async Task SaveAsync(ChatResponse answer)
     {
         _answer = answer;
-        if (_context is { HasEnded: true, TaskHistory.Pause: null }) return;
+        if (!Run.IsStored || _context is { HasEnded: true, TaskHistory.Pause: null }) return;
 
         // What a hosted agent's providers ask may differ, since its conversation goes on while it sleeps.
         var mayDiffer = models.Host is not null && Run is { Agent: null, IsNested: false };
@@ -113,7 +113,10 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
                 unstored.Content.Name, "its function loop is unknown. Call AsDurable() on the client that UseFunctionInvocation().Build() returns."));
         }
 
-        if (Run.Loop is not null) FunctionHook.AddTo(Run.Loop);
+        // A loop runs approved calls before its first request.
+        if (Run.Loop is not null && FunctionHook.AddTo(Run.Loop) && FindApprovedCall() is { } approved)
+            _context.TaskHistory.Advise(CodeWarnings.NotDurable(approved.Name, "it ran before its agent was known. Call agent.ChatClient.AsDurable() first."));
+
         Number = Run.TakeNumber();
         Options = new ToolRules(_context, Run).Apply(options);
         _answer = Known = (await _context.Steps.FindAsync(Step))?.Deserialize<ChatResponse>(ChatInput.Json);
@@ -148,7 +151,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         }
 
         var meter = CreateMeter();
-        await models.Prompts.AddAsync(Step, meter.Step, messages, Options);
+        if (Run.IsStored) await models.Prompts.AddAsync(Step, meter.Step, messages, Options);
         if (!isStreaming)
         {
             await SaveAsync(await client.GetAsync(meter, messages, Options, cancellationToken));
@@ -177,6 +180,9 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         Run.Host?.Calls.Answered(Run, Run.MessageIdOf(Number), answer);
     }
 
+    private FunctionCallContent? FindApprovedCall() => Run.Agent?.RequestMessages.SelectMany(message => message.Contents)
+        .OfType<ToolApprovalResponseContent>().FirstOrDefault(response => response.Approved)?.ToolCall as FunctionCallContent;
+
     private AITool? FindTool(string name) => (options?.Tools ?? []).Concat(Run.Loop?.AdditionalTools ?? []).FirstOrDefault(tool => tool.Name == name);
 
     /// <summary>The model may have made the function up, or an update has removed it. A call that has had an effect must not seem to fail.</summary>
@@ -184,7 +190,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
     {
         var (history, name) = (_context.TaskHistory, call.Content.Name);
         var hasEnded = history.HasValue(Slots.OfStep(call.Step));
-        if (hasEnded && Run.Agent is not null && options is not null) options.Tools = [.. options.Tools ?? [], new RemovedFunction(name)];
+        if (hasEnded && options is not null && Run.Owns(options)) options.Tools = [.. options.Tools ?? [], new RemovedFunction(name)];
         else if (hasEnded || history.HasBegun(call.Step)) history.HoldFor(CodeWarnings.FunctionChanged(name, "the agent has no function of this name"));
         else if (Run.IsOwn) Run.Guard.Check(call, "unknown");
     }

@@ -13,7 +13,6 @@ internal sealed class TaskModels
     private readonly ConcurrentDictionary<Exception, bool> _failures = [];
     private readonly ConcurrentQueue<(string Step, int Operations)> _answers = [];
     private Exception? _failure;
-    private bool _hasCompleted;
 
     public TaskModels(TaskContext context)
     {
@@ -32,10 +31,10 @@ internal sealed class TaskModels
     {
         not { TaskHistory: not null } => null,
         var context when StoredRequest.IsSending(context) || ModelMeter.IsCounting(context) => null,
-        { HasEnded: false } context => context.Models.MayStore() ? context.Models : null,
+        { HasEnded: false } context => context.Models,
 
         // Code may outlive its task, but the agents of an unfinished attempt must stop, since the next attempt continues their work.
-        { ModelState: TaskModels { _hasCompleted: false } models } when AIAgent.CurrentRunContext is not null => models,
+        { HasCompleted: false, ModelState: TaskModels models } when AIAgent.CurrentRunContext is not null => models,
         _ => null,
     };
 
@@ -55,7 +54,7 @@ internal sealed class TaskModels
     /// <summary>The exception that ends the attempt, even if the framework swallows it.</summary>
     public Exception? Failure => _failure;
 
-    public bool HasCompleted => _hasCompleted;
+    public bool HasCompleted => Context.HasCompleted;
 
     /// <summary>Runs the method of a task.</summary>
     public static async Task<T> WatchAsync<T>(TaskContext context, Func<Task<T>> method)
@@ -67,7 +66,6 @@ internal sealed class TaskModels
 
             models.ThrowIfFailed();
             models.MethodEnded?.Invoke(null);
-            models._hasCompleted = true;
             return result;
         }
         catch (Exception error) when (context.ModelState is TaskModels models)
@@ -102,7 +100,7 @@ internal sealed class TaskModels
     public void NoteAnswer(string step) => _answers.Enqueue((step, Context.TaskHistory.BegunCount));
 
     /// <summary>Other programs read the store, so an opened value must get there only if the code returns it, or gives it to a hosted agent.</summary>
-    private bool MayStore()
+    public bool MayStore()
     {
         for (var scope = CodeScope.Current; scope is not null && (scope.Step is not null || Host is null); scope = scope.Step?.Scope)
         {
@@ -120,6 +118,7 @@ internal sealed class TaskModels
     private void RejectLastAnswers(Exception error)
     {
         if (Host is not null || error is OperationCanceledException or TaskPostponedException || TaskHistory.CausesOf(error).Any(_failures.ContainsKey)) return;
+        if (Context.TaskHistory.IsBehind()) return;
 
         foreach (var (step, _) in _answers.Where(answer => answer.Operations == Context.TaskHistory.BegunCount)) Names.Reject(step);
     }

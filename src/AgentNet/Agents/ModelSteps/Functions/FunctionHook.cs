@@ -11,10 +11,16 @@ internal sealed class FunctionHook(FunctionInvokingChatClient loop)
 
     public bool HasOwnInvoker => _own is not null;
 
-    public static void AddTo(FunctionInvokingChatClient loop)
+    /// <summary>Returns false if the loop has its hook already.</summary>
+    public static bool AddTo(FunctionInvokingChatClient loop)
     {
         lock (loop)
-            if (loop.FunctionInvoker?.Target is not FunctionHook) loop.FunctionInvoker = new FunctionHook(loop).InvokeAsync;
+        {
+            if (loop.FunctionInvoker?.Target is FunctionHook) return false;
+
+            loop.FunctionInvoker = new FunctionHook(loop).InvokeAsync;
+            return true;
+        }
     }
 
     public ValueTask<object?> RunAsync(FunctionInvocationContext invocation, CancellationToken cancellationToken) =>

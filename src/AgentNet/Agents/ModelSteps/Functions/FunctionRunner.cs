@@ -78,7 +78,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         // A refusal is the same each time, and the network itself stores the result of a sub-task. The agents of the framework's
         // BackgroundAgentsProvider outlive its functions, so a replay starts them again, and finds their steps.
         if (function.GetService<RefusedFunction>() is { } refused) return await refused.InvokeAsync(invocation.Arguments, cancellationToken);
-        if (function.GetService<NetworkFunction>() is not null || IsOfBackgroundAgents(function)) return await RunUnstoredAsync(cancellationToken);
+        if (function.GetService<NetworkFunction>() is not null || IsOfBackgroundAgents(function) || !call.Run.IsStored)
+            return await RunUnstoredAsync(cancellationToken);
 
         var stored = await History.RunAsync(new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true));
         var outcome = FunctionOutcome.Read((JsonElement)stored!);
@@ -122,6 +123,9 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         _result = await RunAsync(cancellationToken);
         if (call.IsOwn && _result is DataContent file && _context.Exchange is not null) _result = await _context.Exchange.StoreFileAsync(file);
         var outcome = effects.AddTo(FunctionResult.Write(_result, call));
+
+        // Of calls that overlap, any may have added a tool, and none must run again on a guess.
+        if (invocation.FunctionCount > 1 && call.Run.Loop!.AllowConcurrentInvocation) outcome = outcome with { AddsTools = false };
 
         // The step of a cancelled attempt never returns.
         if (cancellationToken.IsCancellationRequested) await KeepAsync(FunctionResult.Read(outcome, call));

@@ -10,9 +10,9 @@ internal readonly struct ToolRules(TaskContext context, ModelRun run)
     {
         if (run.Loop is null || options?.Tools is not { Count: > 0 } tools) return options;
 
-        // An agent's options belong to this run, and its loop looks up the functions in them after the answer.
+        // The loop looks up the functions in these options after the answer.
         var guarded = tools.Select(Guard).ToList();
-        if (run.Agent is not null && !guarded.SequenceEqual(tools)) options.Tools = guarded;
+        if (!guarded.SequenceEqual(tools) && run.Owns(options)) options.Tools = guarded;
 
         var sent = options.Clone();
         sent.Tools = guarded.FindAll(tool => tool.GetService<RefusedFunction>() is null && tool.GetService<RemovedFunction>() is null);
