@@ -51,12 +51,18 @@ public sealed partial class TaskQueue
             if (budget.Tokens > 0) Limit(budget.Tokens - used.Tokens - usage.InputTokens);
             if (budget.Cost > 0 && request.OutputPrice > 0) Limit((long)((budget.Cost - used.Cost - usage.Cost) / request.OutputPrice));
             var isTooExpensive = budget.Cost > 0 && usage.Cost > 0 && used.Cost + usage.Cost > budget.Cost;
+
+            // Requests that run side by side give most of their reservations back.
+            var isShort = (isLimited && usage.OutputTokens < usualLength) || isTooExpensive;
+            var others = request.EstimatesInput && (isShort || IsNearlyUsed(used)) ? SumRunning(limited, task) : null;
+            if (isShort && others is not null && !request.CannotWait) return new BudgetReserved { IsBusy = true };
             if ((isLimited && usage.OutputTokens < shortest) || isTooExpensive || (budget.Time > 0 && time >= budget.Time))
                 return new BudgetReserved { TaskId = limited.Id, Budget = budget, Extensions = limited.Info.BudgetExtensions };
 
-            nearlyUsed |= IsNearly(used.Tokens + usage.Tokens, budget.Tokens)
-                || IsNearly(used.Cost + usage.Cost + usage.OutputTokens * request.OutputPrice, budget.Cost)
-                || IsNearly(time, budget.Time);
+            nearlyUsed |= IsNearlyUsed(Usage.Sum(used, null, others)!) || IsNearly(time, budget.Time);
+
+            bool IsNearlyUsed(Usage before) => IsNearly(before.Tokens + usage.Tokens, budget.Tokens)
+                || IsNearly(before.Cost + usage.Cost + usage.OutputTokens * request.OutputPrice, budget.Cost);
         }
 
         if (allowances.Length > 0 && FitIntoCaps(allowances, request, usage, Math.Max(usualLength, shortest), shortest) is { } capped) return capped;
@@ -89,6 +95,11 @@ public sealed partial class TaskQueue
             Decide(task.Id, null, new TaskEvent { BudgetExtended = extension.Extensions });
         return new BudgetExtended();
     }
+
+    /// <summary>Sums the running reservations within a budget. Those of the asking task's ancestors do not count, since they may wait for it.</summary>
+    private Usage? SumRunning(OpenTask limited, OpenTask asking) => Costs.Running
+        .Where(use => _open.TryGetValue(use.TaskId, out var user) && user.Budgeted.Contains(limited) && !asking.Ancestors.Contains(user))
+        .Aggregate((Usage?)null, (sum, use) => Usage.Sum(sum, use.Step.Usage, null));
 
     private Problem? CheckDepth(OpenTask parent, TaskRequest request)
     {
