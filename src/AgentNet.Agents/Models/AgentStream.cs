@@ -45,6 +45,12 @@ internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext con
                 CodeWarnings.NotDurable(update.AuthorName ?? "agent", "its chat client is unknown, also to budgets. Call AsDurable() on it."));
         }
 
+        if (update.RawRepresentation is RequestInfoEvent { Request.PortInfo.PortId: var port } && !update.Contents.Any(IsHidden))
+        {
+            context.TaskHistory.Advise(new CodeWarning(
+                "port-unanswered", port, $"The team has stopped at the port '{port}', and no person is asked. Use an approval, or RunWorkflowAsync."));
+        }
+
         if (!update.Contents.Any(IsHidden)) return update;
 
         _approvals.AddRange(update.Contents.OfType<ToolApprovalRequestContent>().Select(request => (request, update.RawRepresentation is RequestInfoEvent)));

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
+using AgentNet.History;
 using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Tasks;
@@ -23,7 +24,8 @@ internal sealed class ModelAgent(
         var (unfinished, later) = await EnterConversationAsync(context);
         var members = TeamMembers.Of(agent);
         services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, members);
-        var session = await StoredSession.OpenAsync(agent, members, context);
+        await HoldIfMemberIsMissingAsync(members, context);
+        var session = await StoredSession.OpenAsync(agent, members, unfinished.Paused, context);
         var declared = new DeclaredTools(input, agent, session.Session);
         var messages = declared.PairCalls([.. session.Missed, .. await KeyedMembers.PinAsync(unfinished.Ended, agent, members, context)]);
         var files = new ModelFiles(context.Exchange);
@@ -56,6 +58,15 @@ internal sealed class ModelAgent(
 
         await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
         return typed?.Read(answer) ?? answer;
+    }
+
+    /// <summary>Under another name, a member would do its work again.</summary>
+    private static Task HoldIfMemberIsMissingAsync(TeamMembers members, TaskContext context)
+    {
+        if (context.Models.Names.EarlierMembers.FirstOrDefault(name => !members.ByName.ContainsKey(name)) is not { } missing) return Task.CompletedTask;
+
+        context.TaskHistory.HoldFor(CodeWarnings.StoredDataMismatch(missing, $"work of '{missing}'", "the team has no member of this name"));
+        return context.TaskHistory.HaltIfEndedAsync();
     }
 
     /// <summary>Returns the exchanges that the session lacks, and the later messages if they steer this one.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.Exchanges;
 using AgentNet.ReadyAgents.Models.Workflows;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
@@ -19,17 +20,20 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
     /// <summary>Whether later messages were answered since this exchange began.</summary>
     private bool IsOvertaken { get; init; }
 
-    public static async Task<StoredSession> OpenAsync(AIAgent agent, TeamMembers members, TaskContext context)
+    /// <param name="paused">The exchanges that wait. A single agent gets them with each request instead.</param>
+    public static async Task<StoredSession> OpenAsync(AIAgent agent, TeamMembers members, IReadOnlyList<ChatMessage> paused, TaskContext context)
     {
         foreach (var workflow in members.Workflows) await workflow.ReleaseAsync();
         if (agent.GetService<WorkflowAgentMetadata>() is null || !AgentId.IsConversation(context.AgentId))
             return new StoredSession(agent, await ReadAsync(context.Session), team: null, context);
 
         // The session decides which member begins, so a replay needs the same one.
-        var now = new Beginning(context.History.LastOrDefault()?.TaskId, context.Session);
+        var now = new Beginning(context.History.LastOrDefault()?.TaskId, context.Session, ExchangeNotes.OfWaiting(paused, context.Session));
         var first = await context.Steps.FindOrRunAsync("session of the team", () => Task.FromResult(now));
         var session = await ReadAsync(first.Session is { } packed ? TeamSession.Unpack(packed, members.ByName) : null);
-        return new StoredSession(agent, session, members, context) { Missed = TeamSession.MissedOf(first.Session), IsOvertaken = first.After != now.After };
+        var missed = TeamSession.MissedOf(first.Session);
+        if (first.Waiting is { } note) missed.Add(ExchangeNotes.ToMessage(note));
+        return new StoredSession(agent, session, members, context) { Missed = missed, IsOvertaken = first.After != now.After };
 
         ValueTask<AgentSession> ReadAsync(JsonElement? stored) => stored is { } json
             ? agent.DeserializeSessionAsync(json, cancellationToken: context.CancellationToken)
@@ -58,7 +62,8 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
         // Two sessions of a team cannot be merged.
         if (IsOvertaken && context.Session is { } newer)
         {
-            context.Session = TeamSession.AddMissed(newer, [.. input, new ChatMessage(ChatRole.Assistant, answer == "" ? "[Done.]" : answer)]);
+            var calls = ExchangeNotes.OfLate(UnfinishedExchanges.MessagesOf(context.Exchange!));
+            context.Session = TeamSession.AddMissed(newer, [.. input, calls, new ChatMessage(ChatRole.Assistant, answer == "" ? "[Done.]" : answer)]);
             return;
         }
 
@@ -67,5 +72,5 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
     }
 
     /// <param name="After">The task of the last turn before the exchange.</param>
-    private sealed record Beginning(string? After, JsonElement? Session);
+    private sealed record Beginning(string? After, JsonElement? Session, string? Waiting);
 }

@@ -30,7 +30,7 @@ internal static class CodeWarnings
     public static CodeWarning PromptChanged(string run) => new(
         CallChangedCode,
         run,
-        $"A model was asked before in '{run}', and is now asked something else, so its answer may differ. "
+        $"A model was asked before in '{run}', and is now asked something else, so its answer may differ and its functions run again. "
         + "Take times and ids in the prompt from context.GetUtcNow() and context.NewGuid(), and read other changing data in a step.");
 
     public static CodeWarning RunsAmbiguous(string run) => new(

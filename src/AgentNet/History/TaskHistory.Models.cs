@@ -50,9 +50,10 @@ internal sealed partial class TaskHistory
             return _known.Any(known => known.Key.Kind is not (OperationKind.Value or OperationKind.Saved) && known.Value.Any(record => record.Live is null));
     }
 
-    public bool HasBegun(string step)
+    /// <summary>Whether an earlier attempt has begun a step that this one has not reached.</summary>
+    public bool Expects(string step)
     {
-        lock (_lock) return _known.ContainsKey(new OperationKey(OperationKind.Step, step, "", 0));
+        lock (_lock) return FindUnmatched(_known, new OperationKey(OperationKind.Step, step, "", 0)).Any();
     }
 
     /// <inheritdoc cref="FunctionStepNames.NameOf"/>

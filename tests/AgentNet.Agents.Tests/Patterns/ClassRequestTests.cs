@@ -76,6 +76,66 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
     }
 
     [Fact]
+    public async Task A_failure_that_the_method_has_caught_stays()
+    {
+        var model = new Trial(Fault.TooManyRequests, "desk with [] reads price").Model("desk").AsDurable();
+
+        var ended = await node.RunMethodAsync(async context =>
+        {
+            var error = await Record.ExceptionAsync(() => model.GetResponseAsync("price"));
+            await PatternNode.SleepAsync(context);
+            return $"{(error as HttpRequestException)?.StatusCode}";
+        });
+
+        ended.Answer.ShouldBe("TooManyRequests");
+    }
+
+    [Fact]
+    public async Task Requests_that_have_failed_together_are_all_sent_again()
+    {
+        var models = "abcde".Select(name => new Trial(Fault.TooManyRequests, $"desk with [] reads {name}").Model("desk").AsDurable()).ToList();
+
+        var ended = await node.RunMethodAsync(async context =>
+        {
+            var answers = await Task.WhenAll(models.Select((model, index) => model.GetResponseAsync($"{"abcde"[index]}")));
+            await PatternNode.SleepAsync(context);
+            return $"{answers.Length} in attempt {context.Attempt}";
+        });
+
+        ended.Answer.ShouldBe("5 in attempt 3");
+        ended.Warnings.ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData(1, "2")]
+    [InlineData(2, "1")]
+    public async Task A_stream_that_is_left_is_stored_if_it_is_complete_and_named_otherwise(int read, string answer)
+    {
+        var model = _trial.Model("desk").AsBuilder().Use(null, (_, _, _, _) => StreamAsync()).Build().AsDurable();
+
+        var ended = await node.RunMethodAsync(async context =>
+        {
+            var (text, count) = ("", 0);
+            await foreach (var update in model.GetStreamingResponseAsync("price"))
+            {
+                if (update.FinishReason is null) text += update.Text;
+                if (++count == read) break;
+            }
+
+            await PatternNode.SleepAsync(context);
+            return text;
+        });
+
+        (ended.Answer, ended.Warnings.Any()).ShouldBe((answer, read == 1));
+
+        async IAsyncEnumerable<ChatResponseUpdate> StreamAsync()
+        {
+            yield return new ChatResponseUpdate(ChatRole.Assistant, await _trial.DoAsync($"{_trial.Log.Count + 1}"));
+            yield return new ChatResponseUpdate { FinishReason = ChatFinishReason.Stop };
+        }
+    }
+
+    [Fact]
     public async Task A_replay_that_throws_keeps_the_answer_that_was_approved()
     {
         await node.RunMethodAsync(async context =>

@@ -24,6 +24,25 @@ public sealed class TeamLimitTests(PatternNode node) : IClassFixture<PatternNode
     }
 
     [Fact]
+    public async Task Members_that_run_at_once_wait_for_each_others_reservations()
+    {
+        var ended = await node.RunAsync(
+            _ => AgentWorkflowBuilder.BuildConcurrent("abcdef".Select(name => _trial.Agent($"{name}"))).AsAIAgent(),
+            task => task.Budget = new Budget { Tokens = 8000 });
+
+        (ended.Task.State, ended.Task.Usage.Tokens).ShouldBe((TaskState.Completed, 6 * PlanModel.Tokens));
+    }
+
+    [Fact]
+    public async Task An_update_that_renames_a_member_holds_the_task()
+    {
+        var ended = await node.RunAsync(context => Team(_trial.Agent($"maid{context.Attempt}", _trial.Function("clean"), _trial.Approved("bill"))));
+
+        ended.Task.Problem.Message.ShouldContain("no member of this name");
+        _trial.Effects.ShouldBe(["clean 7"]);
+    }
+
+    [Fact]
     public async Task A_member_uses_only_what_the_task_may_use_and_can_still_hand_over()
     {
         var desk = _trial.Model("desk", "handoff_to_1 {}").AsAIAgent(name: "desk");

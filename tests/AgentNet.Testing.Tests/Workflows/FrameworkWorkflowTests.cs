@@ -248,6 +248,22 @@ public sealed class FrameworkWorkflowTests
     }
 
     [Fact]
+    public async Task Several_runs_with_changed_inputs_are_held_before_they_repeat_anything()
+    {
+        var holds = new TestNetworkOptions { Settings = { ["AgentNet:Tasks:ChangedCalls"] = "hold" } };
+        await using var network = await TestNetwork.StartAsync(net => net.AddAgent("runner", "run", RunAsync), holds);
+
+        (await Should.ThrowAsync<TestNetworkException>(network.RunAsync<object>)).Problem!.Message.ShouldContain("workflow-input-changed");
+        _flows.Done.Count.ShouldBe(2);
+
+        async Task RunAsync(TaskContext context)
+        {
+            foreach (var order in "ab") await ShipAsync(context, $"{order}{context.Attempt}");
+            await context.DelayAsync(Networks.Day);
+        }
+    }
+
+    [Fact]
     public async Task A_task_with_the_checkpoints_of_an_earlier_release_goes_on()
     {
         await using var network = await Networks.StartAsync(async context =>

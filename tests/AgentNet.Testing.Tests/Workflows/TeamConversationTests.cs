@@ -42,12 +42,14 @@ public sealed class TeamConversationTests
     public async Task An_exchange_that_is_overtaken_continues_where_it_began_and_reaches_the_next_one()
     {
         await using var network = await TestNetwork.StartAsync(net => net.AddAgent(Handoff()));
-        _desk.CallTool("handoff_to_1").Reply("At nine.").Reply("Bye.").Reply("Bye again.");
+        _desk.CallTool("handoff_to_1").Reply("At nine.").Reply("At six.").Reply("Bye.").Reply("Bye again.");
         _cashier.Reply("Which order?").CallTool("refund").CallTool("handoff_to_1").Reply("Refunded.");
         await AskAsync(network, "Refund it.");
 
         var refund = await network.SubmitAsync<string>("team", "17", task => task.Agent = "team@ada");
         (await AskAsync(network, "When do you open?")).ShouldBe("At nine.");
+        (await AskAsync(network, "And close?")).ShouldBe("At six.");
+        _desk.Requests[^1].Where(message => message.Text.Contains("still open")).ShouldHaveSingleItem().Text.ShouldContain("Call: refund");
         await network.AnswerAsync("yes");
 
         (await refund.ResultAsync()).ShouldBe("Refunded.");
@@ -55,6 +57,7 @@ public sealed class TeamConversationTests
         (await AskAsync(network, "Thanks.")).ShouldBe("Bye.");
         await AskAsync(network, "Bye.");
         _desk.Requests[^1].Select(message => message.Text).Where(text => text is "At nine." or "17" or "Refunded.").ShouldBe(["At nine.", "17", "Refunded."]);
+        _desk.Requests[^1].Single(message => message.Text.Contains("has ended")).Text.ShouldContain("Call: refund {}\nResult: \"True\"");
     }
 
     [Fact]

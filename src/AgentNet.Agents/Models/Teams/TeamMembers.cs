@@ -98,8 +98,9 @@ internal sealed class TeamMembers
 
     private void Add(AIAgent agent, Place place)
     {
-        var name = agent.Name ?? "agent";
-        for (var count = 2; !_byName.TryAdd(name, agent); count++) name = $"{agent.Name ?? "agent"} #{count}";
+        var usual = agent.Name ?? (agent.GetService<WorkflowAgentMetadata>() is null ? "agent" : "team");
+        var name = usual;
+        for (var count = 2; !_byName.TryAdd(name, agent); count++) name = $"{usual} #{count}";
         _members[agent] = new Member(name, place.HasApprovalRules, place.IsInWorkflow);
         if (agent is ChatClientAgent { ChatClient: var client }) DurableChatClient.InsertInto(client);
     }

@@ -16,6 +16,7 @@ internal sealed class TaskWorkflows(TaskContext context)
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<string, int> _uses = [];
     private readonly Dictionary<string, Task<List<KnownRun>>> _runsByScope = [];
+    private bool _hasChanged;
 
     public Lock StateLock { get; } = new();
 
@@ -39,9 +40,16 @@ internal sealed class TaskWorkflows(TaskContext context)
         var runs = await reading;
         if (isFirst && await needsCheckpoints(runs.Count == 0)) return null;
 
-        // The only run so far had another input. Either that has changed, or a parallel branch is about to begin the run.
-        if (IsOtherLeft())
+        // An earlier run had another input. Either that has changed, or a parallel branch is about to begin the run.
+        if (FindLeftOver() is not null && !_hasChanged)
             using (context.TaskHistory.KeepAwake()) await Task.Delay(context.TaskHistory.Services.Times.HoldDelay, context.CancellationToken);
+
+        if (!IsOtherLeft() && FindLeftOver() is { } earlier)
+        {
+            _hasChanged = true;
+            if (!context.TaskHistory.Warn(ChangeOf(scope + earlier.Name, "so it is a new run, whose executors all run")))
+                await context.TaskHistory.HaltIfEndedAsync();
+        }
 
         var saving = Task.CompletedTask;
         KnownRun? run;
@@ -60,9 +68,14 @@ internal sealed class TaskWorkflows(TaskContext context)
             run.UsedFor = fingerprint;
         }
 
-        if (run.Fingerprint != fingerprint) WarnOfChange(run.Name);
+        if (run.Fingerprint != fingerprint) context.TaskHistory.Advise(ChangeOf(run.Name, "and its finished executors keep their results"));
         await saving;
         return run.Name;
+
+        KnownRun? FindLeftOver()
+        {
+            lock (_lock) return runs.Exists(known => known.Fingerprint == fingerprint) ? null : runs.Find(known => known.UsedFor is null);
+        }
 
         bool IsOtherLeft()
         {
@@ -72,11 +85,11 @@ internal sealed class TaskWorkflows(TaskContext context)
 
     private static string NameOf(int number) => $"workflow run {number}";
 
-    private void WarnOfChange(string run) => context.TaskHistory.Advise(new CodeWarning(
+    private static CodeWarning ChangeOf(string run, string result) => new(
         InputChanged,
         run,
-        "The workflow has another input than in an earlier attempt, and its finished executors keep their results. "
-        + "Take times and ids from context.GetUtcNow() and context.NewGuid(), and read other changing data in a step."));
+        $"The workflow has another input than in an earlier attempt, {result}. "
+        + "Take times and ids from context.GetUtcNow() and context.NewGuid(), and read other changing data in a step.");
 
     private async Task<List<KnownRun>> ReadAsync(string scope)
     {

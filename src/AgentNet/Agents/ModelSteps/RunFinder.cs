@@ -45,7 +45,9 @@ internal sealed class RunFinder(TaskModels models)
             if (known is not null) return known;
 
             var member = models.Host?.FindMember(agent.Agent);
-            var prefix = Open(member?.Name ?? agent.Agent.Name ?? "agent", member is null ? InputOf(agent) : RequestHash.Of(agent.RequestMessages));
+            var prefix = member is null
+                ? Open(agent.Agent.Name ?? "agent", InputOf(agent))
+                : Open(member.Name, RequestHash.Of(agent.RequestMessages), isOfTeam: ModelCall.Current is null);
             return _runs[(IdentityOf(agent), scope)] = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop };
         }
 
@@ -60,7 +62,7 @@ internal sealed class RunFinder(TaskModels models)
             agent.Agent.GetService<ChatOptions>()?.Instructions,
             options?.ConversationId);
 
-        string Open(string name, string? input)
+        string Open(string name, string? input, bool isOfTeam = false)
         {
             // Even a hash would give away a short secret.
             if (!models.MayStore()) return models.Names.Open($"{scope}sealed {name}", "", input: null, followsOrder: false);
@@ -69,7 +71,7 @@ internal sealed class RunFinder(TaskModels models)
             var tools = options?.Tools?.Select(tool => tool.Name);
             var request = RequestHash.Of(
                 messages, model, options?.Instructions, options?.ConversationId, options?.Temperature, options?.Seed, options?.ResponseFormat, tools);
-            var prefix = models.Names.Open(scope + name, request, input, followsOrder: models.Host is not null && scope == "");
+            var prefix = models.Names.Open(scope + name, request, input, followsOrder: models.Host is not null && scope == "", isOfTeam ? name : null);
             if (tools?.Any() == true && !_withTools.Add($"{scope}{name} {request}") && models.Names.HasOverlapped(prefix))
                 models.Context.TaskHistory.Advise(CodeWarnings.RunsAmbiguous(scope + name));
             return prefix;

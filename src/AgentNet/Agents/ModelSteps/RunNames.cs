@@ -30,10 +30,14 @@ internal sealed class RunNames
             var series = _byPrefix[entry.Prefix] = SeriesOf(entry.Series);
             series.Unclaimed.Add(entry);
             series.Overlaps |= entry.Overlaps;
+            if (entry.Member is not null && HasAnswer(entry)) EarlierMembers.Add(entry.Member);
         }
     }
 
     public bool HasEarlierRuns => _history.FindNotes(RunNote).Count > 0;
+
+    /// <summary>The members of a hosted team that have answered in earlier attempts.</summary>
+    public HashSet<string> EarlierMembers { get; } = [];
 
     public static string StepOf(string prefix, int number) => $"{prefix}model {number}";
 
@@ -42,7 +46,7 @@ internal sealed class RunNames
     /// <param name="request">The hash of its first request.</param>
     /// <param name="input">The hash of what the agent was given, without what its context providers add. Null without an agent.</param>
     /// <param name="followsOrder">Whether the runs follow from the input of the task alone, so that any difference is one of detail.</param>
-    public string Open(string name, string request, string? input, bool followsOrder)
+    public string Open(string name, string request, string? input, bool followsOrder, string? member = null)
     {
         lock (_lock)
         {
@@ -60,7 +64,7 @@ internal sealed class RunNames
             string prefix;
             do prefix = PrefixOf(name, ++series.Count, hasAgent: input is not null);
             while (!_byPrefix.TryAdd(prefix, series));
-            Write(new Entry(name, prefix, request, input, series.Overlaps));
+            Write(new Entry(name, prefix, request, input, series.Overlaps, member));
             series.Added.Add(prefix);
             return prefix;
         }
@@ -132,7 +136,7 @@ internal sealed class RunNames
 
     private Series SeriesOf(string name) => _series.TryGetValue(name, out var series) ? series : _series[name] = new Series(name);
 
-    private sealed record Entry(string Series, string Prefix, string Request, string? Input, bool Overlaps);
+    private sealed record Entry(string Series, string Prefix, string Request, string? Input, bool Overlaps, string? Member);
 
     /// <summary>The runs of one agent in one scope.</summary>
     private sealed class Series(string name)

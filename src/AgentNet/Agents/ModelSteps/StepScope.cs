@@ -19,12 +19,15 @@ internal static class StepScope
     public static void Enter(TaskContext context, ModelCall call) =>
         Current.Value = new Entered(context, context.TaskHistory.CurrentStep, () => $"{call.Step}/");
 
+    /// <summary>Whether the framework runs here, and not the program's own method or step.</summary>
+    public static bool IsEntered(TaskContext context) =>
+        Current.Value is { } entered && entered.Context == context && entered.Step == context.TaskHistory.CurrentStep;
+
     /// <summary>Returns "" in the method of the task, and otherwise a name that ends with a slash.</summary>
     public static string NameOf(TaskContext context)
     {
-        var step = context.TaskHistory.CurrentStep;
-        if (Current.Value is { } entered && entered.Context == context && entered.Step == step) return entered.Name();
-        if (step?.Record?.Begun is not { } begun) return "";
+        if (IsEntered(context)) return Current.Value!.Name();
+        if (context.TaskHistory.CurrentStep?.Record?.Begun is not { } begun) return "";
 
         return $"{(begun.Slot == Slots.OfStep(begun.Name) ? begun.Name : begun.Slot)}/";
     }

@@ -13,6 +13,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
 
     private readonly TaskContext _context = models.Context;
     private ChatResponse? _answer;
+    private RequestFailures? _failures;
 
     public ModelRun Run { get; } = models.Runs.Find(client, messages, options);
 
@@ -66,6 +67,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             finally
             {
                 models.Names.AddBusy(Run, -1);
+                if (_answer is not null && Run.Loop is null) models.NoteAnswer(Step);
             }
         }
 
@@ -137,6 +139,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             models.NoteFailure(error, isOfAgent: Run.Agent is not null);
             if (error is TaskSleepsException || Run.Member is { FailsInSilence: true }) models.Fail(error);
             if (Run.Host is null) models.Prompts.AddFailure(Step, $"The request failed with {error.GetType().Name}.", error);
+            if (_failures is not null) await _failures.AddAsync(error);
             throw;
         }
     }
@@ -144,9 +147,19 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
     /// <summary>Answers the program's own code, which gets the answers and exceptions of its client as they are.</summary>
     private async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        if (Run.IsStored && (models.Host is null || Run.IsNested) && !StepScope.IsEntered(_context))
+            await (_failures = new RequestFailures(_context, Step)).RepeatAsync();
+
         if (Known is not null)
         {
-            foreach (var update in Known.ToChatResponseUpdates()) yield return update;
+            // As from a server, the reason comes after the text. Code may stop reading there.
+            foreach (var update in Known.ToChatResponseUpdates())
+            {
+                update.FinishReason = null;
+                yield return update;
+            }
+
+            if (Known.FinishReason is { } reason) yield return new ChatResponseUpdate { FinishReason = reason };
             yield break;
         }
 
@@ -159,13 +172,32 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         }
 
         List<ChatResponseUpdate> updates = [];
-        await foreach (var update in client.StreamAsync(meter, messages, Options, cancellationToken))
+        var isWithReader = false;
+        try
         {
-            updates.Add(Copy(update));
-            yield return update;
+            await foreach (var update in client.StreamAsync(meter, messages, Options, cancellationToken))
+            {
+                updates.Add(Copy(update));
+                isWithReader = true;
+                yield return update;
+                isWithReader = false;
+            }
+        }
+        finally
+        {
+            if (isWithReader) await LeaveAsync(updates.ToChatResponse());
         }
 
         await SaveAsync(updates.ToChatResponse());
+    }
+
+    /// <summary>Handles a stream that the code has not read to its end.</summary>
+    private async Task LeaveAsync(ChatResponse read)
+    {
+        if (_context.CancellationToken.IsCancellationRequested) return;
+
+        if (read.FinishReason is not null && _context.TaskHistory.Pause is null) await SaveAsync(read);
+        else _context.TaskHistory.Advise(CodeWarnings.NotDurable(Step, "its answer was not read to the end. Read all of it, or ask inside a step."));
     }
 
     private void Deliver(ChatResponse answer)
@@ -175,7 +207,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         var calls = contents.OfType<FunctionCallContent>().Where(call => !call.InformationalOnly && !done.Contains(call.CallId))
             .Select((call, index) => new ModelCall(Run, Number, index, call, FindTool(call.Name) as AIFunction)).ToList();
         models.Runs.Expect(calls);
-        if (calls.Count == 0 || Run.Loop is null) models.NoteAnswer(Step);
+        if (calls.Count == 0 && Run.Loop is not null) models.NoteAnswer(Step);
         foreach (var call in calls.Where(call => FindTool(call.Content.Name) is null)) HandleUnknown(call);
         Run.Host?.Calls.Answered(Run, Run.MessageIdOf(Number), answer);
     }
@@ -191,7 +223,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         var (history, name) = (_context.TaskHistory, call.Content.Name);
         var hasEnded = history.HasValue(Slots.OfStep(call.Step));
         if (hasEnded && options is not null && Run.Owns(options)) options.Tools = [.. options.Tools ?? [], new RemovedFunction(name)];
-        else if (hasEnded || history.HasBegun(call.Step)) history.HoldFor(CodeWarnings.FunctionChanged(name, "the agent has no function of this name"));
+        else if (hasEnded || history.Expects(call.Step)) history.HoldFor(CodeWarnings.FunctionChanged(name, "the agent has no function of this name"));
         else if (Run.IsOwn) Run.Guard.Check(call, "unknown");
     }
 }

@@ -63,6 +63,8 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
 
     public string Owner { get; }
 
+    public IReadOnlyList<TranscriptEntry> Entries => _entries;
+
     /// <summary>Whether readers get the parts of this writer. Callers that have sent a plain text expect plain parts instead.</summary>
     public bool PublishesParts => _drafts is not null;
 

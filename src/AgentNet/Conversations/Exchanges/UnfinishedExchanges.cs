@@ -52,6 +52,9 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
         return found;
     }
 
+    /// <summary>Returns the messages that an exchange has stored so far, with all its calls.</summary>
+    public static List<ChatMessage> MessagesOf(ExchangeWriter own) => Close([.. own.Entries], Uncertain, NotRun, note: "");
+
     /// <summary>Returns an exchange in the form that models require: each call is followed by a result, and the agent has the last word.</summary>
     /// <param name="running">The result for a call that may be running.</param>
     /// <param name="waiting">The result for a call that waits for its turn or for approval.</param>

@@ -1,0 +1,43 @@
+using System.Text;
+using System.Text.Json;
+using AgentNet.Definitions;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ReadyAgents.Models;
+
+/// <summary>Tells a team about exchanges that its session lacks. These are texts, since orchestrations drop or reorder calls that they have not made.</summary>
+internal static class ExchangeNotes
+{
+    private const int MaxResultLength = 2000;
+
+    /// <summary>Returns a note about the exchanges that wait, unless there are none or the session has this note already.</summary>
+    public static string? OfWaiting(IReadOnlyList<ChatMessage> paused, JsonElement? session)
+    {
+        if (paused.Count == 0) return null;
+
+        var note = $"[Earlier requests are still open, and continue by themselves. Do not repeat them.\n{Describe(paused, withRequests: true)}]";
+        return session?.GetRawText().Contains(ToMessage(note).MessageId!, StringComparison.Ordinal) == true ? null : note;
+    }
+
+    public static ChatMessage OfLate(IReadOnlyList<ChatMessage> exchange) =>
+        ToMessage($"[This earlier request has ended meanwhile. Do not repeat it.\n{Describe(exchange, withRequests: false)}]");
+
+    public static ChatMessage ToMessage(string note) => new(ChatRole.Assistant, note) { MessageId = $"note-{TaskIds.Hash(Encoding.UTF8.GetBytes(note))}" };
+
+    private static string Describe(IEnumerable<ChatMessage> messages, bool withRequests) => string.Concat(
+        from message in messages
+        from content in message.Contents
+        select content switch
+        {
+            TextContent text when withRequests && message.Role == ChatRole.User => $"Request: {Quote(text.Text)}\n",
+            FunctionCallContent call => $"Call: {call.Name} {Quote(call.Arguments)}\n",
+            FunctionResultContent result => $"Result: {Quote(Shorten($"{result.Result}"))}\n",
+            _ => "",
+        });
+
+    private static string Shorten(string text) => text.Length > MaxResultLength ? $"{text[..MaxResultLength]}..." : text;
+
+    // As JSON, a value cannot pass for further lines of the note.
+    private static string Quote(object? value) => JsonSerializer.Serialize(value, ChatInput.Json);
+}
