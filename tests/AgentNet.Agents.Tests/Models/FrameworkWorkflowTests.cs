@@ -1,5 +1,6 @@
 using System.Text.Json;
 using AgentNet.Messages;
+using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Models.Workflows;
 using AgentNet.Tasks;
 using Microsoft.Agents.AI;
