@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.ModelSteps;
+using AgentNet.Steps;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -88,6 +89,8 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
         });
 
         ended.Answer.ShouldBe("TooManyRequests");
+        var page = await node.Services.GetRequiredService<StepClient>().ListAsync(ended.Task.Request.Id, 0, int.MaxValue, _ => true, default);
+        page.Steps.SelectMany(step => step.Failures ?? []).ShouldAllBe(failure => failure.Message == "The request failed with HttpRequestException.");
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using AgentNet.History;
 using AgentNet.History.Operations;
+using AgentNet.Steps;
 
 namespace AgentNet.ModelSteps;
 
@@ -10,7 +11,7 @@ namespace AgentNet.ModelSteps;
 internal sealed class RequestFailures(TaskContext context, string request)
 {
     private readonly TaskHistory _history = context.TaskHistory;
-    private readonly string _step = $"{request} failure";
+    private readonly string _step = request + ListedStep.FailureSuffix;
     private readonly long _begunAt = context.TaskHistory.Services.Stopwatch.GetTimestamp();
     private bool _isSent;
 

@@ -11,6 +11,9 @@ internal sealed class ListedStep(int number, string kind, string name)
     public const string Function = "function";
     public const string Call = "call";
 
+    /// <summary>Ends the name of the step that keeps the exception of a request for replays.</summary>
+    public const string FailureSuffix = " failure";
+
     public int Number => number;
 
     public string Kind => kind;
@@ -67,6 +70,9 @@ internal sealed class ListedStep(int number, string kind, string name)
             steps.Add(new ListedStep(steps.Count + 1, Call, subTask.Request.Capability) { SubTask = subTask });
         foreach (var open in unanswered.Values)
             steps.Add(new ListedStep(steps.Count + 1, Model, open.Name) { Request = open.Request, Failures = open.Failures });
+
+        // The request lists its failures itself, without the client's message, which may repeat a key.
+        steps.RemoveAll(step => step.Name.EndsWith(FailureSuffix, StringComparison.Ordinal) && KindOf(step.Name[..^FailureSuffix.Length]) == Model);
         return steps.FindAll(step => step.Operation is null or { IsDropped: false, Begun.Kind: not OperationKind.Value });
 
         ListedStep Begin(RecordedOperation operation)
