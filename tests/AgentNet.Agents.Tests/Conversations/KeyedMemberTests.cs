@@ -10,6 +10,7 @@ public sealed class KeyedMemberTests(ConversationNode node) : IClassFixture<Conv
     [Fact]
     public async Task A_reader_of_the_team_sees_the_call_that_waits_in_a_member_and_each_message_once()
     {
+        node.Refunds = 0;
         node.Model.Answer("One moment.", node.Model.Call("large-refund")).Answer("Done.");
 
         var id = await node.SendAsync("front@ada", "Refund it.");
