@@ -39,16 +39,17 @@ public static class Feature
     internal const int Regions = 10;     // earlier versions would run a bound task anywhere, so they must not open the store
     internal const int DeclaredTools = 11;   // earlier versions would not show them to the model
     internal const int ExecutorSteps = 11;   // earlier versions would find no checkpoint, and run the whole workflow again
+    internal const int Undo = 12;        // earlier versions would end a task without undoing its work
 }
 
 /// <summary>The list of formats. A test compares the constants in this file with it, and docs/upgrading.md tells how to add one.</summary>
 internal static class Formats
 {
     /// <summary>The last format in the list. It is a constant, because a public one repeats it.</summary>
-    public const int Newest = 11;
+    public const int Newest = 12;
 
     /// <summary>The last format that changes data. It is a constant for the same reason.</summary>
-    public const int NewestOfData = 10;
+    public const int NewestOfData = 12;
 
     public static IReadOnlyList<Format> All { get; } =
     [
@@ -61,6 +62,7 @@ internal static class Formats
         new(9, ChangesData: false),
         new(10, ChangesData: true, new Release("0.2c", "6e5884f5")),
         new(11, ChangesData: false),
+        new(12, ChangesData: true),
     ];
 
     /// <summary>The formats that a store records. Builds that do not know such a format refuse to open the store.</summary>
