@@ -4,14 +4,13 @@ using System.Text;
 using AgentNet.Agents;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
-using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
 namespace AgentNet;
 
-/// <summary>Sub-tasks, questions to people, and results of other tasks.</summary>
+/// <summary>Sub-tasks.</summary>
 public sealed partial class TaskContext
 {
     private Dictionary<string, int>? _calls;
@@ -37,41 +36,6 @@ public sealed partial class TaskContext
     [OverloadResolutionPriority(-1)]
     public Task<TResult> CallAsync<TResult>(string capability, object? input, TaskCallOptions? options, string? key = null) =>
         RunCallAsync<TResult>(capability, input, key, options is null ? null : options.ApplyTo);
-
-    /// <summary>
-    /// Asks a person, see `agentnet inbox`, and waits for the answer without a limit, also over restarts. The time does not count for the timeout of the
-    /// task.
-    /// </summary>
-    /// <param name="choices">The possible answers; without any, the person can write anything.</param>
-    /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
-    public Task<Answer> AskPersonAsync(string question, params string[] choices) =>
-        CallAsync<Answer>(Question.Capability, new Question(question, choices.Length == 0 ? null : choices));
-
-    /// <summary>Asks a person for approval, as <see cref="AskPersonAsync(string, string[])"/> does.</summary>
-    public async Task<bool> ApproveAsync(string what) => (await AskPersonAsync(what, Question.Yes, Question.No)).Text == Question.Yes;
-
-    /// <summary>Asks the person of the task or the staff with a role, and waits for the answer. Clients with keys can answer too.</summary>
-    /// <param name="choices">The possible answers; without any, the person can write anything.</param>
-    /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
-    public Task<Answer> AskPersonAsync(Addressee to, string question, params string[] choices)
-    {
-        ArgumentNullException.ThrowIfNull(to);
-        var addressee = to == Addressee.Person && Person is null ? "" : to.ToString();
-        return RunCallAsync<Answer>(Question.Capability, new Question(question, choices.Length == 0 ? null : choices), null, null, addressee: addressee);
-    }
-
-    /// <summary>Asks the person of the task or the staff with a role for approval.</summary>
-    public async Task<bool> ApproveAsync(Addressee to, string what) => (await AskPersonAsync(to, what, Question.Yes, Question.No)).Text == Question.Yes;
-
-    /// <summary>Waits for the result of another task, such as one that this task depends on.</summary>
-    public async Task<TResult?> ResultOfAsync<TResult>(string taskId)
-    {
-        var name = $"result of {taskId}";
-        return (TResult?)await TaskHistory.RunAsync(new RequestOperation(name, HashOf(name, []), typeof(TResult), ReadResultAsync));
-
-        async Task<ReadOnlyMemory<byte>> ReadResultAsync(string slot, CancellationToken stop) =>
-            await _payloads.ReadAsync((await _tasks.WaitAsync(_run.Task.FindStoredId(taskId), stop)).Result, stop);
-    }
 
     /// <summary>Runs a sub-task whose request differs from attempt to attempt. This also works in a method without a history.</summary>
     /// <param name="identity">The JSON by which the call is recognized, instead of its input.</param>
