@@ -65,7 +65,7 @@ internal static class ConfigCommand
         var source = configuration.Providers.LastOrDefault(source => (source.TryGet(key, out var value) && value is not null) || source.GetChildKeys([], key).Any());
         return source switch
         {
-            null => "default",
+            null => DefaultSettings.Of(configuration).Any(chosen => chosen.Key == key) ? DefaultSettings.Key : "default",
             FileConfigurationProvider => "file",
             EnvironmentVariablesConfigurationProvider => "environment",
             _ => source == configuration.Providers.Last() ? "command line" : "default",

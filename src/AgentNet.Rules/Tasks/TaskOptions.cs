@@ -60,6 +60,9 @@ public sealed class TaskOptions
     /// <summary>Whether a task sleeps while it waits for the answer of a person. Its method then runs again after the answer.</summary>
     public bool SleepOnQuestions { get; set; }
 
+    /// <summary>Whether a task sleeps while it only waits for sub-tasks that sleep. Its method then runs again when one of them has ended.</summary>
+    public bool SleepOnCalls { get; set; }
+
     /// <summary>Whether the prompts of models and the stack traces of failures are stored, for `agentnet task ID --steps`. See docs/ai/steps.md.</summary>
     public bool RecordSteps { get; set; } = true;
 

@@ -31,6 +31,12 @@ public sealed class AgentNetOptions
 
     private const int DefaultManagementPort = 8558;
 
+    /// <summary>
+    /// The release whose defaults the program uses: 0.2, or 0.3 for safer durable code. A setting that is given by itself wins.
+    /// See docs/reference/configuration.md.
+    /// </summary>
+    public string Defaults { get; set; } = DefaultSettings.First;
+
     /// <summary>The name of this program, by default that of its project. All nodes with this name host the same agents; other programs of the network need other names.</summary>
     public string Service { get; set; } = ServiceOf(Assembly.GetEntryAssembly()?.GetName().Name ?? "agentnet");
 

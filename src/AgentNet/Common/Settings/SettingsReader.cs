@@ -17,15 +17,16 @@ internal sealed class SettingsReader(IConfiguration configuration)
     private const string SectionOfClients = "AgentNet:Client";
 
     // Earlier releases lack these settings, so a program that starts with them may have the same names in a section of its own.
-    private static readonly string[] CommonNames = ["Region", "Zone", "Pools", "MaxAgents", "Threats"];
+    private static readonly string[] CommonNames = ["Region", "Zone", "Pools", "MaxAgents", "Threats", "Defaults"];
 
-    private readonly Dictionary<string, string?> _values = [];
+    private readonly Dictionary<string, string?> _values = new(StringComparer.OrdinalIgnoreCase);
 
     public T Read<T>(string section)
         where T : class, new()
     {
         RefuseMisspelt<T>(section, hasEntries: false);
         Collect(configuration.GetSection(section), typeof(T));
+        foreach (var (key, value) in DefaultSettings.Of(configuration)) _values.TryAdd(key, value);
         return new ConfigurationBuilder().AddInMemoryCollection(_values).Build().GetSection(section).Get<T>() ?? new T();
     }
 
