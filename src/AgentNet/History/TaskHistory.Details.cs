@@ -1,4 +1,3 @@
-using AgentNet.History.Operations;
 using AgentNet.Messages;
 
 namespace AgentNet.History;
@@ -9,24 +8,16 @@ internal sealed partial class TaskHistory
     /// <summary>Returns the ids of the parts of prompts that earlier attempts have stored in the history.</summary>
     public HashSet<string> FindPromptParts()
     {
-        lock (_lock) return [.. _stored.Entries.SelectMany(entry => entry.Request?.Parts ?? []).Select(part => part.Id)];
+        lock (Lock) return [.. _stored.Entries.SelectMany(entry => entry.Request?.Parts ?? []).Select(part => part.Id)];
     }
 
     /// <param name="shared">Values of the conversation that the entry refers to.</param>
     public void AddDetails(HistoryEntry entry, IReadOnlyList<NamedValue>? shared = null)
     {
-        lock (_lock)
-            if (!_isClosed) Append(entry, shared: shared);
+        lock (Lock)
+            if (End.IsRunning) Recorder.Append(entry, shared: shared);
     }
 
     /// <summary>Marks the step that runs on this thread as failed, although it returns a result.</summary>
     public void ReportFailure(Exception error) => CurrentScope.Step?.Reported = error;
-
-    private void DescribeFailure(StepOperation step, Outcome outcome)
-    {
-        if ((outcome.Error ?? step.Reported) is not { } error) return;
-
-        outcome.End.HasThrown = outcome.Error is null;
-        if (Services.Options.RecordSteps) outcome.End.Stack = StackText.Of(error);
-    }
 }

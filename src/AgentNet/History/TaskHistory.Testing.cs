@@ -7,28 +7,27 @@ namespace AgentNet.History;
 /// <summary>What AgentNet.Testing needs to skip time and to crash an attempt.</summary>
 internal sealed partial class TaskHistory
 {
-    private readonly IHistoryObserver? _observer = WaitObserver.Current as IHistoryObserver;
-
-    // The writes, looks and deliveries of the history itself that are queued or under way.
-    private int _jobs;
     private bool _hasCrashed;
+
+    public IHistoryObserver? Observer { get; } = WaitObserver.Current as IHistoryObserver;
 
     /// <summary>Whether nothing happens in this attempt until the clock moves, a signal arrives or another task ends.</summary>
     /// <param name="areAllWaiting">Runs under the lock.</param>
     public bool IsIdle(Func<HistoryActivity, bool> areAllWaiting)
     {
-        lock (_lock)
+        lock (Lock)
         {
-            if (Volatile.Read(ref _jobs) > 0 || _enteringThreads > 0 || !_reporting.IsCompleted) return false;
+            if (Pump.HasJobs || Activity.IsThreadEntering || !Warnings.Reporting.IsCompleted) return false;
 
             var busy = _open.Where(operation => operation is { Outcome: null, Record: not null } and not WaitOperation).ToList();
             List<(Task? Running, CodeScope? Code)> strands = [];
-            if (_isClosed)
+            if (!End.IsRunning)
             {
                 // The attempt ends by itself, unless it waits for its steps.
                 var branches = busy.OfType<StepOperation>().Where(step => step.Begun.Kind == OperationKind.Step).SelectMany(step => step.Branches);
-                strands.AddRange(branches.Where(branch => _waitsForSteps && branch.OpenCount == 0).Select(branch => (branch.Running, (CodeScope?)branch)));
-                return strands.Count > 0 && areAllWaiting(new HistoryActivity(strands, [], _threads.Count));
+                if (End.IsFinishingSteps)
+                    strands.AddRange(branches.Where(branch => branch.OpenCount == 0).Select(branch => (branch.Running, (CodeScope?)branch)));
+                return strands.Count > 0 && areAllWaiting(new HistoryActivity(strands, [], Activity.Threads.Count));
             }
 
             strands.Add((_method.Running, _method));
@@ -38,35 +37,35 @@ internal sealed partial class TaskHistory
                 else strands.Add((operation.Running, null));
             }
 
-            return areAllWaiting(new HistoryActivity(strands, _open, _threads.Count));
+            return areAllWaiting(new HistoryActivity(strands, _open, Activity.Threads.Count));
         }
     }
 
     /// <summary>Returns the next time at which a wait ends, or 0.</summary>
     public long FindNextWaitEnd()
     {
-        lock (_lock) return _waits.Select(wait => wait.ReadyAt).Where(time => time > Now).DefaultIfEmpty().Min();
+        lock (Lock) return Waits.All.Select(wait => wait.ReadyAt).Where(time => time > Now).DefaultIfEmpty().Min();
     }
 
     /// <summary>Looks for signals and for waits that are over. With a <see cref="HistoryTimes.TestClock"/>, no timer does that.</summary>
     public void LookAgain()
     {
-        lock (_lock)
+        lock (Lock)
         {
-            foreach (var wait in _waits.OfType<SignalWait>()) wait.LookedAt = 0;
-            if (_waits.Count > 0) Kick();
+            foreach (var wait in Waits.All.OfType<SignalWait>()) wait.LookedAt = 0;
+            if (Waits.All.Count > 0) Pump.Kick();
         }
     }
 
     /// <summary>Whether a step that has just been begun may run. A crashed attempt waits only for those that were running.</summary>
     public bool MayRunStep(StepOperation step)
     {
-        if (_observer is null) return true;
-        lock (_lock)
+        if (Observer is null) return true;
+        lock (Lock)
         {
             if (!_hasCrashed) return true;
             _open.Remove(step);
-            Kick();
+            Pump.Kick();
             return false;
         }
     }
@@ -74,10 +73,10 @@ internal sealed partial class TaskHistory
     /// <summary>Leaves the code before a request to a model, if the observer wants that.</summary>
     public Task CrashIfWantedAsync(string step, Work request)
     {
-        if (_observer is null) return Task.CompletedTask;
-        lock (_lock)
+        if (Observer is null) return Task.CompletedTask;
+        lock (Lock)
         {
-            if (!_isClosed && _observer.CrashesBeforeRequest(step)) Crash();
+            if (End.IsRunning && Observer.CrashesBeforeRequest(step)) Crash();
             if (!_hasCrashed) return Task.CompletedTask;
 
             request.Dispose();
@@ -91,23 +90,20 @@ internal sealed partial class TaskHistory
     /// </summary>
     private void CrashIfWanted(Operation? next)
     {
-        if (!_isClosed && _observer?.CrashesBefore(next) == true) Crash();
+        if (End.IsRunning && Observer?.CrashesBefore(next) == true) Crash();
     }
 
     /// <summary>The requests of parallel members are stored first too. One whose reader has crashed in the middle of its stream never ends.</summary>
     private async Task WaitForRequestsAsync()
     {
         for (var since = TimeProvider.System.GetTimestamp(); TimeProvider.System.GetElapsedTime(since) < Times.QuietAfterOutcome; await Task.Delay(1))
-            lock (_lock)
-                if (!HasWork) return;
+            lock (Lock)
+                if (!Activity.HasWork) return;
     }
 
     private void Crash()
     {
         _hasCrashed = true;
-        Pause = Postpone("The test has crashed it here.");
-        _waitsForSteps = true;
-        Close();
-        Kick();
+        End.PauseAfterSteps(Postpone("The test has crashed it here."));
     }
 }

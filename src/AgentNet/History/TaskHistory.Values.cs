@@ -1,5 +1,4 @@
 using AgentNet.Messages;
-using AgentNet.Storage;
 
 namespace AgentNet.History;
 
@@ -9,13 +8,16 @@ internal sealed partial class TaskHistory
     /// <summary>Returns the value that an earlier attempt got at this point. A new one is stored before anything begins that can depend on it.</summary>
     public string GetValue(string name, string fresh)
     {
-        lock (_lock)
+        lock (Lock)
         {
             var scope = CurrentScope;
             var begun = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = scope.StepNumber, Value = fresh, IsUnordered = true };
-            if (_known.GetValueOrDefault(OperationKey.Of(begun))?.TryDequeue(out var known) == true) return known.Begun.Value;
+            if (Replay.TakeValue(begun) is { } known) return known;
 
-            if (!_isClosed && !scope.IsWithdrawn) _decisiveEntries = Record(begun, scope, out _);
+            if (!End.IsRunning || scope.IsWithdrawn) return fresh;
+
+            Recorder.Record(begun, scope);
+            Recorder.MarkAllDecisive();
             return fresh;
         }
     }
@@ -25,13 +27,13 @@ internal sealed partial class TaskHistory
 
     public bool HasValue(string slot)
     {
-        lock (_lock) return _stored.Values.ContainsKey(NameOf(slot));
+        lock (Lock) return _stored.Values.ContainsKey(NameOf(slot));
     }
 
     /// <summary>Returns the content of a slot, or null if it is empty.</summary>
     public async ValueTask<byte[]?> FindValueAsync(string slot)
     {
-        lock (_lock)
+        lock (Lock)
             if (!_stored.Values.TryGetValue(NameOf(slot), out var content) || content is not null) return content;
 
         // A large value of this attempt may still be on its way.
@@ -47,24 +49,18 @@ internal sealed partial class TaskHistory
     {
         var slot = Slots.OfStep(step);
         bool isNew, isLate;
-        lock (_lock)
+        lock (Lock)
         {
             // The code may have caught the exception that ended its sleep, and made up a result.
-            if (_hasThrown) throw new TaskSleepsException();
+            if (End.IsUnwinding) throw new TaskSleepsException();
 
-            (isNew, isLate) = (!HasValue(slot), _isClosed);
+            (isNew, isLate) = (!HasValue(slot), !End.IsRunning);
             var begun = new OperationBegun { Kind = OperationKind.Saved, Name = step, Slot = slot, Parent = CurrentScope.StepNumber, IsUnordered = true };
-            if (isNew && !isLate) Record(begun, CurrentScope, out _, KeepValue(slot, content, mustBeNew: true));
+            if (isNew && !isLate) Recorder.Record(begun, CurrentScope, Recorder.KeepValue(slot, content, mustBeNew: true));
         }
 
         if (isLate) return await Services.Payloads.AddAsync(TaskId, NameOf(slot), content, CancellationToken);
         if (!await WriteAsync()) throw new OperationCanceledException(CancellationToken);
         return isNew ? content : await ReadValueAsync(slot);
-    }
-
-    private NamedValue KeepValue(string slot, byte[] content, bool mustBeNew)
-    {
-        _stored.Values[NameOf(slot)] = content.Length <= PayloadStore.MaxInlineSize ? content : null;
-        return new NamedValue(NameOf(slot), content, mustBeNew);
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
 using AgentNet.Tasks;
@@ -8,39 +9,59 @@ namespace AgentNet.History;
 /// The history of a task during one attempt. It recognizes the operations that the code begins, runs those that are new, and records them, so that
 /// the next attempt gets the same outcomes in the same order. See docs/durable/durable-code.md.
 /// </summary>
+/// <remarks>
+/// Its parts keep their own state under the one <see cref="Lock"/>. Code outside of this folder uses only the methods of this class, which take the lock.
+/// </remarks>
 internal sealed partial class TaskHistory
 {
     private static readonly AsyncLocal<bool> IsOutsideOfOrder = new();
 
-    private readonly Lock _lock = new();
     private readonly StoredHistory _stored;
-    private readonly HistoryWriter _writer;
-    private readonly CodeThreads _threads;
     private readonly CodeScope _method;
     private readonly uint _version;
     private readonly HashSet<Operation> _open = [];
-    private readonly HashSet<string> _slots = [];
-    private readonly Dictionary<string, int> _slotCounts = [];
-
-    // The entries up to this number decide what the code does next, and could come out differently in another attempt.
-    private int _decisiveEntries;
-    private int _deliveredEntries;
-    private int _enteringThreads;
 
     public TaskHistory(TaskHistories services, RunAttempt run, StoredHistory stored, uint version, CancellationToken cancellationToken)
     {
         (Services, Run, CancellationToken) = (services, run, cancellationToken);
         (_stored, _version) = (stored, version);
-        _writer = new HistoryWriter(services.Store, TaskId, stored.NextRow, cancellationToken);
-        _threads = new CodeThreads(Stopwatch);
-        _method = new CodeScope(this, step: null, _closing.Token);
-        _lastEventAt = Stopwatch.GetTimestamp();
-        _endCount = stored.EndCount;
-        _isCatchingUp = MayHaveRunBefore;
+        Recorder = new HistoryRecorder(this, stored);
+        Replay = new ReplayCursor(this, stored, version);
+        Waits = new OpenWaits(this);
+        Outcomes = new OutcomeQueue(this, stored.EndCount);
+        Pump = new OutcomePump(this);
+        Activity = new CodeActivity(this, services.Stopwatch);
+        Failures = new DeliveredFailures(this);
+        Warnings = new WarningReporter(this);
+        End = new AttemptEnd(this);
         Unrecorded = new UnrecordedSubTasks(this, stored);
-        BeginReplay();
-        _observer?.Opened(this);
+        _method = new CodeScope(this, step: null, End.Closing);
+        Replay.Load();
+        Observer?.Opened(this);
     }
+
+    public Lock Lock { get; } = new();
+
+    public HistoryRecorder Recorder { get; }
+
+    public ReplayCursor Replay { get; }
+
+    public OpenWaits Waits { get; }
+
+    public OutcomeQueue Outcomes { get; }
+
+    public OutcomePump Pump { get; }
+
+    public CodeActivity Activity { get; }
+
+    public DeliveredFailures Failures { get; }
+
+    public WarningReporter Warnings { get; }
+
+    public AttemptEnd End { get; }
+
+    /// <summary>The operations that the code has begun, and whose outcomes it has not received.</summary>
+    public IReadOnlySet<Operation> Open => _open;
 
     public TaskHistories Services { get; }
 
@@ -61,13 +82,17 @@ internal sealed partial class TaskHistory
     /// <summary>Whether a warning holds the task.</summary>
     public bool Holds => Services.Options.ChangedCalls == ChangedCalls.Hold;
 
+    /// <summary>Whether a step was found whose inner calls the history does not know.</summary>
+    public bool HasSkippedUnrecordedStep { get; private set; }
+
+    /// <summary>The time in Unix milliseconds.</summary>
+    public long Now => Clock.GetUtcNow().ToUnixTimeMilliseconds();
+
     private TimeProvider Clock => Services.Clock;
 
     private TimeProvider Stopwatch => Services.Stopwatch;
 
     private HistoryTimes Times => Services.Times;
-
-    private long Now => Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>The code that runs on this thread. Code that the task has not started itself counts as its method.</summary>
     private CodeScope CurrentScope => CodeScope.Current is { } scope && scope.History == this ? scope : _method;
@@ -82,16 +107,15 @@ internal sealed partial class TaskHistory
     /// <summary>Begins an operation, and returns its outcome in the order of the history.</summary>
     public Task<object?> RunAsync(Operation operation)
     {
-        // A thread that waits for this lock looks like one that waits for an outcome.
-        Interlocked.Increment(ref _enteringThreads);
-        lock (_lock)
+        Activity.BeginEntering();
+        lock (Lock)
         {
-            Interlocked.Decrement(ref _enteringThreads);
-            Watch();
+            Activity.EndEntering();
+            End.Watch();
             operation.Scope = CurrentScope;
             if (operation.Scope.IsWithdrawn) return operation.Done.Task;
             CrashIfWanted(operation);
-            if (_isClosed) return Refuse(operation.Scope, operation.Done.Task);
+            if (!End.IsRunning) return End.Refuse(operation.Scope, operation.Done.Task);
 
             Begin(operation);
         }
@@ -111,15 +135,15 @@ internal sealed partial class TaskHistory
     /// <summary>Ends a race. Returns the operations of its branches that are still open, which will get no outcome.</summary>
     public List<Operation> Withdraw(StepOperation race)
     {
-        lock (_lock)
+        lock (Lock)
         {
             race.Record!.IsDecided = true;
             foreach (var branch in race.Branches) branch.OpenCount = 0;
             var losers = _open.Where(operation => operation.Scope.IsWithdrawn).ToList();
             _open.ExceptWith(losers);
-            _parked.RemoveAll(operation => operation.Scope.IsWithdrawn && operation.Unparked!.TrySetResult());
-            _waits.RemoveAll(operation => operation.Scope.IsWithdrawn);
-            foreach (var call in losers.OfType<CallOperation>()) EndLooking(call, isNew: false);
+            Replay.RemoveWithdrawn();
+            Waits.RemoveWithdrawn();
+            foreach (var call in losers.OfType<CallOperation>()) Waits.EndLooking(call, isNew: false);
             return losers;
         }
     }
@@ -127,10 +151,10 @@ internal sealed partial class TaskHistory
     /// <summary>Stores all entries so far. Returns false if another attempt is ahead of this one, which then ends.</summary>
     public async Task<bool> WriteAsync()
     {
-        Interlocked.Increment(ref _jobs);
+        Pump.BeginJob();
         try
         {
-            if (await _writer.WriteAsync()) return true;
+            if (await Recorder.WriteAsync()) return true;
             Abandon();
         }
         catch (Exception error)
@@ -139,8 +163,8 @@ internal sealed partial class TaskHistory
         }
         finally
         {
-            Kick();
-            Interlocked.Decrement(ref _jobs);
+            Pump.Kick();
+            Pump.EndJob();
         }
 
         return false;
@@ -148,104 +172,76 @@ internal sealed partial class TaskHistory
 
     public bool IsSlotUsed(string slot)
     {
-        lock (_lock) return _slots.Contains(slot);
+        lock (Lock) return Recorder.IsSlotUsed(slot);
     }
 
     public bool TryUseSlot(string slot)
     {
-        lock (_lock) return _slots.Add(slot);
+        lock (Lock) return Recorder.TryUseSlot(slot);
     }
 
-    private void Begin(Operation operation)
+    /// <summary>Called when a thread leaves the code of the task.</summary>
+    public void LeaveCode()
     {
-        var begun = operation.Begun;
-        operation.BegunAt = Stopwatch.GetTimestamp();
-        operation.Group = _deliveries;
-        begun.Parent = operation.Scope.StepNumber;
-        begun.Gap = (long)Stopwatch.GetElapsedTime(_lastEventAt, operation.BegunAt).TotalMilliseconds;
-        begun.IsUnordered = IsOutsideOfOrder.Value;
-        if (begun.Kind == OperationKind.Delay) begun.Version = _version;
-        if (_threads.CurrentCause is { } cause) cause.HasReaction = true;
-        if (CodeScope.Current?.History == this) _threads.Enter();
-        (_lastEventAt, _lastBeginAt) = (operation.BegunAt, operation.BegunAt);
-        operation.Scope.OpenCount++;
-        _open.Add(operation);
-        BegunCount++;
-        CurrentWork.Value?.Operation = operation;
-        Recognize(operation);
+        if (!CodeThreads.MustReportLeaving) return;
 
-        // The thread may block now, and then never reports that it leaves.
-        if (HasPendingWork) WakeIn(CodeThreads.CheckInterval);
+        lock (Lock)
+            if (Activity.Threads.Leave(endsDelivery: false)) Pump.KickIfPending();
     }
 
     /// <summary>Records an operation that the history does not know.</summary>
-    private void Start(Operation operation)
+    public void Start(Operation operation)
     {
-        var begun = operation.Begun;
-        if (operation is StepOperation { HasFixedSlot: true } step && IsSecondUse(step) && !Warn(CodeWarnings.StepNameReused(begun.Name))) return;
+        Debug.Assert(Lock.IsHeldByCurrentThread);
+        if (operation is StepOperation { HasFixedSlot: true } step && IsSecondUse(step) && !Warn(CodeWarnings.StepNameReused(step.Begun.Name))) return;
 
-        begun.Slot = UseSlot(operation);
-
-        // With another operation open, the code may have seen a race.
-        if (_open.Count > operation.Scope.Depth + 1) _decisiveEntries = Math.Max(_decisiveEntries, _deliveredEntries);
-        var entries = Record(begun, operation.Scope, out var record, operation is WaitOperation wait ? ShareEnd(wait) : null, operation.Input);
-
-        // A task that must never repeat a call has to know each one, also after a crash. So has a race, to cancel the calls of its losers.
-        if (begun.Kind == OperationKind.Call && (HoldsFor(operation) || operation.Scope.IsInRace)) _decisiveEntries = entries;
-
-        // Functions of models may run at the same time, and only the entries tell whose sub-task is whose.
-        if (begun.Kind == OperationKind.Call && FunctionStepNames.FindCall(operation.Scope.Step?.Record) is not null) _decisiveEntries = entries;
-        if (begun.Kind == OperationKind.Delay) _ = WriteAsync();
-        operation.IsAdded |= begun.IsUnordered;
+        var record = Recorder.RecordBeginning(operation);
+        operation.IsAdded |= operation.Begun.IsUnordered;
         Attach(operation, record);
     }
 
-    private bool IsSecondUse(StepOperation step) => step.Earlier is not null || (_slots.Contains(step.SlotOf(1)) && HasValue(step.SlotOf(1)));
-
-    private string UseSlot(Operation operation)
-    {
-        var first = operation.SlotOf(1);
-        if (_slots.Add(first) || operation.HasFixedSlot) return first;
-
-        var count = _slotCounts.GetValueOrDefault(first, 1);
-        while (!_slots.Add(operation.SlotOf(++count))) continue;
-        _slotCounts[first] = count;
-        return operation.SlotOf(count);
-    }
-
-    /// <summary>Adds the beginning of an operation to the history. Returns the number of entries.</summary>
-    private int Record(OperationBegun begun, CodeScope scope, out RecordedOperation record, NamedValue? value = null, byte[]? input = null)
-    {
-        record = new RecordedOperation(_stored.Operations.Count + 1, begun, scope.Step?.Record);
-        _stored.Operations.Add(record);
-        return Append(new HistoryEntry { Begun = begun }, value, input);
-    }
-
     /// <summary>Gives an operation its place in the history, from which it runs or gets its stored outcome.</summary>
-    private void Attach(Operation operation, RecordedOperation record)
+    public void Attach(Operation operation, RecordedOperation record)
     {
+        Debug.Assert(operation.Record is null && record.Live is null, "An operation and a record are matched only once.");
         (operation.Record, record.Live) = (record, operation);
-        _seen.Add(record.Number);
+        Replay.NotePassed(new Mark(record));
         if (record.End is null)
         {
-            operation.NeedsEntries = _decisiveEntries;
+            operation.NeedsEntries = Recorder.DecisiveEntries;
             HasSkippedUnrecordedStep |= operation is StepOperation && HasValue(record.Begun.Slot);
-            if (operation is WaitOperation wait) AddWait(wait);
-            else if (operation is CallOperation call && _isCatchingUp) BeginLooking(call);
+            if (operation is WaitOperation wait) Waits.Add(wait);
+            else if (operation is CallOperation call) Waits.BeginLooking(call);
         }
 
         operation.Unparked?.SetResult();
     }
 
-    private int Append(HistoryEntry entry, NamedValue? value = null, byte[]? input = null, IReadOnlyList<NamedValue>? shared = null)
-    {
-        if (_writeAt is null)
-        {
-            _writeAt = Stopwatch.GetTimestamp();
-            WakeIn(Times.WriteDelay);
-        }
+    /// <summary>Notes that an operation gets its outcome, or will never get one.</summary>
+    public void RemoveOpen(Operation operation) => _open.Remove(operation);
 
-        return _writer.Add(entry, value, input, shared);
+    private bool IsSecondUse(StepOperation step) => step.Earlier is not null || (Recorder.IsSlotUsed(step.SlotOf(1)) && HasValue(step.SlotOf(1)));
+
+    private void Begin(Operation operation)
+    {
+        var begun = operation.Begun;
+        operation.BegunAt = Stopwatch.GetTimestamp();
+        operation.Group = Outcomes.Deliveries;
+        begun.Parent = operation.Scope.StepNumber;
+        begun.Gap = (long)Stopwatch.GetElapsedTime(Activity.LastEventAt, operation.BegunAt).TotalMilliseconds;
+        begun.IsUnordered = IsOutsideOfOrder.Value;
+        if (begun.Kind == OperationKind.Delay) begun.Version = _version;
+        if (Activity.Threads.CurrentCause is { } cause) cause.HasReaction = true;
+        if (CodeScope.Current?.History == this) Activity.Threads.Enter();
+        Activity.NoteBegin(operation.BegunAt);
+        operation.Scope.OpenCount++;
+        _open.Add(operation);
+        BegunCount++;
+        CurrentWork.Value?.Operation = operation;
+        Replay.Recognize(operation);
+
+        // The thread may block now, and then never reports that it leaves.
+        if (Pump.HasPendingWork) Pump.WakeIn(CodeThreads.CheckInterval);
     }
 
     /// <summary>Brings an operation to its outcome. It starts on the caller's thread, so the work has the caller's tenant, trace and log scope.</summary>
@@ -272,9 +268,29 @@ internal sealed partial class TaskHistory
     private async Task<Outcome?> WorkAsync(Operation operation)
     {
         if (operation is WaitOperation) return null;
-        if (operation.NeedsEntries > _writer.Written && !await WriteAsync()) return null;
+        if (!Recorder.HasWritten(operation.NeedsEntries) && !await WriteAsync()) return null;
 
         return operation.Scope.IsWithdrawn || Pause is not null || CancellationToken.IsCancellationRequested ? null : await operation.WorkAsync();
+    }
+
+    private async ValueTask ArriveAsync(Operation operation, Outcome outcome, bool isRecalled)
+    {
+        bool isLate, isAccepted;
+        lock (Lock)
+        {
+            if (operation is CallOperation call) Waits.EndLooking(call, isNew: false);
+
+            isLate = !End.Accepts(operation);
+            isAccepted = !isLate && !operation.Scope.IsWithdrawn;
+            if (isAccepted)
+            {
+                Outcomes.Accept(operation, outcome, isRecalled);
+                Pump.BeginJob();
+            }
+        }
+
+        if (isLate) await ArriveLateAsync(operation, outcome);
+        else if (isAccepted) Pump.Deliver();
     }
 
     private static async Task<Outcome> RecallAsync(Operation operation, OperationEnded end) => end.Failure is not { } failure

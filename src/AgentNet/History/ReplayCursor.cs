@@ -1,10 +1,12 @@
+using System.Diagnostics;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
 
 namespace AgentNet.History;
 
-/// <summary>Recognizes the operations of earlier attempts, and goes on when the code departs from them.</summary>
-internal sealed partial class TaskHistory
+/// <summary>Recognizes the operations of earlier attempts, and goes on when the code departs from them. Used under the lock of its history.</summary>
+/// <param name="version">Changes with the code of the task.</param>
+internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, uint version)
 {
     // Bounds the cost of comparing the calls of a large fan-out.
     private const int MaxComparedTwins = 100;
@@ -27,30 +29,21 @@ internal sealed partial class TaskHistory
     private int _departures;
     private bool _hasDeparted;
 
-    /// <summary>Whether a step was found whose inner calls the history does not know.</summary>
-    public bool HasSkippedUnrecordedStep { get; private set; }
+    /// <summary>Whether beginnings or outcomes of earlier attempts are still to come.</summary>
+    public bool HasMarks => _replay.Count > 0;
 
-    /// <summary>Whether earlier attempts have begun operations outside of the order that this one has not met yet.</summary>
-    public bool HasUnorderedWork()
+    public bool HasPendingWork => _replay.Count + _parked.Count > 0;
+
+    private HistoryTimes Times => history.Services.Times;
+
+    public void Load()
     {
-        lock (_lock)
-        {
-            return _stored.Operations.Exists(record =>
-                record is { Live: null, IsInEndedStep: false, Begun: { IsUnordered: true, Kind: not (OperationKind.Saved or OperationKind.Value) } });
-        }
-    }
+        if (stored.Operations.Count == 0) return;
 
-    private void BeginReplay()
-    {
-        if (_stored.Operations.Count == 0) return;
-
-        foreach (var record in _stored.Operations)
-        {
-            if (record.Begun.Kind is not (OperationKind.Saved or OperationKind.Value)) _slots.Add(record.Begun.Slot);
+        foreach (var record in stored.Operations)
             if (record is { IsDropped: false, IsInEndedStep: false }) Enqueue(_known, OperationKey.Of(record.Begun), record);
-        }
 
-        foreach (var mark in _stored.Order)
+        foreach (var mark in stored.Order)
         {
             var record = mark.Operation;
             _replay.Enqueue(mark);
@@ -58,8 +51,57 @@ internal sealed partial class TaskHistory
             else if (record.Begun.Kind is OperationKind.Call or OperationKind.Delay) Enqueue(_expected, (record.Begun.Kind, record.Begun.Name), record);
         }
 
-        _firstReopened = _stored.Operations.Where(record => record is { End: null, FailedAfter: not null, IsDropped: false })
+        _firstReopened = stored.Operations.Where(record => record is { End: null, FailedAfter: not null, IsDropped: false })
             .MinBy(record => record.FailedAfter);
+    }
+
+    /// <summary>Whether earlier attempts have begun operations outside of the order that this one has not met yet.</summary>
+    public bool HasUnorderedWork() => stored.Operations.Exists(record =>
+        record is { Live: null, IsInEndedStep: false, Begun: { IsUnordered: true, Kind: not (OperationKind.Saved or OperationKind.Value) } });
+
+    /// <summary>Whether earlier attempts have begun calls, steps or waits that this one has not reached.</summary>
+    public bool IsBehind() =>
+        _known.Any(known => known.Key.Kind is not (OperationKind.Value or OperationKind.Saved) && known.Value.Any(record => record.Live is null));
+
+    /// <summary>Returns the operations of earlier attempts with this key that this one has not reached, oldest first.</summary>
+    public IEnumerable<RecordedOperation> FindUnmatched(OperationKey key) => FindUnmatched(_known, key);
+
+    /// <summary>Returns the values of a name that earlier attempts have stored outside of steps, oldest first.</summary>
+    public IEnumerable<string> FindValues(string name) =>
+        _known.GetValueOrDefault(new OperationKey(OperationKind.Value, name, "", 0))?.Select(record => record.Begun.Value) ?? [];
+
+    /// <summary>Returns the value that an earlier attempt got at this point, or null.</summary>
+    public string? TakeValue(OperationBegun begun) =>
+        _known.GetValueOrDefault(OperationKey.Of(begun))?.TryDequeue(out var known) == true ? known.Begun.Value : null;
+
+    /// <summary>Notes a beginning or an outcome that the code has passed in this attempt.</summary>
+    public void NotePassed(Mark mark) => _seen.Add(mark.Number);
+
+    /// <summary>Stores the order of this attempt if it differs from the stored one, so that the next replay need not depart again.</summary>
+    public void RecordOrder()
+    {
+        if (_hasDeparted) history.Recorder.Append(new HistoryEntry { Order = new OperationOrder { Marks = { _seen } } });
+    }
+
+    /// <summary>Forgets the parked operations of branches that have lost their race.</summary>
+    public void RemoveWithdrawn() => _parked.RemoveAll(operation => operation.Scope.IsWithdrawn && operation.Unparked!.TrySetResult());
+
+    /// <summary>Starts the parked operations if the replay is over. Returns whether any has started.</summary>
+    public bool TryStartParked() => !IsReplaying() && _parked.Count > 0 && StartParked();
+
+    /// <summary>Moves past the next mark. Returns false if the replay has to wait.</summary>
+    /// <param name="next">The operation whose outcome the code gets now, if any.</param>
+    public bool TryAdvance(out Operation? next)
+    {
+        Debug.Assert(history.Lock.IsHeldByCurrentThread);
+        var mark = _replay.Peek();
+        next = mark.End is null ? null : mark.Operation.Live;
+        if (mark.End is null) return TryDepart(mark.Operation);
+        if (next is not null && !history.Outcomes.IsReady(next)) return false;
+
+        _replay.Dequeue();
+        mark.Operation.IsEndQueued = false;
+        return true;
     }
 
     private static void Enqueue<TKey>(Dictionary<TKey, Queue<RecordedOperation>> queues, TKey key, RecordedOperation record)
@@ -79,15 +121,17 @@ internal sealed partial class TaskHistory
         return queue.Where(record => record.Live is null && !record.IsWithdrawn);
     }
 
-    private void Recognize(Operation operation)
+    /// <summary>Matches an operation that the code begins with a stored one, starts it as a new one, or parks it.</summary>
+    public void Recognize(Operation operation)
     {
+        Debug.Assert(history.Lock.IsHeldByCurrentThread);
         var known = FindUnmatched(_known, OperationKey.Of(operation.Begun));
 
         // Functions of models that run at the same time may ask equal questions, and each must get its own answer.
         if (operation.Begun.Kind == OperationKind.Call && FunctionStepNames.FindCall(operation.Scope.Step?.Record) is { } function)
             known = known.Where(other => (FunctionStepNames.FindCall(other.Parent) ?? function) == function);
         if ((known.FirstOrDefault() ?? FindSameTime(operation)) is { } record) Match(operation, record);
-        else if (operation.Begun.IsUnordered) Start(operation);
+        else if (operation.Begun.IsUnordered) history.Start(operation);
         else if (IsReplaying() || !TryStart(operation)) Park(operation);
     }
 
@@ -99,12 +143,12 @@ internal sealed partial class TaskHistory
 
     private void Match(Operation operation, RecordedOperation record)
     {
-        if (record.CaughtFailure is not null) Report(CodeWarnings.FailureRetried(record.Begun.Name));
+        if (record.CaughtFailure is not null) history.Warnings.Report(CodeWarnings.FailureRetried(record.Begun.Name));
         operation.IsAdded = record.Begun.IsUnordered;
-        Attach(operation, record);
+        history.Attach(operation, record);
         if (record.End is null || record.IsEndQueued) return;
 
-        _outOfOrder.Enqueue(operation, record.EndPosition);
+        history.Outcomes.AddOutOfOrder(operation, record.EndPosition);
         _hasDeparted |= !record.Begun.IsUnordered;
     }
 
@@ -132,27 +176,28 @@ internal sealed partial class TaskHistory
         if (_hasDeparted && FindTwin(operation) is var (twin, fields))
         {
             // An input whose fields are all equal only has them in another order.
-            var decision = _stored.FindDecision(CodeWarnings.CallChangedCode, twin.Begun.Name);
+            var decision = stored.FindDecision(CodeWarnings.CallChangedCode, twin.Begun.Name);
             if (decision == true || (fields.Count == 0 && CallOperation.DiffersOnlyInInput(twin.Begun, operation.Begun)))
             {
                 Match(operation, twin);
                 return true;
             }
 
-            if (HoldsFor(operation) && decision is null && Times.HoldDelay - Stopwatch.GetElapsedTime(operation.BegunAt) is { Ticks: > 0 } left)
+            var waited = history.Services.Stopwatch.GetElapsedTime(operation.BegunAt);
+            if (history.HoldsFor(operation) && decision is null && Times.HoldDelay - waited is { Ticks: > 0 } left)
             {
-                WakeIn(left);
+                history.Pump.WakeIn(left);
                 return false;
             }
 
-            if (!Warn(CodeWarnings.CallChanged(twin.Begun.Name, fields), operation)) return true;
+            if (!history.Warn(CodeWarnings.CallChanged(twin.Begun.Name, fields), operation)) return true;
             _excused.Add(twin);
         }
 
         operation.IsAdded = IsReplaying();
         if (operation is { IsAdded: true, Begun: { Kind: not OperationKind.Delay, HasKey: false } }) _firstAdded ??= operation;
-        Start(operation);
-        if (operation is DelayOperation { IsAdded: true } delay && delay.Until <= Now) Finish(delay, Outcome.Of(null));
+        history.Start(operation);
+        if (operation is DelayOperation { IsAdded: true } delay && delay.Until <= history.Now) history.Outcomes.Finish(delay, Outcome.Of(null));
         return true;
     }
 
@@ -166,7 +211,7 @@ internal sealed partial class TaskHistory
         if (left.FirstOrDefault() is not { } next) return false;
 
         var (length, storedLength) = (DelayOperation.LengthOf(delay.Begun), DelayOperation.LengthOf(next.Begun));
-        var isSimilar = next.Begun.Version == _version && length <= 2 * storedLength && storedLength <= 2 * length;
+        var isSimilar = next.Begun.Version == version && length <= 2 * storedLength && storedLength <= 2 * length;
         if ((left.FirstOrDefault(record => HasSameEnd(record.Begun, delay.Begun)) ?? (isSimilar ? next : null)) is { } stored)
         {
             Match(delay, stored);
@@ -204,7 +249,7 @@ internal sealed partial class TaskHistory
     {
         var count = _parked.Count;
         foreach (var operation in _parked.ToList())
-            if (!_isClosed && TryStart(operation)) operation.Unparked!.TrySetResult();
+            if (history.End.IsRunning && TryStart(operation)) operation.Unparked!.TrySetResult();
         _parked.RemoveAll(operation => operation.Unparked!.Task.IsCompleted);
         return _parked.Count < count;
     }
@@ -213,13 +258,13 @@ internal sealed partial class TaskHistory
     private bool TryDepart(RecordedOperation missing)
     {
         // Nothing waits for the replay: the code is busy with something else.
-        if (_parked.Count == 0 && (_open.Count == 0 || _open.Any(operation => operation is { IsAdded: true, IsWorking: true }))) return false;
+        if (_parked.Count == 0 && (history.Open.Count == 0 || history.Open.Any(operation => operation is { IsAdded: true, IsWorking: true }))) return false;
 
         // Each departure halves the time, so that code that has changed much is not slow.
         var timeout = (Times.ReplayTimeout + TimeSpan.FromMilliseconds(2 * missing.Begun.Gap)) / Math.Pow(2, _departures);
-        if (timeout - Stopwatch.GetElapsedTime(_lastEventAt) is { Ticks: > 0 } left)
+        if (timeout - history.Activity.QuietTime is { Ticks: > 0 } left)
         {
-            WakeIn(left);
+            history.Pump.WakeIn(left);
             return false;
         }
 
@@ -227,21 +272,21 @@ internal sealed partial class TaskHistory
         if (_parked.Count == 0) SkipUnmatched();
         else if (!StartParked()) return false;
         _departures++;
-        _lastEventAt = Stopwatch.GetTimestamp();
+        history.Activity.NoteEvent();
         return true;
     }
 
     /// <summary>Reports finished work that this attempt has left out, if it has done other work instead. That shows only at the end of the attempt.</summary>
-    private void ReportLeftOut()
+    public void ReportLeftOut()
     {
-        if (_stored.NextRow == 0) return;
+        if (stored.NextRow == 0) return;
 
-        var leftOut = _stored.Order.Select(mark => mark.Operation).Where(record => record is { Live: null, IsWithdrawn: false }
+        var leftOut = stored.Order.Select(mark => mark.Operation).Where(record => record is { Live: null, IsWithdrawn: false }
             && (record.Begun.Kind == OperationKind.Signal || (record.IsCompleted && record.Begun.Kind != OperationKind.Delay))).ToList();
         if (_firstReopened is { IsCompleted: true } retried && leftOut.Find(record => record.Number > retried.FailedAfter) is { } reaction)
-            Report(CodeWarnings.ReactionOutdated(retried.Begun.Name, reaction.Begun.Name));
+            history.Warnings.Report(CodeWarnings.ReactionOutdated(retried.Begun.Name, reaction.Begun.Name));
         else if (_firstAdded is { } added && leftOut.Find(record => !_excused.Contains(record)) is { } replaced)
-            Report(CodeWarnings.WorkReplaced(replaced.Begun.Name, added.Begun.Name));
+            history.Warnings.Report(CodeWarnings.WorkReplaced(replaced.Begun.Name, added.Begun.Name));
     }
 
     /// <summary>Leaves out the beginnings up to the next outcome for which the code waits. They can still be recognized later.</summary>

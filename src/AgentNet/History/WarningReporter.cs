@@ -1,0 +1,46 @@
+using System.Diagnostics;
+using AgentNet.Messages;
+using AgentNet.Storage;
+using AgentNet.Tasks;
+
+namespace AgentNet.History;
+
+/// <summary>Reports the mistakes in the code of a task, and holds the task for them. Used under the lock of its history.</summary>
+internal sealed class WarningReporter(TaskHistory history)
+{
+    private HashSet<(string Code, string Subject)>? _reported;
+
+    /// <summary>Ends when all warnings so far are in the timeline.</summary>
+    public Task Reporting { get; private set; } = Task.CompletedTask;
+
+    private TaskHistories Services => history.Services;
+
+    /// <summary>Writes a warning to the log and the timeline, once in each attempt.</summary>
+    public void Report(CodeWarning warning)
+    {
+        Debug.Assert(history.Lock.IsHeldByCurrentThread);
+        if (!(_reported ??= []).Add((warning.Code, warning.Subject))) return;
+        history.Observer?.Warned(warning);
+
+        Services.Logger.LogWarning("Task {TaskId} ({Code}): {Message}", history.TaskId, warning.Code, warning.Message);
+        var (before, step) = (Reporting, TaskStep.OfWarning(new Problem(warning.Code, warning.Message), warning.Subject, history.Now));
+        Reporting = Task.Run(async () =>
+        {
+            await before;
+            await Services.Tasks.RecordAsync(history.Run.Attempt, step, history.CancellationToken);
+        });
+    }
+
+    /// <summary>Reports a warning and holds the task, unless the attempt has ended for another reason than a sleep.</summary>
+    public void Hold(CodeWarning warning)
+    {
+        if (!history.End.CanHold) return;
+
+        Report(warning);
+        history.Recorder.Append(new HistoryEntry { Held = $"{warning.Code} {warning.Subject}" });
+
+        // Earlier versions cannot release a task, so it tries again by itself while they run.
+        var until = Services.Clock.GetUtcNow() + (Services.Format.CanUse(Feature.History) ? SignalRules.LongestWait : TimeSpan.FromMinutes(1));
+        history.End.PauseAfterSteps(new AttemptPause(until, new AttemptResult { Sleeps = history.CanSleep, Problem = CodeWarnings.ExplainHold(warning) }));
+    }
+}
