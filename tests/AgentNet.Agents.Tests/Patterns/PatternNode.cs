@@ -27,7 +27,7 @@ public sealed class PatternNode : NodeFixture
     /// <summary>Sleeps until the test sees that, and wakes the task.</summary>
     internal static Task SleepAsync(TaskContext context) => context.WaitForAsync(WakeUp, KeyOf(context));
 
-    internal static string KeyOf(TaskContext context) => context.TaskId[^32..];
+    internal static string KeyOf(TaskContext context) => (context.Request.RetryOf.LastOrDefault() ?? context.TaskId)[^32..];
 
     protected override IHost Build()
     {

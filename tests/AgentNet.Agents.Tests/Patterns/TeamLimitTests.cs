@@ -1,9 +1,11 @@
 using System.Net;
 using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Retries;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.ReadyAgents.Tests.Patterns;
 
@@ -102,6 +104,27 @@ public sealed class TeamLimitTests(PatternNode node) : IClassFixture<PatternNode
             .Use(null, (messages, _, _, _, stop) => _trial.Agent("stranger").RunStreamingAsync(messages, cancellationToken: stop)).Build());
 
         ended.Warnings.ShouldHaveSingleItem().ShouldEndWith("not-durable stranger");
+    }
+
+    [Fact]
+    public async Task A_function_that_was_stopped_has_not_failed_although_its_agent_has_another_token()
+    {
+        var stopped = await node.RunAsync(_ => _trial.Agent("maid", AIFunctionFactory.Create(CleanAsync, "clean")).AsBuilder()
+            .Use((messages, session, options, next, _) => next(messages, session, options, CancellationToken.None)).Build());
+
+        var retry = await node.Services.GetRequiredService<RetryClient>().RetryAsync(stopped.Task.Request.Id);
+
+        (await node.Tasks.WaitAsync(retry.RetryId)).State.ShouldBe(TaskState.Completed);
+        _trial.Effects.ShouldBe(["clean"]);
+
+        async Task<string> CleanAsync(TaskContext context)
+        {
+            if (context.Request.RetryOf.Count > 0) return await _trial.DoAsync("clean");
+
+            await node.Tasks.CancelAsync(new CancelTasks { TaskId = context.TaskId });
+            await Task.Delay(Timeout.Infinite, context.CancellationToken);
+            return "";
+        }
     }
 
     private static AIAgent Team(params AIAgent[] members) => AgentWorkflowBuilder.BuildSequential(members).AsAIAgent();

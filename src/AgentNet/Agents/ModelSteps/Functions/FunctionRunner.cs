@@ -128,7 +128,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         if (invocation.FunctionCount > 1 && call.Run.Loop!.AllowConcurrentInvocation) outcome = outcome with { AddsTools = false };
 
         // The step of a cancelled attempt never returns.
-        if (cancellationToken.IsCancellationRequested) await KeepAsync(FunctionResult.Read(outcome, call));
+        if (IsCancelled(cancellationToken)) await KeepAsync(FunctionResult.Read(outcome, call));
         return outcome.Write();
     }
 
@@ -144,7 +144,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
             if (call.HasFailedInside) models.ThrowIfFailed();
             return result;
         }
-        catch (Exception error) when (!cancellationToken.IsCancellationRequested && IsForModel(error))
+        catch (Exception error) when (!IsCancelled(cancellationToken) && IsForModel(error))
         {
             if (call.HasFailedInside) models.ThrowIfFailed();
             if (error is SubTaskException && _context.Exchange is not null) await _context.Exchange.HaltIfEndedAsync();
@@ -158,6 +158,9 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
             return hasDetails ? $"{StepReader.FunctionFailed} {error.Message}" : StepReader.FunctionFailed;
         }
     }
+
+    /// <summary>A workflow gives its members a token of its own, which is cancelled later than the calls and questions of the attempt.</summary>
+    private bool IsCancelled(CancellationToken ofAgent) => ofAgent.IsCancellationRequested || _context.CancellationToken.IsCancellationRequested;
 
     private bool IsForModel(Exception error)
     {
