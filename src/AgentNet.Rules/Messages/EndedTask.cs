@@ -21,6 +21,7 @@ public sealed partial class EndedTask
     public static ulong FingerprintOf(TaskRequest request)
     {
         if (DurableMessage.Is(request)) request = DurableMessage.WithoutTimes(request);
+        if (request.HasUndo) request = new TaskRequest(request) { HasUndo = false };
         if (request.InheritsRegion) request = new TaskRequest(request) { Region = "", InheritsRegion = false };
 
         var isSealed = request.Input is { SealedFor: not "" };

@@ -125,6 +125,7 @@ namespace AgentNet.Messages;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class TaskSlept;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class TaskStarting;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class TaskStep;
+[EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class TaskUndo;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class TaskWoken;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class TasksCancelled;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class TasksErased;

@@ -31,6 +31,19 @@ public sealed partial class Problem
     /// <summary>The code for an exception from the agent's own code.</summary>
     internal const string AgentError = "agent-error";
 
+    /// <summary>The code of a task whose process has crashed too often.</summary>
+    internal const string MaxCrashesExceeded = "max-crashes-exceeded";
+
+    /// <summary>The code for an undo that has thrown an exception or timed out.</summary>
+    internal const string UndoFailed = "undo-failed";
+
+    /// <summary>The code for an undo whose process has crashed too often. A change of the nodes does not release its task.</summary>
+    internal const string UndoCrashed = "undo-crashed";
+
+    /// <summary>Returns the reason for which a task is held while it undoes its work. It ends with the code, as all such reasons do.</summary>
+    internal static Problem OfHeldUndo(string code, string cause) =>
+        new(Held, $"{Texts.Shorten(cause, 600).TrimEnd('.')}. Correct the cause and retry the task, or go on without this undo: retry --skip-undo. ({code})");
+
     /// <summary>Converts an exception to a problem for clients.</summary>
     internal static Problem Of(Exception error) => error switch
     {

@@ -5,6 +5,9 @@ public sealed partial class TaskInfo
     /// <summary>Whether the task sleeps until its program is updated or an operator lets it go on. Its <see cref="Problem"/> says why.</summary>
     public bool IsHeld => AsleepSince > 0 && Problem?.Code == Problem.Held;
 
+    /// <summary>Whether the task undoes its work, or waits until its sub-tasks have. Its end is decided, and follows afterwards.</summary>
+    public bool IsUndoing => Undo?.Ending is not null;
+
     /// <summary>The labels of the request, and those that a sub-task has inherited, each as "name=value".</summary>
     public IReadOnlyList<string> Labels => InheritedLabels.Count == 0 ? Request.Labels : [.. Request.Labels, .. InheritedLabels];
 

@@ -7,6 +7,7 @@ public sealed partial class TaskStep
 
     private const string Refused = "refused ";
     private const string Warning = "warning ";
+    private const string Undo = "undo ";
 
     /// <summary>Creates the step of a task that tried to use something that it may not use.</summary>
     public static TaskStep OfRefusal(string what, long at) => new() { Name = $"{Refused}{what}", What = what, StartedAt = at, EndedAt = at };
@@ -17,6 +18,12 @@ public sealed partial class TaskStep
     /// <summary>Returns the error code of a step that is a warning about the task's code, or null. Its <see cref="What"/> is the message with the remedy.</summary>
     /// <param name="name">The name of a step.</param>
     public static string? FindWarningCode(string name) => name.StartsWith(Warning, StringComparison.Ordinal) ? name.Split(' ')[1] : null;
+
+    /// <summary>Whether a step reports an undo, or a stage of undoing. Its <see cref="What"/> is a sentence.</summary>
+    internal static bool IsUndo(string name) => name.StartsWith(Undo, StringComparison.Ordinal);
+
+    internal static TaskStep OfUndo(string name, string what, long at) =>
+        new() { Name = $"{Undo}{name}", What = what, StartedAt = at, EndedAt = at, Token = new Token() };
 
     /// <param name="subject">The capability or step that the warning is about.</param>
     internal static TaskStep OfWarning(Problem warning, string subject, long at) =>

@@ -175,7 +175,8 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             case ExtendBudget extension: return tasks.Extend(extension);
             case RecordStep record: return tasks.Record(record);
             case ReportProgress report: return new ProgressRecorded { Attempt = report.Attempt, NextPart = tasks.Report(report) };
-            case RenewLeases renewal: return new LeasesRenewed { Unwanted = { tasks.Renew(renewal) } };
+            case RenewLeases renewal: return new LeasesRenewed { Unwanted = { tasks.Renew(renewal) }, Stopping = { tasks.FindStopping(renewal) } };
+            case BeginEffect effect: return tasks.Allow(effect);
             case FindTasks query: return Find(query);
             case GetVersions: return tasks.ReportVersions();
             case ChangeRollout change: return tasks.ChangeRollout(change);
@@ -259,6 +260,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         {
             AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = request, HasBudget = tasks.LimitsModels(task),
             Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory, IsFirstSend = isFirst, Route = task.Attempt!.Route,
+            Undo = task.Info.Undo,
         });
     }
 }

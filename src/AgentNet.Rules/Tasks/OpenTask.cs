@@ -34,8 +34,23 @@ public sealed class OpenTask(TaskInfo info)
 
     public bool IsConversation { get; } = AgentId.IsConversation(info.Request.Agent);
 
-    /// <summary>The name of the workers that must continue the task, since others would not understand what is remembered. Null for any agent.</summary>
-    internal string? Worker => Info.Memory?.Worker;
+    /// <summary>The name of the agents that must continue the task, since others would not understand its memory or have its undos. Null for any agent.</summary>
+    internal string? Worker => IsUndoing ? Info.Undo.Pool : Info.Memory?.Worker;
+
+    /// <summary>Whether the end of the task is decided, and waits for undos.</summary>
+    internal bool IsEnding => Info.Undo?.Ending is not null;
+
+    /// <summary>Whether its end is decided, and it waits for its attempt or its sub-tasks. It gets no other attempt meanwhile.</summary>
+    internal bool IsStopping => IsEnding && !IsUndoing && !Info.Undo.MayFinish;
+
+    /// <summary>Whether its attempts run its undos.</summary>
+    internal bool IsUndoing => Info.Undo is { HasBegun: true, Pool: not "" };
+
+    /// <summary>Whether the task undoes its work, or is part of an undo. Budgets and caps do not stop it.</summary>
+    internal bool IsInUndo => IsUndoing || Parent?.IsInUndo == true;
+
+    /// <summary>The time after which the task is not started, or 0. An undo has none.</summary>
+    internal long Deadline => IsEnding ? 0 : Request.Deadline;
 
     /// <summary>The version of a program that has begun the task and keeps it. Null for any version.</summary>
     internal ProgramVersion? KeptBy => ProgramVersion.Keeping(Info);
@@ -68,9 +83,9 @@ public sealed class OpenTask(TaskInfo info)
     public Budget? Budget { get; set; }
 
     /// <summary>The tasks whose budgets limit this one: itself and its ancestors.</summary>
-    public IEnumerable<OpenTask> Budgeted => Ancestors.Prepend(this).Where(task => task.Budget is not null);
+    public IEnumerable<OpenTask> Budgeted => Ancestors.Prepend(this).TakeWhile(task => !task.IsUndoing).Where(task => task.Budget is not null);
 
-    internal bool HasBudget => Budget is not null || Parent?.HasBudget == true;
+    internal bool HasBudget => !IsUndoing && (Budget is not null || Parent?.HasBudget == true);
 
     /// <summary>The task's own priority, or else the one of its parent.</summary>
     public int Priority { get; set; }

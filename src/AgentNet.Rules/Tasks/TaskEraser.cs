@@ -14,6 +14,7 @@ internal static class TaskEraser
         if (happened.Part is not null) happened.Part = new Payload();
         if (happened.Step is { } step) step.What = "";
         if (happened.AttemptEnded is { Problem: { } reason }) reason.Message = "";
+        if (happened.Undo?.Ending is { } ending) (ending.Result, ending.Problem) = (null, WithoutText(ending.Problem));
         if (happened.Woken is { Task: { } woken }) Erase(woken);
         if (happened.Slept is { } slept)
         {
@@ -41,6 +42,7 @@ internal static class TaskEraser
         Erase(task.Request);
         (task.Progress, task.Result, task.Memory) = (null, null, null);
         task.Problem = WithoutText(task.Problem);
+        if (task.Undo?.Ending is { } ending) (ending.Result, ending.Problem) = (null, WithoutText(ending.Problem));
         task.AwaitedSignals.Clear();
         task.InheritedLabels.Clear();
         foreach (var step in task.Steps) step.What = "";

@@ -36,6 +36,12 @@ public sealed partial class TaskQueue
         SetPlace(task, result.Node, StartOf(result, attempt));
         SetVersion(task, result.Version);
 
+        if (task.IsEnding && TryCompleteEnding(task, result))
+        {
+            ServeAgent(attempt.AgentId);
+            return true;
+        }
+
         if (result.Declined)
         {
             Decline(task, result.Problem);
@@ -62,7 +68,7 @@ public sealed partial class TaskQueue
         if (!result.Permanent) _agents.CountResult(task, isCompleted, Now);
         else if (result.Problem is { } problem) problem.Permanent = true;
         if (result.Route is { Rollout: not 0 } route && task.Info.Failures == 0) Versions.Rollouts.Count(task, route, hasFailed: !isCompleted);
-        if (isCompleted) End(task, TaskState.Completed, problem: null, result.Output);
+        if (isCompleted) End(task, TaskState.Completed, problem: null, result.Output, result.HasLosers);
         else Fail(task, result.Outcome, result.Problem, result.Permanent);
         ServeAgent(attempt.AgentId);
         return true;
@@ -105,7 +111,7 @@ public sealed partial class TaskQueue
     private void Postpone(OpenTask task, AttemptResult result)
     {
         var retryAt = Now + Math.Min(result.RetryAfter, LongestPostponement);
-        if (task.Request.Deadline > 0 && task.Request.Deadline <= retryAt) End(task, TaskState.Failed, result.Problem);
+        if (task.Deadline > 0 && task.Deadline <= retryAt) End(task, TaskState.Failed, result.Problem);
         else EndAttempt(task, new AttemptEnded { Problem = result.Problem, RetryAt = retryAt });
     }
 
@@ -170,7 +176,7 @@ public sealed partial class TaskQueue
     /// <summary>Ends the attempt if its node is lost, its lease has expired, or it has timed out.</summary>
     private void Check(OpenTask task, Attempt attempt, long now)
     {
-        var (node, timeout) = (attempt.Node, TimeoutOf(task.Request));
+        var (node, timeout) = (attempt.Node, TimeoutOf(task));
         var place = node switch { "" => "Its node", AgentBalancer.OutsideOfNodes => attempt.AgentId, _ => $"Node {node}" };
         var isUnreachable = _agents.IsUnreachable(node);
         var (leaseEnd, workedUntil) = IsWithWorker(attempt) ? LeaseOfWorker(task, attempt, now) : (task.RenewedAt + (isUnreachable ? UnreachableLeaseTime : LeaseTime), now);
@@ -209,8 +215,8 @@ public sealed partial class TaskQueue
         var delay = Math.Min(first * Math.Pow(2, task.Info.Failures), max) * (1 - random.NextDouble() / 2);
         var retryAt = Now + (long)delay;
 
-        var maxRetries = request.HasMaxRetries ? request.MaxRetries : options.MaxRetries;
-        var isTooLate = request.Deadline > 0 && request.Deadline <= retryAt;
+        var maxRetries = Math.Max(request.HasMaxRetries ? request.MaxRetries : options.MaxRetries, task.IsUndoing ? options.MaxRetries : 0);
+        var isTooLate = task.Deadline > 0 && task.Deadline <= retryAt;
         if (isPermanent || isTooLate || task.Info.Failures >= maxRetries) End(task, outcome, problem);
         else EndAttempt(task, new AttemptEnded { Outcome = outcome, Problem = problem, RetryAt = retryAt });
     }
@@ -223,7 +229,7 @@ public sealed partial class TaskQueue
             EndAttempt(task, new AttemptEnded { Problem = reason, Crashed = crashed });
         else
             End(task, TaskState.Failed, new Problem(
-                "max-crashes-exceeded",
+                Problem.MaxCrashesExceeded,
                 $"The process crashed {options.MaxCrashes} times while it ran this task. The last time: {reason.Message} "
                 + "Run the task alone with the same input to see whether it is the cause."));
     }
@@ -233,7 +239,8 @@ public sealed partial class TaskQueue
         (ended.Node, ended.StartedAt) = (task.Attempt!.Node, task.Attempt.StartedAt);
         ended.Version = task.Attempt.Version;
         Decide(task.Id, task.Attempt.Token, new TaskEvent { AttemptEnded = ended });
-        if (slept is not null) DecideSleep(task, slept);
+        if (task.IsStopping) Advance(task);
+        else if (slept is not null) DecideSleep(task, slept);
         else Wait(task);
     }
 
@@ -265,7 +272,7 @@ public sealed partial class TaskQueue
         // keeps its place in the line.
         var isLater = task.IsAsleep || (task.Info.RetryAt > Now && !task.IsConversation);
         if (!isLater && !task.IsQuestion && TryEnterCaps(task)) Waiting.Add(task);
-        SetAlarm(task, isLater ? task.Info.RetryAt : task.Request.Deadline);
+        SetAlarm(task, isLater ? task.Info.RetryAt : task.Deadline);
     }
 
     /// <param name="time">0 removes the alarm.</param>
@@ -284,7 +291,7 @@ public sealed partial class TaskQueue
             if (task.Attempt is not null) continue;
             if (task.IsAsleep) Decide(task.Id, null, new TaskEvent { Woken = new TaskWoken() });
 
-            if (task.Request.Deadline > 0 && task.Request.Deadline <= now)
+            if (task.Deadline > 0 && task.Deadline <= now)
                 End(task, TaskState.TimedOut, new Problem("deadline-passed", task.IsQuestion ? "No person answered before the deadline."
                     : DurableMessage.Is(task.Request) ? "The message has expired before its receiver could handle it. Give it a longer time to live."
                     : "The deadline has passed before an agent started the task. Submit it earlier, or with a higher priority."));
@@ -316,7 +323,7 @@ public sealed partial class TaskQueue
 
         // The retry is not due yet, or the deadline has passed.
         var now = Now;
-        if (task.Info.RetryAt > now || (task.Request.Deadline > 0 && task.Request.Deadline <= now)) return false;
+        if (task.Info.RetryAt > now || (task.Deadline > 0 && task.Deadline <= now)) return false;
 
         // A suspect task may crash its process, so each node runs only one of them.
         var taken = task.IsSuspect
@@ -334,5 +341,5 @@ public sealed partial class TaskQueue
     /// <summary>Whether a worker has fetched the task and renews its lease.</summary>
     private static bool IsWithWorker(Attempt attempt) => attempt is { Node: AgentBalancer.OutsideOfNodes, StartedAt: > 0 };
 
-    private long TimeoutOf(TaskRequest request) => request.Timeout > 0 ? request.Timeout : (long)options.Timeout.TotalMilliseconds;
+    private long TimeoutOf(OpenTask task) => TaskRequestRules.TimeoutOf(task.Request, options, task.IsUndoing);
 }

@@ -26,7 +26,7 @@ public sealed partial class TaskQueue
         var step = new TaskStep(request.Step) { Token = request.Attempt.Token };
         var (usage, nearlyUsed) = (step.Usage, false);
         var usualLength = usage.OutputTokens;
-        var allowances = Spending.FindAll(task.Request, Now);
+        var allowances = task.IsInUndo ? [] : Spending.FindAll(task.Request, Now);
         var isLimited = !request.AnyLength || allowances.Any(allowance => LimitsLength(allowance, request))
             || task.Budgeted.Any(limited => limited.Budget!.Tokens > 0 || (limited.Budget.Cost > 0 && request.OutputPrice > 0));
 
@@ -109,7 +109,7 @@ public sealed partial class TaskQueue
         foreach (var asking in parent.Ancestors.Prepend(parent))
         {
             depth++;
-            if (asking.Budget?.Depth is not > 0) continue;
+            if (asking.Budget?.Depth is not > 0 || parent.IsInUndo) continue;
             if (depth > asking.Budget.Depth)
                 return new Problem("budget-exceeded", $"Task '{asking.Id}' allows sub-tasks to a depth of {asking.Budget.Depth}. Do the work without another sub-task, or give that task a larger budget.");
 

@@ -99,8 +99,9 @@ public sealed partial class TaskQueue
     private string? ExplainCaps(OpenTask task) => _rates.Explain(task.Info, Now) ?? _runningCaps.Explain(task.Id);
 
     /// <summary>Whether a task has its place among the running ones. One whose time has not come takes none, unless it must keep its order.</summary>
-    private bool TryEnterCaps(OpenTask task) =>
-        !IsBehindMessage(task) && (_runningCaps.IsEmpty || ((task.Info.RetryAt <= Now || task.IsConversation) && _runningCaps.TryEnter(task.Info)));
+    private bool TryEnterCaps(OpenTask task) => task.IsEnding
+        ? !task.IsStopping
+        : !IsBehindMessage(task) && (_runningCaps.IsEmpty || ((task.Info.RetryAt <= Now || task.IsConversation) && _runningCaps.TryEnter(task.Info)));
 
     private void LeaveCaps(OpenTask task)
     {

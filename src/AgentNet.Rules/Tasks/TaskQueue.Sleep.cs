@@ -81,7 +81,7 @@ public sealed partial class TaskQueue
     private void DecideSleep(OpenTask task, TaskSlept slept)
     {
         // At its deadline, the task wakes to end.
-        if (task.Request.Deadline > 0) slept.WakeAt = Math.Min(slept.WakeAt, task.Request.Deadline);
+        if (task.Deadline > 0) slept.WakeAt = Math.Min(slept.WakeAt, task.Deadline);
         slept.WakeAt = Math.Min(slept.WakeAt, TaskRequestRules.LastTime);
         SetAlarm(task, 0);
         Decide(task.Id, null, new TaskEvent { Slept = slept });

@@ -41,6 +41,7 @@ public sealed partial class TaskQueue
         else if (happened.Woken is { } woken) ApplyWoken(happened.TaskId, woken, happened.At);
         else if (happened.Step is not null) ApplyStep(happened);
         else ApplyToTask(happened, _open[happened.TaskId]);
+        if (happened.Undo is { } undo) ApplyUndo(_open[happened.TaskId], undo.Clone());
     }
 
     public CoordinatorSnapshot ToSnapshot() => new()
@@ -210,6 +211,7 @@ public sealed partial class TaskQueue
 
         if (task.IsAsleep) EndSleep(task, happened.At);
         (info.State, info.Problem, info.Result, info.EndedAt, info.RetryAt, info.Memory) = (ended.State, ended.Problem, ended.Result, happened.At, 0, null);
+        info.Undo = null;
         _open.Remove(task.Id);
         _limits.CountOpen(task, -1);
         if (task.Parent is { } parent)

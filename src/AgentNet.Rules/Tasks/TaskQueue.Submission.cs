@@ -72,7 +72,8 @@ public sealed partial class TaskQueue
 
     private Problem? CheckParent(TaskRequest request)
     {
-        if (!_open.TryGetValue(request.ParentId, out var parent))
+        // An attempt that has not stopped yet must not begin new work.
+        if (!_open.TryGetValue(request.ParentId, out var parent) || (parent.IsEnding && !(parent.IsUndoing && request.IsOfUndo)))
             return new Problem("parent-ended", $"Task '{request.ParentId}', which asks for this one, has ended.");
 
         foreach (var waiting in parent.Ancestors.Prepend(parent))
@@ -85,7 +86,7 @@ public sealed partial class TaskQueue
     private Problem? CheckRoom(Dictionary<string, TaskRequest> added, bool canWait)
     {
         // Sub-tasks have a higher limit: if they were refused, their parents could not finish, and the queue would stay full.
-        if (added.Count == 0) return null;
+        if (added.Values.All(request => request.ParentId != "" && _open[request.ParentId].IsInUndo)) return null;
 
         var later = added.Values.Count(request => request.StartAt > 0 && request.StartAt > Now);
         if (later > 0 && _limits.StoredSleeperCount + later > options.MaxSleeping)

@@ -71,7 +71,7 @@ public sealed partial class TaskQueue(
         foreach (var task in _open.Values.Where(task => task.Attempt is null))
         {
             if (task.OpenDependencies == 0) Wait(task);
-            else SetAlarm(task, task.Request.Deadline);
+            else SetAlarm(task, task.Deadline);
         }
 
         // A coordinator of an earlier version ends a question without waking the task that has asked.
@@ -100,9 +100,16 @@ public sealed partial class TaskQueue(
             : _open.Values.Where(task => task.Request.BatchId == cancel.BatchId).ToList();
         var before = _open.Count;
         var reason = new Problem("cancelled", cancel.Reason == "" ? "It was cancelled on request." : cancel.Reason);
-        foreach (var task in tasks.Where(IsOpen)) End(task, TaskState.Cancelled, reason);
+        var withUndo = tasks.Where(task => task.Info.Undo is not null || task.Request.HasUndo)
+            .SelectMany(task => task.Descendants.Prepend(task)).Where(task => !task.IsEnding).ToHashSet();
+        foreach (var task in tasks.Where(IsOpen))
+        {
+            if (cancel.GivesUpUndo) GiveUp(task, reason);
+            else Cancel(task, reason);
+        }
+
         if (tasks.Count > 0) Waiting.Serve(TryAssign);
-        return before - _open.Count;
+        return before - _open.Count + withUndo.Count(task => task.IsEnding);
     }
 
     public Problem? ChangePriority(ChangePriority change)
@@ -189,7 +196,7 @@ public sealed partial class TaskQueue(
     }
 
     /// <summary>Ends the task, its sub-tasks, and all tasks that need its result.</summary>
-    private void End(OpenTask task, TaskState state, Problem? problem, Payload? result = null)
+    private void EndWithOthers(OpenTask task, TaskState state, Problem? problem, Payload? result)
     {
         EndAlone(task, state, problem, result);
         if (!task.HasSubTasks && !task.HasDependants) return;

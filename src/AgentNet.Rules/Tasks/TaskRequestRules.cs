@@ -24,6 +24,10 @@ public static class TaskRequestRules
     /// <summary>The last time that can be written as a date.</summary>
     internal static readonly long LastTime = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
+    /// <summary>Returns how many milliseconds an attempt may take. A short timeout of the task does not apply to its undos.</summary>
+    internal static long TimeoutOf(TaskRequest request, TaskOptions options, bool isUndoing) =>
+        request.Timeout > 0 && !isUndoing ? request.Timeout : Math.Max(request.Timeout, (long)options.Timeout.TotalMilliseconds);
+
     public static Problem? Check(TaskRequest request)
     {
         if (!IsValidId(request.Id))

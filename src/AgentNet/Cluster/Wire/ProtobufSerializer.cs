@@ -19,7 +19,7 @@ public sealed class ProtobufSerializer(ExtendedActorSystem system) : SerializerW
     private static readonly Dictionary<string, MessageParser> Parsers =
         AgentnetReflection.Descriptor.Dependencies
             .Concat([AnswersReflection.Descriptor, CostsReflection.Descriptor, PoolsReflection.Descriptor,
-                RelaysReflection.Descriptor, VersionsReflection.Descriptor])
+                RelaysReflection.Descriptor, UndoReflection.Descriptor, VersionsReflection.Descriptor])
             .SelectMany(file => file.MessageTypes).ToDictionary(type => type.Name, type => type.Parser);
 
     public override int Identifier => Id;
