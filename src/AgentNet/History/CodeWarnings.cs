@@ -60,6 +60,24 @@ internal static class CodeWarnings
         $"The result of '{step}' is not the same when it is read from JSON: {loss} "
         + "Return a record as its own type, or give the properties setters.");
 
+    public static CodeWarning ResultDiffers(string step, string difference) => new(
+        "result-unreadable",
+        step,
+        $"The result of '{step}' is not the same in a replay: {difference} "
+        + "Declare the exact type or list it with [JsonDerivedType], keep data in properties, and mark what a replay does not need with [JsonIgnore].");
+
+    public static CodeWarning FailureUnreadable(string step, string loss) => new(
+        "failure-unreadable",
+        step,
+        $"The exception of '{step}' is not the same in a replay: {loss} "
+        + "If a catch clause looks at that, catch the exception inside the step, and return what has happened as a result.");
+
+    public static CodeWarning QuestionChanged() => new(
+        CallChangedCode,
+        Tasks.OpenTask.QuestionCapability,
+        "A person has answered a question that the code no longer asks, and it now asks another one. "
+        + "Give questions a key, so that they can be reworded.");
+
     public static CodeWarning StoredDataMismatch(string subject, string what, string problem) => new(
         MismatchCode,
         subject,

@@ -10,6 +10,16 @@ internal sealed class DeliveredFailures(TaskHistory history)
 
     public void Add(Operation operation) => _failures.Add((operation, history.Activity.LastEventAt));
 
+    /// <summary>Finds a failure that an earlier run has caught, and whose incomplete copy now ends the method. The next attempt would run its step again.</summary>
+    public CodeWarning? FindEscapedCopy(Exception error) =>
+    (
+        from operation in _failures.Select(failure => failure.Operation)
+        where !operation.HasEndedNow && TaskHistory.CausesOf(error).Contains(operation.Outcome!.Error)
+        let loss = operation.Record!.End?.Failure is { } stored ? ExceptionCopy.FindLoss(stored) : null
+        where loss is not null
+        select CodeWarnings.FailureUnreadable(operation.Begun.Name, loss)
+    ).FirstOrDefault();
+
     /// <summary>
     /// The failures that have ended the attempt are tried again by the next one. Those that the code has caught stay, since what it did instead has
     /// happened.

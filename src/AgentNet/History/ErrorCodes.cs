@@ -12,7 +12,9 @@ using AgentNet;
 [assembly: ErrorCode("step-name-reused", 200, "Two steps of a task have the same name, so only the first one runs",
     "Give each step a name of its own, or use context.Steps.EachAsync, which runs at each use.")]
 [assembly: ErrorCode("result-unreadable", 200, "The result of a step or call is not the same when it is read back from JSON",
-    "Return a record, or a class whose properties have setters. The message names the field that gets lost.")]
+    "Return a record, or a class whose properties have setters, and declare exact types. The message names the field that gets lost.")]
+[assembly: ErrorCode("failure-unreadable", 200, "The exception of a step is not the same in a replay, since a part of it cannot be stored",
+    "If a catch clause looks at the field that the message names, catch the exception inside the step, and return a result instead.")]
 [assembly: ErrorCode("stored-data-mismatch", 200, "The stored input or result of a task no longer fits its code",
     "Run a version that accepts the field that the message names, for example with [JsonPropertyName]. The task then goes on by itself.")]
 [assembly: ErrorCode("failure-retried", 200, "A step has run again although the code had reacted to its failure",

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using AgentNet.Agents;
+using AgentNet.Schemas;
 
 namespace AgentNet.History;
 
@@ -19,7 +20,13 @@ internal static class ResultJson
         TypeInfoResolver = AgentJson.Options.TypeInfoResolver!.WithAddedModifier(UsePrivateMembers),
     };
 
+    private static readonly TolerantJson Tolerant = new(Options);
+
+    /// <summary>Reads what the task itself has stored. An unknown field then shows that its code has changed.</summary>
     public static object? Read(ReadOnlySpan<byte> json, Type type) => AgentJson.Read(json, type, Options);
+
+    /// <summary>Reads the result of another task, whose agent may add fields.</summary>
+    public static TolerantValue ReadForeign(ReadOnlyMemory<byte> json, Type type) => Tolerant.ReadAndList(json, type);
 
     /// <summary>Whether an exception says that JSON does not fit a type.</summary>
     public static bool IsMismatch(Exception error) =>
@@ -41,27 +48,39 @@ internal static class ResultJson
             field.IsDefined(typeof(JsonIgnoreAttribute)) || info.Properties.Any(property => (property.AttributeProvider as FieldInfo)?.Name == field.Name);
     }
 
-    /// <summary>Returns in a sentence what gets lost when JSON is read into a type, or null if nothing does.</summary>
-    public static string? FindUnreadable(object? value, ReadOnlyMemory<byte> json, Type type)
+    /// <summary>Reads the JSON of a value back, and compares both.</summary>
+    /// <returns>In a sentence each, or null: what is in the JSON and cannot be read, or else how the copy differs although its JSON is the same.</returns>
+    public static (string? Unreadable, string? Difference) Compare(object? value, ReadOnlyMemory<byte> json, Type type)
     {
-        if (value is null || IsPlain(value)) return null;
+        if (value is null || (IsPlain(value) && type != typeof(object))) return default;
 
         try
         {
-            var again = JsonSerializer.SerializeToUtf8Bytes(Read(json.Span, type), type, AgentJson.Options);
+            var copy = Read(json.Span, type);
+            var again = JsonSerializer.SerializeToUtf8Bytes(copy, type, AgentJson.Options);
             return json.Span.SequenceEqual(again) || JsonFields.FindDiffering(JsonFields.Hash(json), JsonFields.Hash(again)) is not [_, ..] lost
-                ? null
-                : $"{string.Join(", ", lost.Take(5))} cannot be read back.";
+                ? (null, ValueComparer.FindDifference(value, copy))
+                : ($"{string.Join(", ", lost.Take(5))} cannot be read back.", null);
         }
         catch (Exception unreadable)
         {
             // Constructors and setters of the result's type may throw anything.
-            return unreadable.Message;
+            return (unreadable.Message, null);
         }
     }
 
+    /// <summary>Returns in a sentence which field of another task's result gets lost, since the type has it and cannot set it. Null if none does.</summary>
+    public static string? FindUnreadable(object? value, ReadOnlyMemory<byte> json, Type type)
+    {
+        if (value is null || !HasReadOnlyProperty(type) || Tolerant.TryWrite(value, type) is not { } known) return null;
+
+        var (sent, read) = (JsonFields.Hash(json), JsonFields.Hash(known));
+        var lost = JsonFields.FindDiffering(sent, read).FindAll(read.ContainsKey);
+        return lost.Count > 0 ? $"{string.Join(", ", lost.Take(5))} cannot be read back." : null;
+    }
+
     /// <summary>Whether a type has a property that keeps a value, and that JSON cannot set. Only such results of calls are worth a check.</summary>
-    public static bool HasReadOnlyProperty(Type type) => ReadOnlyTypes.GetOrAdd(type, static type => Options.GetTypeInfo(type).Properties.Any(property =>
+    private static bool HasReadOnlyProperty(Type type) => ReadOnlyTypes.GetOrAdd(type, static type => Options.GetTypeInfo(type).Properties.Any(property =>
         property is { Get: not null, Set: null, AssociatedParameter: null, AttributeProvider: PropertyInfo { GetMethod: { } getter } }
         && getter.IsDefined(typeof(CompilerGeneratedAttribute))));
 

@@ -86,6 +86,7 @@ internal sealed partial class TaskHistory
     private bool Settle(Exception? error, bool hasEnded)
     {
         if (End.IsUnwinding && hasEnded) CheckSleepHasPassed(error);
+        if (End.IsRunning && error is not null && Failures.FindEscapedCopy(error) is { } changed) WarnOfChangedValue(changed);
         if (!End.IsRunning) return End.Error is null;
 
         if (error is not null && _stored.Operations.Count > 0)

@@ -36,6 +36,13 @@ internal sealed partial class TaskHistory
         lock (Lock) Warnings.Report(warning);
     }
 
+    /// <summary>Reports that a replay has another value than the first run. Earlier releases went on then, so a setting decides about a hold.</summary>
+    public void WarnOfChangedValue(CodeWarning warning)
+    {
+        if (Services.Options.HoldChangedValues) Warn(warning);
+        else Advise(warning);
+    }
+
     /// <summary>Holds the task, whatever the settings say.</summary>
     public void HoldFor(CodeWarning warning)
     {

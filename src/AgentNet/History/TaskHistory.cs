@@ -293,9 +293,16 @@ internal sealed partial class TaskHistory
         else if (isAccepted) Pump.Deliver();
     }
 
-    private static async Task<Outcome> RecallAsync(Operation operation, OperationEnded end) => end.Failure is not { } failure
-        ? await operation.RecallAsync(end)
-        : ExceptionCopy.TryRead(failure) is { } error
-            ? new Outcome(end, null, error)
-            : Outcome.OfMismatch(operation.Begun.Name, $"failure of '{operation.Begun.Name}'", $"its exception {failure.Type} cannot be created");
+    private async Task<Outcome> RecallAsync(Operation operation, OperationEnded end)
+    {
+        if (end.Failure is not { } failure) return await operation.RecallAsync(end);
+
+        var name = operation.Begun.Name;
+        if (ExceptionCopy.TryRead(failure) is not { } error)
+            return Outcome.OfMismatch(name, $"failure of '{name}'", $"its exception {failure.Type} cannot be created");
+
+        // Many exceptions carry a connection or a stream at which no code looks, so this alone holds no task.
+        if (ExceptionCopy.FindLoss(failure) is { } loss) Advise(CodeWarnings.FailureUnreadable(name, loss));
+        return new Outcome(end, null, error);
+    }
 }

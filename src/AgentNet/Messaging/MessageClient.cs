@@ -3,6 +3,7 @@ using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Registry;
+using AgentNet.Schemas;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -48,7 +49,7 @@ public sealed partial class MessageClient(
     {
         var reply = await RequestAsync(NewMessage(agent, type, content, timeout, sender), cancellationToken);
         return reply.Problem is null
-            ? JsonSerializer.Deserialize<TReply>(reply.Content.Inline.Span, AgentJson.Options)
+            ? TolerantJson.Default.Read<TReply>(reply.Content.Inline.Span)
             : throw new AgentNetException(reply.Problem);
     }
 

@@ -40,7 +40,7 @@ public sealed partial class TaskContext
         if (atMost is not null && atMost != Timeout.InfiniteTimeSpan && default(T) is not null)
             throw new ArgumentException($"A {typeof(T).Name} cannot be null, so it cannot say that no signal came. Use WaitForAsync<{typeof(T).Name}?>.");
 
-        return (T?)await WaitForSignalAsync(name, key, atMost, signal => signal is null ? default(T) : signal.Read<T>());
+        return (T?)await WaitForSignalAsync(name, key, atMost, signal => signal is null ? default(T) : (object)signal.Read<T>());
     }
 
     /// <summary>Does the same as <see cref="WaitForAsync{T}"/>, and returns the whole signal, which may have no content.</summary>

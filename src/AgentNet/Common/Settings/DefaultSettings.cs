@@ -18,6 +18,8 @@ internal static class DefaultSettings
         ("0.3", new()
         {
             ["AgentNet:Tasks:ChangedCalls"] = "hold",
+            ["AgentNet:Tasks:HoldChangedValues"] = "true",
+            ["AgentNet:Tasks:WithdrawLostQuestions"] = "true",
             ["AgentNet:Tasks:SleepOnQuestions"] = "true",
             ["AgentNet:Tasks:SleepOnCalls"] = "true",
         }),

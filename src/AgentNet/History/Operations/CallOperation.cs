@@ -140,8 +140,8 @@ internal sealed class CallOperation : Operation
 
     private Outcome Read(ReadOnlyMemory<byte> content, bool wasRead)
     {
-        var outcome = Read(() => ResultJson.Read(content.Span, _resultType), wasRead, What);
-        return !outcome.IsMismatch && ResultJson.HasReadOnlyProperty(_resultType) && ResultJson.FindUnreadable(outcome.Value, content, _resultType) is { } loss
+        var outcome = Read(() => ResultJson.ReadForeign(content, _resultType), wasRead, What);
+        return !outcome.IsMismatch && ResultJson.FindUnreadable(outcome.Value, content, _resultType) is { } loss
             ? outcome with { Warning = CodeWarnings.ResultUnreadable(Begun.Name, loss) }
             : outcome;
     }

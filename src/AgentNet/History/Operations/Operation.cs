@@ -1,4 +1,7 @@
+using System.Security.Cryptography;
+using System.Text;
 using AgentNet.Messages;
+using AgentNet.Schemas;
 
 namespace AgentNet.History.Operations;
 
@@ -87,11 +90,27 @@ internal abstract class Operation(OperationKind kind, string name, string identi
     {
         try
         {
-            return Outcome.Of(read());
+            var value = read();
+            return value is TolerantValue foreign ? Accept(foreign) : Outcome.Of(value);
         }
         catch (Exception wrong) when (wasRead && ResultJson.IsMismatch(wrong))
         {
             return Outcome.OfMismatch(Begun.Name, $"{what} '{Begun.Name}'", wrong.Message);
         }
+    }
+
+    /// <summary>A replay may ignore only the fields that the first run has ignored. Any other was renamed or removed in the code.</summary>
+    private Outcome Accept(TolerantValue foreign)
+    {
+        var outcome = Outcome.Of(foreign.Value);
+        if (foreign.Ignored.Count == 0) return outcome;
+
+        if (Record!.End?.Ignored.ToHashSet() is { } before && foreign.Ignored.FirstOrDefault(path => !before.Contains(HashOf(path))) is { } lost)
+            throw new JsonException($"The type no longer has the field {lost}.");
+
+        outcome.End.Ignored.Add(foreign.Ignored.Select(HashOf));
+        return outcome;
+
+        static uint HashOf(string path) => BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(path)));
     }
 }

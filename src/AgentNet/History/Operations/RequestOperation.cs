@@ -15,11 +15,11 @@ internal sealed class RequestOperation(string name, string hash, Type resultType
     public override async Task<Outcome?> WorkAsync()
     {
         var content = await request(Slot, Scope.Stop);
-        var outcome = Outcome.Of(ResultJson.Read(content.Span, resultType));
+        var outcome = Read(() => ResultJson.ReadForeign(content, resultType), wasRead: false, What);
         outcome.End.Result = UnsafeByteOperations.UnsafeWrap(content);
         return outcome;
     }
 
     public override Task<Outcome> RecallAsync(OperationEnded end) =>
-        Task.FromResult(Read(() => ResultJson.Read(end.Result.Span, resultType), wasRead: true, What));
+        Task.FromResult(Read(() => ResultJson.ReadForeign(end.Result.Memory, resultType), wasRead: true, What));
 }

@@ -35,8 +35,12 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
         {
             var content = JsonSerializer.SerializeToUtf8Bytes(value, resultType, AgentJson.Options);
             var end = new OperationEnded { Loss = ResultJson.FindUnstored(value, resultType) ?? "" };
-            var warning = Check(end, value, content);
+            var (warning, difference) = Check(end, value, content);
             end.IsLossy = warning is not null;
+            end.Difference = difference ?? "";
+
+            // This run has the right object, so only a replay may have to be held.
+            if (difference is not null) History.Advise(CodeWarnings.ResultDiffers(Begun.Name, difference));
             return new Outcome(end, value) { SlotContent = content, Warning = warning };
         }
         catch (Exception wrong) when (wrong is JsonException or NotSupportedException or ArgumentException)
@@ -49,7 +53,10 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     {
         var content = await History.ReadValueAsync(Slot);
         var outcome = Read(() => ResultJson.Read(content, resultType), wasRead: true, What);
-        return end.IsLossy && !outcome.IsMismatch ? outcome with { Warning = Check(end, outcome.Value, content) } : outcome;
+        if (outcome.IsMismatch) return outcome;
+
+        if (end.Difference != "") History.WarnOfChangedValue(CodeWarnings.ResultDiffers(Begun.Name, end.Difference));
+        return end.IsLossy ? outcome with { Warning = Check(end, outcome.Value, content).Warning } : outcome;
     }
 
     protected abstract Task<object?> RunAsync();
@@ -62,6 +69,9 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
         return await running;
     }
 
-    private CodeWarning? Check(OperationEnded end, object? value, byte[] content) =>
-        (end.Loss != "" ? end.Loss : ResultJson.FindUnreadable(value, content, resultType)) is { } loss ? CodeWarnings.ResultUnreadable(Begun.Name, loss) : null;
+    private (CodeWarning? Warning, string? Difference) Check(OperationEnded end, object? value, byte[] content)
+    {
+        var (loss, difference) = end.Loss != "" ? (end.Loss, null) : ResultJson.Compare(value, content, resultType);
+        return (loss is null ? null : CodeWarnings.ResultUnreadable(Begun.Name, loss), difference);
+    }
 }

@@ -1,4 +1,4 @@
-using AgentNet.Agents;
+using AgentNet.Schemas;
 
 namespace AgentNet.Signals;
 
@@ -7,17 +7,18 @@ namespace AgentNet.Signals;
 /// <param name="Content">What the sender has added; JSON's null if it has added nothing.</param>
 public sealed record Signal(string Id, string Topic, DateTimeOffset SentAt, JsonElement Content)
 {
+    /// <summary>Reads the content. The sender may add fields.</summary>
     /// <exception cref="PermanentTaskException">The content is not a <typeparamref name="T"/>.</exception>
-    internal T Read<T>()
+    internal TolerantValue Read<T>()
     {
         var content = JsonSerializer.SerializeToUtf8Bytes(Content);
         try
         {
-            return (T?)AgentJson.Read(content, typeof(T)) ?? throw Mismatch<T>("It has no content.");
+            return TolerantJson.Default.ReadAndList(content, typeof(T)) is { Value: not null } read ? read : throw Mismatch<T>("It has no content.");
         }
         catch (JsonException wrong)
         {
-            throw Mismatch<T>(PayloadSchema.Of(typeof(T)).FindViolation(content) ?? wrong.Message);
+            throw Mismatch<T>(TolerantJson.FindViolation(content, typeof(T)) ?? wrong.Message);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.Schemas;
 using AgentNet.Storage;
 using AgentNet.Tenants;
 
@@ -105,6 +106,8 @@ public sealed partial class TaskClient
     {
         await AskForAsync(request, typeof(TResult), cancellationToken);
         var ended = await RunAsync(request, cancellationToken);
-        return ended.State == TaskState.Completed ? await ReadAsync<TResult>(ended.Result, cancellationToken) : throw new AgentNetException(ended.Problem);
+        return ended.State == TaskState.Completed
+            ? TolerantJson.Default.Read<TResult>((await payloads.ReadAsync(ended.Result, cancellationToken)).Span)
+            : throw new AgentNetException(ended.Problem);
     }
 }
