@@ -41,11 +41,20 @@ internal static partial class PersonId
     /// <summary>Whether a conversation belongs to any person.</summary>
     public static bool HasMark(string agentId) => MarkedAgent().IsMatch(agentId);
 
+    /// <summary>Returns the last mark in the id of a task, which sub-tasks have from their parents. Empty if there is none.</summary>
+    public static string FindInTask(string id) => MarkInTask().Match(id).Groups[1].Value;
+
+    /// <summary>Returns the mark of the person to whom a conversation belongs. Empty if there is none.</summary>
+    public static string FindInAgent(string agentId) => MarkedAgent().Match(agentId).Groups[1].Value;
+
     /// <summary>Removes the mark from all tasks and conversations in a text. Sub-tasks keep it.</summary>
     public static string Remove(string mark, string text) => MarkInText().Replace(text, found => found.Value.Contains(mark) ? "" : found.Value);
 
-    [GeneratedRegex("^[^@]*@([A-Za-z0-9._-]+~)?p[0-9a-f]{24}:")]
+    [GeneratedRegex("^[^@]*@(?:[A-Za-z0-9._-]+~)?(p[0-9a-f]{24}):")]
     private static partial Regex MarkedAgent();
+
+    [GeneratedRegex(@"-(p[0-9a-f]{24})(?:\.|$)", RegexOptions.RightToLeft)]
+    private static partial Regex MarkInTask();
 
     [GeneratedRegex(@"(?<=@)p[0-9a-f]{24}:|-p[0-9a-f]{24}(?!\.?[\w-])")]
     private static partial Regex MarkInText();

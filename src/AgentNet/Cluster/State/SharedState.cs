@@ -95,7 +95,7 @@ public sealed partial class SharedState(ActorSystem system, StateStore store, St
         var tenant = Tenant.Current;
         var buckets = await Task.WhenAll(BucketKey<StateBucket>.All.Select(key => ReadAsync(key, StateConsistency.Local, cancellationToken)));
         return [.. buckets.SelectMany(bucket => bucket.Entries.Values)
-            .Where(field => tenant.Includes(field.Key) && TenantId.Remove(tenant.Name, field.Key).StartsWith(prefix, StringComparison.Ordinal))
+            .Where(field => tenant.Lists(field.Key) && TenantId.Remove(tenant.Name, field.Key).StartsWith(prefix, StringComparison.Ordinal))
             .GroupBy(field => TenantId.Remove(tenant.Name, field.Key))
             .Select(fields => StateEntry.Of(fields.Key, fields))
             .OfType<StateEntry>()
@@ -244,11 +244,11 @@ public sealed partial class SharedState(ActorSystem system, StateStore store, St
         where T : class => Replicator.AskOrNullAsync<T>(request, 2 * Patience, cancellationToken);
 
     /// <summary>Returns the key with its tenant.</summary>
-    private static string Check(string key) => TenantId.Add(Tenant.Current.Name, key) is var id && TaskRequestRules.IsValidId(id.Replace(':', '.'))
+    private static string Check(string key) => Tenant.Current.EnterShared(key) is var id && TaskRequestRules.IsValidId(id.Replace(':', '.'))
         ? id
         : throw new AgentNetException("invalid-id", $"'{key}' is not a key. Use 1 to {TaskRequestRules.MaxIdLength} letters, digits, '.', '_', '-' and ':'.");
 
-    private string CheckWritable(string key) => Check(key) is var id && !(_isForAgent && SystemNames.IsStateKey(id))
+    private string CheckWritable(string key) => Check(key) is var id && !((_isForAgent || Tenant.Current.IsConfined) && SystemNames.IsStateKey(id))
         ? id
         : throw new PermanentTaskException("key-reserved", $"The network uses the key '{key}' itself. Choose another key.");
 

@@ -14,7 +14,7 @@ public sealed partial class Tenant
     /// <summary>Returns the stored id. For a person, that is a task which they have submitted, or one of its sub-tasks.</summary>
     internal string Enter(string id) => IsRestricted && !id.Contains(Mark, StringComparison.Ordinal) ? EnterNew(id) : AddTenant(id);
 
-    internal string EnterAgent(string agentId) => EnterAgent(agentId, Person);
+    internal string EnterAgent(string agentId) => EnterAgent(agentId, Person, Name);
 
     /// <summary>Does the same as <see cref="EnterAgent(string)"/>, but refuses "writer@", which would be the same conversation for all tenants.</summary>
     internal string EnterReceiver(string agentId) => !ChangesNothing && agentId != "" && agentId.IndexOf('@') == agentId.Length - 1
@@ -24,7 +24,9 @@ public sealed partial class Tenant
     internal string LeaveAgent(string agentId)
     {
         var inTenant = TenantId.RemoveFromAgent(Name, agentId);
-        return Person != "" && PersonId.RemoveFromAgent(Mark, inTenant) is var own && EnterAgent(own) == EnterAgent(inTenant) ? own : inTenant;
+        return Person != "" && PersonId.RemoveFromAgent(Mark, inTenant) is var own && ToStoredAgent(own, Person) == ToStoredAgent(inTenant, Person)
+            ? own
+            : inTenant;
     }
 
     /// <summary>Changes the request itself.</summary>
@@ -32,7 +34,15 @@ public sealed partial class Tenant
     {
         if (ChangesNothing && task.Person == "") return;
 
-        Change(task, id => TenantId.Add(Name, id), agentId => EnterAgent(agentId, task.Person));
+        // A retry repeats names that were accepted before.
+        var isRetry = task.RetryOf.Count > 0;
+        if (!isRetry)
+        {
+            CheckNewId(task.Id, task.Person);
+            CheckNewId(task.BatchId, task.Person);
+        }
+
+        Change(task, AddToReference, agentId => isRetry ? ToStoredAgent(agentId, task.Person) : EnterAgent(agentId, task.Person, TenantId.TenantOf(task.Id)));
         (task.Id, task.BatchId) = (EnterNew(task.Id), EnterNew(task.BatchId));
     }
 
@@ -40,12 +50,13 @@ public sealed partial class Tenant
     {
         if (ChangesNothing && query.Person == "") return query;
 
-        var own = new FindTasks(query) { BatchId = EnterNew(query.BatchId), ParentId = TenantId.Add(Name, query.ParentId) };
+        var own = new FindTasks(query) { BatchId = EnterNew(query.BatchId), ParentId = AddToReference(query.ParentId) };
         if (Name != "") own.Tenant = Name;
         if (IsRestricted) (own.Person, own.WithoutHidden, own.WithoutTenant) = (Person, true, Name == "");
-        own.Agent = EnterAgent(query.Agent, own.Person == "" ? Person : own.Person);
-        Change(own.Ids, id => TenantId.Add(Name, id));
-        Change(own.BelowIds, id => TenantId.Add(Name, id));
+        var person = own.Person == "" ? Person : own.Person;
+        own.Agent = IsConfined ? EnterAgent(query.Agent, person, Name) : ToStoredAgent(query.Agent, person);
+        Change(own.Ids, AddToReference);
+        Change(own.BelowIds, AddToReference);
         return own;
     }
 
@@ -149,6 +160,9 @@ public sealed partial class Tenant
 
         return own;
     }
+
+    /// <summary>The ids that a person names are resolved later, among their own tasks.</summary>
+    private string AddToReference(string id) => IsRestricted ? TenantId.Add(Name, id) : AddTenant(id);
 
     private static void Change(TaskRequest task, Func<string, string> change, Func<string, string> changeAgent)
     {

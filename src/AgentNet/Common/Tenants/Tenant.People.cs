@@ -25,7 +25,7 @@ public sealed partial class Tenant
 
     internal IDisposable ActAs(string person, IReadOnlyList<string> roles) => new Tenant(Name, person, roles).Resume();
 
-    internal IDisposable WithoutPerson() => Person == "" ? Resume() : UseTrusted(Name);
+    internal IDisposable WithoutPerson() => Person == "" ? Resume() : new Tenant(Name, "", null) { _usesStoredNames = !IsRestricted }.Resume();
 
     /// <summary>Whether a task exists for the current code.</summary>
     internal bool Sees(TaskRequest task) => !IsRestricted || (task.Person == Person && TenantId.TenantOf(task.Id) == Name && !task.IsHiddenFromPerson);
@@ -40,17 +40,6 @@ public sealed partial class Tenant
 
     /// <summary>Returns the stored id of a task or batch that the current code submits.</summary>
     internal string EnterNew(string id) => AddTenant(IsRestricted ? PersonId.AddToTask(Mark, id) : id);
-
-    /// <summary>A person without a tenant is no operator: for them too, the id of a tenant becomes one that does not exist.</summary>
-    private string AddTenant(string id) => IsRestricted && Name == "" && id.IndexOf('~') > 0 ? $"~{id}" : TenantId.Add(Name, id);
-
-    /// <summary>Code that is not restricted can name the conversation of another person by its stored name.</summary>
-    private string EnterAgent(string agentId, string person)
-    {
-        if (person != "" && (IsRestricted || !PersonId.HasMark(agentId)))
-            agentId = PersonId.AddToAgent(person == Person ? Mark : PersonId.MarkOf(person), TenantId.RemoveFromAgent(Name, agentId));
-        return TenantId.AddToAgent(Name, agentId);
-    }
 
     /// <summary>Returns why a task or an attempt has failed. A person gets only the code of most problems.</summary>
     private Problem? LeaveFailure(Problem? problem) => IsRestricted && problem is not null && !ExplainedProblems.Contains(problem.Code)

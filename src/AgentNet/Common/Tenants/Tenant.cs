@@ -34,14 +34,19 @@ public sealed partial class Tenant
             throw new AgentNetException("invalid-id", $"'{name}' is not the name of a tenant. Use 1 to {TenantId.MaxLength} letters, digits, '.', '_' and '-'.");
 
         var current = Current;
-        return (name == current.Name ? current : new Tenant(name, current.Person, current.IsRestricted ? current.Roles : null)).Resume();
+        if (name == current.Name && !current.IsConfined) return current.Resume();
+
+        // An agent that leaves its tenant on purpose is an operator.
+        var usesStoredNames = current._usesStoredNames || (current.IsConfined && name == "");
+        var roles = current.IsRestricted ? current.Roles : null;
+        return new Tenant(name, current.Person, roles) { _work = current._work, _usesStoredNames = usesStoredNames }.Resume();
     }
 
     /// <summary>Works for a tenant and a person, without the restrictions of any caller whose context has flowed here.</summary>
     internal static IDisposable UseTrusted(string name, string person = "") => (name == "" && person == "" ? None : new Tenant(name, person, null)).Resume();
 
     /// <summary>Works on a task, for its tenant and its person.</summary>
-    internal static IDisposable UseFor(TaskRequest task) => UseTrusted(TenantId.TenantOf(task.Id), task.Person);
+    internal static IDisposable UseFor(TaskRequest task) => new Tenant(TenantId.TenantOf(task.Id), task.Person, null) { _work = task }.Resume();
 
     /// <summary>Makes this the current tenant, with its person, until the returned object is disposed.</summary>
     internal IDisposable Resume()

@@ -79,6 +79,10 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
     public async Task<IReadOnlyList<AgentReply>> SendAsync(string id, AgentMessage message, CancellationToken cancellationToken = default)
     {
         var members = await FindReceiversAsync(id, message.Sender, cancellationToken);
+
+        // Members can be conversations of several people. Only the receiver of the replies is the sender's choice.
+        message = new AgentMessage(message) { ReplyTo = Tenant.Current.EnterReceiver(message.ReplyTo) };
+        using var scope = Tenant.Current.UseStoredNames();
         return await Task.WhenAll(members.Select(async member =>
         {
             var copy = message.Clone();
@@ -101,8 +105,13 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
         CancellationToken cancellationToken = default) =>
         SendDurableAsync(id, messages.NewDurableMessage("", type, content, timeToLive, sender, messageId), cancellationToken);
 
-    internal async Task<IReadOnlyList<string>> SendDurableAsync(string id, AgentMessage message, CancellationToken cancellationToken) =>
-        await messages.SendDurableCopiesAsync(message, await FindReceiversAsync(id, message.Sender, cancellationToken), limit: null, cancellationToken);
+    internal async Task<IReadOnlyList<string>> SendDurableAsync(string id, AgentMessage message, CancellationToken cancellationToken)
+    {
+        var members = await FindReceiversAsync(id, message.Sender, cancellationToken);
+        message.Id = Tenant.Current.LeaveId(Tenant.Current.Enter(message.Id));
+        using var scope = Tenant.Current.UseStoredNames();
+        return await messages.SendDurableCopiesAsync(message, members, limit: null, cancellationToken);
+    }
 
     private async Task<List<string>> FindReceiversAsync(string id, string sender, CancellationToken cancellationToken)
     {

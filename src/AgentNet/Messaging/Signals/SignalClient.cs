@@ -115,12 +115,12 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         string name, string key, object? content, string? id, bool forAll, TimeSpan? keepFor, bool comparesContent, CancellationToken cancellationToken)
     {
         Tenant.Current.RefusePerson("send signals");
+        id = Tenant.Current.Enter(string.IsNullOrEmpty(id) ? Guid.CreateVersion7().ToString("n") : id);
 
         // The tasks of triggers belong to no person, even if the signal comes from the task of one.
         using var scope = Tenant.Current.WithoutPerson();
         var (tenant, topic, now) = (Tenant.Current, SignalRules.TopicOf(name, key), clock.GetUtcNow());
         var json = JsonSerializer.SerializeToUtf8Bytes(content, AgentJson.Options);
-        id = tenant.Enter(string.IsNullOrEmpty(id) ? Guid.CreateVersion7().ToString("n") : id);
         SignalRules.Check(tenant, id, json, keepFor ?? options.Signals.KeepFor);
         var signal = new SignalRow
         {

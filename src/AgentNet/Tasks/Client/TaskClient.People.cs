@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Schemas;
 using AgentNet.Storage;
 using AgentNet.Tenants;
 
@@ -68,6 +69,25 @@ public sealed partial class TaskClient
             var named = task.Dependencies.ToLookup(id => batch.Contains(Tenant.Current.EnterNew(id)));
             task.Dependencies.Clear();
             task.Dependencies.Add(named[true].Select(Tenant.Current.EnterNew).Union(await ResolveAllAsync([.. named[false]], cancellationToken)));
+        }
+    }
+
+    /// <summary>Refuses an input that refers to the result of another person. The agent may have passed on what its own person has written.</summary>
+    private async Task CheckReferencesAsync(TaskRequest[] requests, CancellationToken cancellationToken)
+    {
+        var tenant = Tenant.Current;
+        foreach (var task in requests.Where(task => task.UsesResults))
+        {
+            var ids = InputReference.FindAll(task.Input).Select(reference => task.FindStoredId(reference.TaskId)).Except(requests.Select(own => own.Id)).ToList();
+            if (ids.Count == 0) continue;
+
+            var named = await FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, cancellationToken);
+            if (named.FirstOrDefault(other => other.Request.Person is not "" and var owner && owner != tenant.Person && owner != task.Person) is { } foreign)
+            {
+                throw new AgentNetException(
+                    Problem.NotAllowed,
+                    $"The input refers to the result of '{foreign.Request.Id}', which belongs to another person. Set LiteralInput to pass it on as data.");
+            }
         }
     }
 

@@ -53,6 +53,7 @@ public sealed partial class TaskClient(
         var requests = tasks.Select(Identify).ToArray();
         foreach (var task in requests) await admission.CheckAsync(task, cancellationToken);
         if (tenant.IsRestricted) await ResolveDependenciesAsync(requests, cancellationToken);
+        else if (tenant.IsConfined) await CheckReferencesAsync(requests, cancellationToken);
 
         // The coordinator checks the requests too. Checking them here first keeps invalid ids and inputs out of the store.
         foreach (var task in requests)
