@@ -28,6 +28,9 @@ public sealed partial class Problem
     /// <summary>The code for a limit in money on a model without prices.</summary>
     internal const string PriceMissing = "price-missing";
 
+    /// <summary>The code for the id of a task that has expired or was forgotten.</summary>
+    internal const string TaskDeleted = "task-deleted";
+
     /// <summary>The code for an exception from the agent's own code.</summary>
     internal const string AgentError = "agent-error";
 

@@ -1,3 +1,5 @@
+using AgentNet.Tasks;
+
 namespace AgentNet.Messages;
 
 public sealed partial class TaskInfo
@@ -19,6 +21,30 @@ public sealed partial class TaskInfo
         return WaitedForPerson + (since == 0 ? 0 : now - since);
     }
 
+    /// <summary>Whether the timeout of the running attempt stands still.</summary>
+    internal bool IsTimeoutStopped =>
+        PausedSince > 0 || AsksPersonSince > 0 || WaitsForPlace || (Request.Timeout == 0 && Attempts is [.., { EndedAt: 0, SubTasksSince: > 0 }]);
+
+    internal bool WaitsForPlace => Attempts is [.., { EndedAt: 0, NoPlaceSince: > 0 }];
+
+    /// <summary>When the coordinator needs a task again that only the store has, or 0 if it has ended. A question ends at its deadline.</summary>
+    internal long WakeTime => AsleepSince > 0 ? RetryAt
+        : this is not { State: TaskState.Pending, Request.Capability: OpenTask.QuestionCapability } ? 0
+        : Request.Deadline > 0 ? Request.Deadline : TaskRequestRules.LastTime;
+
+    /// <summary>
+    /// Returns the milliseconds of the newest attempt that do not count towards its timeout. The default timeout guards against code that hangs, so it
+    /// stands still while sub-tasks run: they have their own.
+    /// </summary>
+    internal long UncountedTimeUntil(long now)
+    {
+        if (Attempts is not [.., var attempt]) return 0;
+
+        // A running task is paused only by its sub-tasks, so the longer time includes the other. Earlier versions count only the pauses.
+        var paused = WaitedForPersonUntil(now) - attempt.WaitedBefore;
+        return Math.Max(paused, Request.Timeout == 0 ? attempt.SubTaskTimeUntil(now) : 0) + attempt.NoPlaceTimeUntil(now);
+    }
+
     /// <summary>Whether this only tells the store that the coordinator has the task in memory, and for which signals it waits.</summary>
     internal bool IsInMemory => State == TaskState.Assigned;
 
@@ -27,7 +53,10 @@ public sealed partial class TaskInfo
 
     internal bool HasNeededTasks => Request.Dependencies.Count > 0 || Request.RetryOf.Count > 0;
 
-    internal TaskEnded ToEnded() => new() { State = State, Result = Result, Problem = Problem, AgentId = Attempts.LastOrDefault()?.AgentId ?? "" };
+    internal TaskEnded ToEnded() => new()
+    {
+        State = State, Result = Result, Problem = Problem, AgentId = Attempts.LastOrDefault()?.AgentId ?? "", ParentWaits = ParentWaits,
+    };
 
     internal TaskInfo ToInMemory() => new()
     {
@@ -48,6 +77,8 @@ public sealed partial class TaskInfo
             if (attempt.StartedAt > 0) attempt.StartedAt += by;
             if (attempt.EndedAt > 0) attempt.EndedAt += by;
             if (attempt.AwaySince > 0) attempt.AwaySince += by;
+            if (attempt.SubTasksSince > 0) attempt.SubTasksSince += by;
+            if (attempt.NoPlaceSince > 0) attempt.NoPlaceSince += by;
         }
     }
 }

@@ -49,15 +49,13 @@ public sealed partial class CoordinatorLoop
         }
 
         tasks.NoticePause();
-        var unstoredSleepers = tasks.JustSlept.Reverse().Concat(unstored.All.Where(task => task.AsleepSince > 0)).DistinctBy(task => task.Number).ToDictionary(task => task.Number);
-        foreach (var due in found.Due)
-            if (IsAsleep(due) && !unstoredSleepers.ContainsKey(due.Number)) tasks.Wake(due.Request.Id, due);
-        tasks.Wake(found.Signalled);
+        var sleepers = new KnownSleepers(tasks, unstored, found);
+        WakeDue(found, sleepers);
 
-        // Those that fell asleep a moment ago are not in the store yet.
-        var isNamed = _query.Ids.Concat(_query.BatchIds).ToHashSet();
-        foreach (var named in unstoredSleepers.Values.Where(task => isNamed.Contains(task.Request.Id) || isNamed.Contains(task.Request.BatchId)).Concat(found.Named))
-            if (IsAsleep(named)) tasks.Recall(named);
+        // A task that was in memory when the store was asked may have left since.
+        var ids = _next.SelectMany(waiting => FindNeeded(waiting.Command)).ToHashSet();
+        var named = sleepers.Unstored.Where(task => ids.Contains(task.Request.Id) || _query.BatchIds.Contains(task.Request.BatchId));
+        foreach (var task in named.Concat(found.Named)) tasks.Recall(sleepers.FindTree(task));
         foreach (var (command, answer) in _next)
         {
             if (Decide(command) is not { } reply) continue;
@@ -69,7 +67,25 @@ public sealed partial class CoordinatorLoop
         _hasMoreDue = found.Due.Count > 0 && found.Due.Count >= _query.MaxDue;
     }
 
-    private bool IsAsleep(TaskInfo task) => tasks.IsElsewhere(task.Request.Id) && unstored.Find(task.Request.Id) is not { EndedAt: > 0 };
+    private void WakeDue(Sleepers found, KnownSleepers sleepers)
+    {
+        var hasTrees = false;
+        foreach (var due in found.Due.Where(sleepers.IsCurrent))
+        {
+            if (due.RootNumber == 0)
+            {
+                tasks.Wake(due.Request.Id, due);
+            }
+            else if (tasks.RoomToWake > 0)
+            {
+                tasks.Recall(sleepers.FindTree(due));
+                hasTrees = true;
+            }
+        }
+
+        tasks.Wake(found.Signalled);
+        if (hasTrees) tasks.WakeDue();
+    }
 
     private void DecideLater(IMessage command, Action<IMessage> answer)
     {
@@ -85,8 +101,10 @@ public sealed partial class CoordinatorLoop
         CancelTasks { BatchId: "" } cancel => ((string[])[cancel.TaskId]).Where(tasks.IsElsewhere),
         ChangePriority change => ((string[])[change.TaskId]).Where(tasks.IsElsewhere),
         StartTask start => ((string[])[start.TaskId]).Where(tasks.IsElsewhere),
+        AnswerQuestion answer => ((string[])[answer.TaskId]).Where(tasks.IsElsewhere),
         SubmitTasks submission => submission.Tasks.SelectMany(task => task.Dependencies).Where(id => tasks.IsElsewhere(id)
-            && (tasks.Find(id) ?? submission.EndedTasks.FirstOrDefault(known => known.Id == id)) is { State: < TaskState.Completed }),
+                && (tasks.Find(id) ?? submission.EndedTasks.FirstOrDefault(known => known.Id == id)) is { State: < TaskState.Completed })
+            .Concat(submission.Tasks.Select(task => task.ParentId).Where(id => id != "" && tasks.IsElsewhere(id))),
         _ => [],
     };
 }

@@ -78,6 +78,8 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     {
         if (IsWriting) return null;
 
+        tasks.ReturnPlaces();
+        tasks.StoreSleepingTrees();
         var (decisions, answers) = (tasks.TakeDecisions(), _answers);
         _answers = [];
         var rollouts = tasks.TakeChangedRollouts();
@@ -208,27 +210,18 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             for (var index = 0; index < task.Dependencies.Count; index++) AddEnded(task.Dependencies[index]);
         }
 
+        if (submission.RefusesDeleted && FindDeleted(submission) is { } deleted)
+        {
+            return new Problem(
+                Problem.TaskDeleted, $"Task '{deleted.Id}' has ended and was deleted with its result. No task was accepted. Choose another id to do its work again.");
+        }
+
         return tasks.Submit(submission, out var submitted) is { } refusal ? refusal : submitted;
 
         void AddEnded(string id)
         {
             if (unstored.Find(id) is { } ended) submission.EndedTasks.Add(EndedTask.Of(ended));
         }
-    }
-
-    private TasksFound Find(FindTasks query)
-    {
-        // While a turn is being written, those that end or fall asleep wait for the next one.
-        var leaving = tasks.JustEnded.Concat(tasks.JustSlept);
-        var found = query.Ids.Count > 0
-            ? query.Ids.Select(id => tasks.FindOpen(id)?.Info ?? unstored.Find(id)).OfType<TaskInfo>()
-                .Concat(leaving.Where(task => query.Ids.Contains(task.Request.Id)))
-            : tasks.OpenTasks.Select(task => task.Info).Concat(unstored.All).Concat(leaving);
-        var answer = TasksFound.Of([.. query.KeepBelow(found).Where(query.Fits)], query.Limit);
-        answer.StoredTurn = unstored.StoredTurn;
-        if (query.Ids.Count > 0)
-            foreach (var task in answer.Tasks) task.WaitsFor = tasks.ExplainWait(task.Request.Id) ?? "";
-        return answer;
     }
 
     /// <summary>One turn, unless it would be too large.</summary>

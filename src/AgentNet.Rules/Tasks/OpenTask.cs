@@ -91,10 +91,13 @@ public sealed class OpenTask(TaskInfo info)
     public int Priority { get; set; }
 
     /// <summary>Whether the task counts towards its agent's concurrency. It does not while it waits for sub-tasks, unless it is a turn of a conversation.</summary>
-    public bool TakesPlace => Attempt is not null && (!HasSubTasks || IsConversation);
+    public bool TakesPlace => IsWorking || (Attempt is not null && IsConversation);
 
     /// <summary>Whether the task counts towards the limits of its capability and tenant. While it waits for sub-tasks it does not, or they could not run.</summary>
-    public bool IsWorking => Attempt is not null && !HasSubTasks;
+    public bool IsWorking => Attempt is { NoPlaceSince: 0 } && !HasSubTasks;
+
+    /// <summary>Whether its sub-tasks have ended, and its agent or one of its limits has no room for it yet.</summary>
+    internal bool WaitsForPlace => Attempt is { NoPlaceSince: > 0 };
 
     /// <summary>The time of submission, minus an amount that depends on the priority. The task with the smallest rank has waited longest.</summary>
     public long Rank { get; set; }
@@ -110,6 +113,15 @@ public sealed class OpenTask(TaskInfo info)
 
     /// <summary>The number of its first ancestor, or its own. Sub-tasks come before tasks that were submitted after that one.</summary>
     internal long RootNumber => field != 0 ? field : field = Parent?.RootNumber ?? Info.Number;
+
+    /// <summary>Its first ancestor, or the task itself.</summary>
+    internal OpenTask Root => Parent?.Root ?? this;
+
+    /// <summary>The task and its <see cref="Descendants"/>.</summary>
+    internal IEnumerable<OpenTask> Tree => HasSubTasks ? SubTasks.SelectMany(subTask => subTask.Tree).Prepend(this) : [this];
+
+    /// <summary>The number of tasks in <see cref="Tree"/>. It is counted only for a root.</summary>
+    internal int TreeSize { get; set; } = 1;
 
     /// <summary>The parent, its parent, and so on.</summary>
     public IEnumerable<OpenTask> Ancestors

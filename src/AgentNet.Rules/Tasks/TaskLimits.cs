@@ -49,7 +49,10 @@ internal sealed class TaskLimits(TaskOptions options, IReadOnlyDictionary<string
         }
     }
 
-    public bool IsFull(OpenTask task) => Array.Exists(LimitsOf(task), IsFull) || Quotas.IsFull(task);
+    public bool IsFull(OpenTask task) => IsAtLimit(task) || Quotas.IsFull(task);
+
+    /// <summary>Whether its capability or its tenant runs as many tasks as it may.</summary>
+    public bool IsAtLimit(OpenTask task) => LimitsOf(task) is [_, ..] limits && Array.Exists(limits, IsFull);
 
     public bool IsFull(string tenant) => _hasTenantLimits && IsFull(new Limited(Tenant: tenant));
 

@@ -168,6 +168,7 @@ public sealed partial class TaskQueue
             if (!task.IsConversation) _agents.AgentIsSilent(task.Attempt!.AgentId, now);
         }
 
+        ReturnPlaces();
         CheckAlarms(now);
         Waiting.Serve(TryAssign);
         return unconfirmed;
@@ -184,7 +185,7 @@ public sealed partial class TaskQueue
             GiveBack(task, new Problem("node-lost", $"{place} is gone."), crashed: !_agents.IsLeaving(node));
         else if (leaseEnd < now)
             GiveBack(task, new Problem("lease-expired", $"{place} no longer renews its lease."), crashed: attempt.StartedAt > 0 || isUnreachable);
-        else if (attempt.StartedAt > 0 && attempt.StartedAt + attempt.AwayTime + task.Info.WaitedForPersonUntil(now) - attempt.WaitedBefore + timeout + TimeoutGrace < workedUntil)
+        else if (attempt.StartedAt > 0 && attempt.StartedAt + attempt.AwayTime + task.Info.UncountedTimeUntil(now) + timeout + TimeoutGrace < workedUntil)
             Fail(task, TaskState.TimedOut, new Problem("timed-out", $"The attempt took longer than {timeout} ms."), isPermanent: false);
     }
 
@@ -273,6 +274,7 @@ public sealed partial class TaskQueue
         var isLater = task.IsAsleep || (task.Info.RetryAt > Now && !task.IsConversation);
         if (!isLater && !task.IsQuestion && TryEnterCaps(task)) Waiting.Add(task);
         SetAlarm(task, isLater ? task.Info.RetryAt : task.Deadline);
+        NoteChangeOfTree(task);
     }
 
     /// <param name="time">0 removes the alarm.</param>
@@ -303,6 +305,7 @@ public sealed partial class TaskQueue
     /// <summary>Assigns waiting tasks to an agent that may have capacity again.</summary>
     private void ServeAgent(string agentId)
     {
+        ReturnPlaces();
         if (Waiting.Count == 0) return;
 
         if (AgentId.IsConversation(agentId)) Waiting.ServeConversation(agentId, TryAssign);
@@ -319,6 +322,7 @@ public sealed partial class TaskQueue
 
     private bool TryAssign(OpenTask task, RegisteredAgent? freed)
     {
+        ReturnPlaces();
         if (_limits.IsFull(task)) return false;
 
         // The retry is not due yet, or the deadline has passed.

@@ -4,21 +4,24 @@ namespace AgentNet.Tasks;
 
 /// <summary>
 /// Tasks that wait for a time or a signal, while no agent works on them. Only the store has them, unless others are linked to them. Then they
-/// stay in memory.
+/// stay in memory until their whole tree sleeps.
 /// </summary>
 public sealed partial class TaskQueue
 {
-    // Those that are also in memory.
-    private int _sleepers;
+    // Those in memory, by their numbers.
+    private readonly Dictionary<long, OpenTask> _sleepers = [];
 
     /// <summary>The number of sleeping tasks.</summary>
-    public long SleeperCount => _sleepers + _limits.StoredSleeperCount;
+    public long SleeperCount => _sleepers.Count + _limits.StoredSleeperCount;
 
     /// <summary>How many sleeping tasks may wake now. They were accepted before new tasks, so they may exceed the limit of open tasks by half.</summary>
     public int RoomToWake => (int)Math.Clamp((1.5 * options.MaxOpen) - _open.Count, 0, int.MaxValue);
 
     /// <summary>The sleeping tasks that <see cref="TakeSlept"/> will return.</summary>
     public IEnumerable<TaskInfo> JustSlept => _justSlept.Where(task => !task.IsInMemory && IsElsewhere(task.Request.Id));
+
+    /// <summary>The numbers of the tasks that <see cref="TakeSlept"/> will return as having left the store.</summary>
+    internal IEnumerable<long> JustRecalled => _justSlept.Where(task => task.IsInMemory).Select(task => task.Number);
 
     /// <summary>Returns the tasks that have fallen asleep since the last call, and those that have left the store.</summary>
     public List<TaskInfo> TakeSlept() => Take(ref _justSlept);
@@ -44,8 +47,8 @@ public sealed partial class TaskQueue
     /// <summary>Wakes the tasks in memory with these numbers, because signals have arrived for them.</summary>
     public void Wake(IReadOnlySet<long> numbers)
     {
-        if (_sleepers == 0 || numbers.Count == 0) return;
-        foreach (var task in _open.Values.Where(task => task.IsAsleep && numbers.Contains(task.Info.Number)).ToList()) Wake(task.Id);
+        foreach (var number in numbers.Order())
+            if (_sleepers.TryGetValue(number, out var task)) Wake(task.Id);
     }
 
     /// <summary>Starts a task now that was to start later, or that is held.</summary>
@@ -68,7 +71,7 @@ public sealed partial class TaskQueue
         return new TaskSlept
         {
             WakeAt = Now + result.RetryAfter, AwaitedSignals = { result.AwaitedSignals }, Memory = result.Memory,
-            AwaitsQuestion = awaitsQuestion, StartsOver = result.StartsOver,
+            AwaitsQuestion = awaitsQuestion, StartsOver = result.StartsOver, MayLeaveMemory = result.MayLeaveMemory,
         };
     }
 
@@ -96,6 +99,7 @@ public sealed partial class TaskQueue
         (info.AsleepSince, info.RetryAt) = (now, slept.WakeAt);
         info.AwaitedSignals.Add(slept.AwaitedSignals);
         info.AwaitsQuestion = slept.AwaitsQuestion;
+        info.MayLeaveMemory = slept.MayLeaveMemory;
         if (slept.StartsOver) (info.Failures, info.Crashes, info.RoundAfterNumber) = (0, 0, _lastNumber);
         if (slept.Memory is { } memory) info.Memory = new TaskMemory(memory) { Content = memory.Content ?? info.Memory?.Content };
         BeginSleep(task);
@@ -105,13 +109,7 @@ public sealed partial class TaskQueue
             return;
         }
 
-        _sleepers--;
-        _open.Remove(task.Id);
-        _limits.CountOpen(task, -1);
-        _limits.CountStoredSleepers(task.Tenant, 1);
-        _byVersion.CountStoredSleeper(info, 1);
-        _justSlept.Add(info);
-        RememberEnded(EndedTask.Of(info));
+        MoveToStore(task);
     }
 
     private void ApplyWoken(string taskId, TaskWoken woken, long now)
@@ -120,8 +118,9 @@ public sealed partial class TaskQueue
         {
             // The event is written while the task changes.
             var task = new OpenTask(stored.Clone());
-            _limits.CountStoredSleepers(task.Tenant, -1);
-            _byVersion.CountStoredSleeper(stored, -1);
+            task.Info.RootNumber = 0;
+            task.Info.TreeNumbers.Clear();
+            CountStored(task, -1);
             Open(task);
         }
 
@@ -133,18 +132,23 @@ public sealed partial class TaskQueue
     /// <summary>Counts a sleeping task in memory, and stops the timeouts of it and its ancestors.</summary>
     private void BeginSleep(OpenTask task)
     {
-        _sleepers++;
-        foreach (var waiting in task.Ancestors.Prepend(task)) waiting.Pause(task.Info.AsleepSince);
+        _sleepers[task.Info.Number] = task;
+        foreach (var waiting in PausedBy(task)) waiting.Pause(task.Info.AsleepSince);
     }
+
+    /// <summary>The time of a task that sleeps until a sub-task ends stands still only while that one sleeps too.</summary>
+    private static IEnumerable<OpenTask> PausedBy(OpenTask sleeper) =>
+        sleeper.Info is { AwaitsQuestion: true, MayLeaveMemory: true } ? [] : sleeper.Ancestors.Prepend(sleeper);
 
     private void EndSleep(OpenTask task, long now)
     {
-        _sleepers--;
+        _sleepers.Remove(task.Info.Number);
+        foreach (var waiting in PausedBy(task)) waiting.Continue(now);
         var info = task.Info;
         var hasWaits = info.AwaitedSignals.Count > 0;
         (info.AsleepSince, info.RetryAt, info.AwaitsQuestion) = (0, 0, false);
+        info.MayLeaveMemory = false;
         info.AwaitedSignals.Clear();
         if (hasWaits) _justSlept.Add(info.ToInMemory());
-        foreach (var waiting in task.Ancestors.Prepend(task)) waiting.Continue(now);
     }
 }

@@ -25,6 +25,7 @@ public sealed partial class TaskQueue
             TaskEvent.KindOneofCase.Started or TaskEvent.KindOneofCase.Part or TaskEvent.KindOneofCase.AttemptEnded =>
                 task?.Attempt is { } attempt && attempt.Token.Equals(happened.Token),
             TaskEvent.KindOneofCase.Step => task is not null || happened.Step.Usage is not null,
+            TaskEvent.KindOneofCase.TreeStored => task is not null && CanLeaveMemory(task),
             _ => task is not null,
         };
         if (fits) Apply(happened);
@@ -51,6 +52,7 @@ public sealed partial class TaskQueue
         OpenTasks = { _open.Values.OrderBy(task => task.Info.Number).Select(task => task.Info.Clone()) },
         EndedTasks = { _ended.Newest },
         StoredSleepers = { _limits.StoredSleepers },
+        StoredQuestions = _storedQuestions,
         Totals = _statistics.Totals.Clone(),
         LastEventAt = _lastEventAt,
         VersionCounts = _byVersion.Save(),
@@ -68,6 +70,7 @@ public sealed partial class TaskQueue
         foreach (var info in snapshot.OpenTasks) Open(new OpenTask(info));
         foreach (var ended in snapshot.EndedTasks) RememberEnded(ended);
         foreach (var (tenant, count) in snapshot.StoredSleepers) _limits.CountStoredSleepers(tenant, count);
+        _storedQuestions = snapshot.StoredQuestions;
     }
 
     private void ApplyEpoch(CoordinatorStarted started)
@@ -98,13 +101,7 @@ public sealed partial class TaskQueue
         var parent = task.Parent = request.ParentId == "" ? null : _open.GetValueOrDefault(request.ParentId);
         SetPriority(task);
         task.Budget = request.Budget ?? (parent is null ? options.Budget?.ToMessage() : null);
-        if (parent is not null)
-        {
-            LeavePlace(parent);
-            parent.SubTasks.Add(task);
-            TakePlace(parent);
-        }
-
+        if (parent is not null) AddSubTask(parent, task);
         if (task.IsQuestion)
             foreach (var asking in task.Ancestors) asking.BeginQuestion(info.SubmittedAt);
         if (task.IsAsleep) BeginSleep(task);
@@ -151,6 +148,7 @@ public sealed partial class TaskQueue
     {
         var info = task.Info;
         if (happened.Assigned is not null) Assign(task, happened);
+        else if (happened.Started is { HasPlaceAgain: true }) ApplyPlaceReturned(task, happened.At);
         else if (happened.Started is { } started) Begin(task, started, happened.At);
         else if (happened.Progressed is { } progress) info.Progress = progress;
         else if (happened.Part is not null) task.Attempt!.Parts = happened.PartNumber + 1;
@@ -158,6 +156,7 @@ public sealed partial class TaskQueue
         else if (happened.HasBudgetExtended) info.BudgetExtensions = happened.BudgetExtended;
         else if (happened.AttemptEnded is { } ended) ApplyAttemptEnded(task, ended, happened.At);
         else if (happened.Slept is { } slept) ApplySlept(task, slept, happened.At);
+        else if (happened.HasTreeStored) ApplyTreeStored(task);
         else if (happened.Ended is not null) Close(task, happened);
     }
 
@@ -169,6 +168,7 @@ public sealed partial class TaskQueue
             Token = happened.Token, AgentId = assigned.AgentId, Node = assigned.Node, AssignedAt = happened.At, Choice = assigned.Choice,
             WaitedBefore = info.WaitedForPersonUntil(happened.At), Host = assigned.Host, Version = assigned.Version, Route = assigned.Route,
         };
+        if (task.HasSubTasks) attempt.BeginSubTasks(happened.At);
         if (info.Attempts.Count == AttemptsToRemember) info.Attempts.RemoveAt(1);
 
         // Most tasks have one attempt, and the list would begin with room for eight.
@@ -212,15 +212,10 @@ public sealed partial class TaskQueue
         if (task.IsAsleep) EndSleep(task, happened.At);
         (info.State, info.Problem, info.Result, info.EndedAt, info.RetryAt, info.Memory) = (ended.State, ended.Problem, ended.Result, happened.At, 0, null);
         info.Undo = null;
+        info.ParentWaits = ended.ParentWaits;
         _open.Remove(task.Id);
         _limits.CountOpen(task, -1);
-        if (task.Parent is { } parent)
-        {
-            LeavePlace(parent);
-            parent.SubTasks.Remove(task);
-            TakePlace(parent);
-        }
-
+        if (task.Parent is { } parent) RemoveSubTask(parent, task);
         if (task.IsQuestion)
             foreach (var asking in task.Ancestors) asking.EndQuestion(happened.At);
         if (task.HasDependants)
@@ -265,25 +260,11 @@ public sealed partial class TaskQueue
         var attempt = task.Attempt!;
         LeavePlace(task);
         (attempt.Node, attempt.StartedAt, attempt.EndedAt, attempt.Outcome, attempt.Problem) = (node, startedAt, now, outcome, problem);
+        attempt.EndSubTasks(now);
+        attempt.EndWaitForPlace(now);
         task.Attempt = null;
         _running.Remove(task);
         Costs.Abandon(task.Id, now);
-    }
-
-    private void TakePlace(OpenTask task)
-    {
-        if (task.TakesPlace) _agents.Occupy(task.Attempt!);
-        if (task.IsWorking) _limits.CountRunning(task, 1);
-        _agents.Resources.Reserve(task, 1);
-        _limits.Quotas.Reserve(task, 1);
-    }
-
-    private void LeavePlace(OpenTask task)
-    {
-        if (task.TakesPlace) _agents.Release(task.Attempt!);
-        if (task.IsWorking) _limits.CountRunning(task, -1);
-        _agents.Resources.Reserve(task, -1);
-        _limits.Quotas.Reserve(task, -1);
     }
 
     private void KeepLateResult(TaskEvent happened)

@@ -75,7 +75,8 @@ public sealed partial class TaskQueue(
         }
 
         // A coordinator of an earlier version ends a question without waking the task that has asked.
-        var answered = _open.Values.Where(task => task.Info.AwaitsQuestion && !task.SubTasks.Any(sub => sub.IsQuestion || sub.Info.PausedSince > 0)).ToList();
+        var answered = _open.Values.Where(task => task.Info is { AwaitsQuestion: true, MayLeaveMemory: false })
+            .Where(task => !task.SubTasks.Any(sub => sub.IsQuestion || sub.Info.PausedSince > 0)).ToList();
         answered.ForEach(WakeForSubTask);
     }
 
@@ -148,7 +149,7 @@ public sealed partial class TaskQueue(
         { Attempt: null, OpenDependencies: 0, IsQuestion: false } task when task.Info.RetryAt <= Now =>
             ExplainVersion(task) ?? _agents.ExplainRequirements(task) ?? ExplainRegion(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task)
             ?? ExplainReceiver(task),
-        var task => ExplainRefusal(task),
+        var task => ExplainPlace(task) ?? ExplainRefusal(task),
     };
 
     public OpenTask? FindOpen(string taskId) => _open.GetValueOrDefault(taskId);
@@ -162,6 +163,7 @@ public sealed partial class TaskQueue(
         statistics.Epoch = _epoch;
         statistics.MaxOpen = options.MaxOpen;
         statistics.Sleeping = SleeperCount;
+        AddStoredQuestions(statistics);
         statistics.Versions = SummarizeVersions();
         statistics.DrainedNodes.Add(_agents.DrainedNodes);
         statistics.Resources.Add(_agents.Resources.Summarize());
@@ -229,12 +231,14 @@ public sealed partial class TaskQueue(
     {
         var attempt = task.Attempt;
         var ended = new TaskEnded { State = state, Result = result, Problem = problem, Version = attempt?.Version ?? "" };
+        ended.ParentWaits = LeavesParentWithoutPlace(task);
         if (attempt is null) Waiting.Remove(task);
         else (ended.AgentId, ended.Node, ended.StartedAt) = (attempt.AgentId, attempt.Node, attempt.StartedAt);
         SetAlarm(task, 0);
         Decide(task.Id, attempt?.Token, new TaskEvent { Ended = ended });
         LeaveCaps(task);
         LeaveMessageLine(task);
+        NoteEndInTrees(task);
         if (task.Parent is { } waiting) WakeForSubTask(waiting);
     }
 

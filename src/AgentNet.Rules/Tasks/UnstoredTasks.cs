@@ -13,6 +13,7 @@ public sealed class UnstoredTasks(long storedTurn)
 
     private readonly Queue<(long Turn, TaskInfo Task)> _inOrder = [];
     private readonly Dictionary<string, TaskInfo> _byId = [];
+    private readonly Dictionary<string, Queue<TaskInfo>> _byParent = [];
     private long _lastChangeOfWaits;
 
     public IReadOnlyCollection<TaskInfo> All => _byId.Values;
@@ -31,7 +32,13 @@ public sealed class UnstoredTasks(long storedTurn)
     /// <summary>The last turn of which all ended tasks are in the store.</summary>
     public long StoredTurn { get; private set; } = storedTurn;
 
+    /// <summary>The numbers of tasks that have returned to memory, and that the store may still have as sleeping.</summary>
+    internal IEnumerable<long> Recalled => HasChangedWaits ? _inOrder.Where(entry => entry.Task.IsInMemory).Select(entry => entry.Task.Number) : [];
+
     public TaskInfo? Find(string id) => _byId.GetValueOrDefault(id);
+
+    internal IEnumerable<TaskInfo> FindSubTasks(string parentId) =>
+        _byParent.TryGetValue(parentId, out var subTasks) ? subTasks.Where(task => ReferenceEquals(Find(task.Request.Id), task)) : [];
 
     public void Add(long turn, IEnumerable<TaskInfo> tasks)
     {
@@ -43,6 +50,7 @@ public sealed class UnstoredTasks(long storedTurn)
             if (task.IsInMemory || (task.EndedAt == 0 && task.AwaitedSignals.Count > 0)) _lastChangeOfWaits = turn;
             if (task.IsInMemory) _byId.Remove(task.Request.Id);
             else _byId[task.Request.Id] = task;
+            if (task.Request.ParentId is not "" and var parentId) (_byParent.GetValueOrDefault(parentId) ?? (_byParent[parentId] = [])).Enqueue(task);
         }
     }
 
@@ -68,6 +76,10 @@ public sealed class UnstoredTasks(long storedTurn)
             // A task that has slept can be here twice.
             var (id, task) = (oldest.Task.Request.Id, _inOrder.Dequeue().Task);
             if (_byId.Remove(id, out var newest) && newest != task) _byId.Add(id, newest);
+            if (!_byParent.TryGetValue(task.Request.ParentId, out var siblings)) continue;
+
+            siblings.Dequeue();
+            if (siblings.Count == 0) _byParent.Remove(task.Request.ParentId);
         }
     }
 

@@ -111,9 +111,9 @@ internal sealed partial class TestNode(IServiceProvider services, TestClock cloc
             return times.Append(clock.FindNext(IsAwaited)).Min();
         }
 
-        // A timeout stands still while its task sleeps or waits for a person.
+        // A timeout that stands still would be put off again and again.
         bool IsAwaited(TestClock.TestTimer timer) => timer.Owner is { } work && _work.Contains(work)
-            && !(timer.IsTimeout && _loop.Tasks.FindOpen(work.Run!.Task.Id)?.Info is { PausedSince: > 0 } or { AsksPersonSince: > 0 });
+            && !(timer.IsTimeout && _loop.Tasks.FindOpen(work.Run!.Task.Id)?.Info is { IsTimeoutStopped: true });
     }
 
     private Statistics GetStatistics()
@@ -174,7 +174,7 @@ internal sealed partial class TestNode(IServiceProvider services, TestClock cloc
         }
         else if (_loop.BeginStoring() is var (turn, tasks))
         {
-            foreach (var task in tasks) _storedWakeTimes[task.Request.Id] = task.AsleepSince > 0 ? task.RetryAt : 0;
+            foreach (var task in tasks) _storedWakeTimes[task.Request.Id] = task.WakeTime;
             var storedTurn = _loop.Unstored.StoredTurn;
             RunJob(async () =>
             {

@@ -9,8 +9,7 @@ internal sealed class TurnFeed(TaskResults results)
     public void Add(Turn turn)
     {
         _turns.Add(turn);
-        foreach (var happened in turn.Events)
-            if (happened.Ended is { } ended) results.Add(happened.TaskId, ended);
+        results.Read(turn);
 
         var waiting = _waiting;
         _waiting = [];

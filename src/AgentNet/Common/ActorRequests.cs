@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 
 namespace AgentNet;
 
@@ -10,6 +11,9 @@ internal static class ActorRequests
 
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(20);
+
+    // The timestamp of each singleton's last answer to this node.
+    private static readonly ConditionalWeakTable<IActorRef, StrongBox<long>> LastAnswers = [];
 
     /// <summary>Returns the answer of an actor, or null if it does not answer in time.</summary>
     public static async Task<T?> AskOrNullAsync<T>(this ICanTell actor, object request, TimeSpan timeout, CancellationToken cancellationToken)
@@ -44,21 +48,37 @@ internal static class ActorRequests
 
         // A node that was removed from the cluster must stop waiting here: it gets no answer any more, and can only end when its requests have ended.
         var systemEnd = ((IInternalActorRef)singleton).Provider.TerminationTask;
+        var lastAnswer = LastAnswers.GetOrCreateValue(singleton);
         var started = Stopwatch.GetTimestamp();
+        var interval = RepeatInterval;
+        var isBehind = false;
+
+        // Only the answer to the newest copy counts: after a refusal of an earlier one, the singleton may still accept it.
+        var newest = SendAsync();
         while (true)
         {
-            // Every task passes here, so this saves the extra await of AskOrNullAsync.
-            try
+            await ((Task)newest).WaitAsync(interval, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (newest.IsCompleted && await newest is { } answer) return answer;
+            if (newest.IsCompleted || systemEnd.IsCompleted)
             {
-                return await singleton.Ask<object>(command, RepeatInterval, cancellationToken);
-            }
-            catch (AskTimeoutException)
-            {
-                if (Stopwatch.GetElapsedTime(started) < CommandTimeout && !systemEnd.IsCompleted) continue;
-
                 throw new AgentNetException(
                     "coordinator-timeout", "The coordinator does not answer. Repeat the request with the same id. `agentnet doctor` shows what is wrong.");
             }
+
+            // A singleton that answers other requests is busy, and more copies would add to that. A silent one is moving, and may have lost them.
+            interval = Stopwatch.GetElapsedTime(lastAnswer.Value) < RepeatInterval / 2 ? interval * 2 : RepeatInterval;
+            if (!Interlocked.Exchange(ref isBehind, false)) newest = SendAsync();
+        }
+
+        async Task<object?> SendAsync()
+        {
+            var left = CommandTimeout - Stopwatch.GetElapsedTime(started);
+            if (left <= TimeSpan.Zero || await singleton.AskOrNullAsync<object>(command, left, cancellationToken) is not { } answer) return null;
+
+            lastAnswer.Value = Stopwatch.GetTimestamp();
+            isBehind = true;
+            return answer;
         }
     }
 }

@@ -32,6 +32,9 @@ public sealed class StoreFormat(ActorSystem system, Database database)
     /// <summary>Returns the same as <see cref="TryUse"/>, but never writes to the store. Call that before the feature is used.</summary>
     internal bool CanUse(int feature) => database.Format >= feature || !FindBelow(feature).Any();
 
+    /// <summary>Whether this node knows that the store has the format of a feature already, so that using it rules out no rollback.</summary>
+    internal bool IsInUse(int feature) => database.Format >= feature;
+
     [Obsolete("Name what is used: Require(Feature.Budgets).")]
     public void RequireNewest() => Require(Feature.Budgets);
 

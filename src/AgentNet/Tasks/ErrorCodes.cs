@@ -10,6 +10,8 @@ using AgentNet;
     "Correct the field that the message names.")]
 [assembly: ErrorCode("duplicate-id", 409, "The id belongs to another task or group",
     "Repeat the first request unchanged, or choose another id.")]
+[assembly: ErrorCode("task-deleted", 410, "The id belongs to a task that has ended and was deleted",
+    "It has expired or was forgotten. Choose another id to do its work again.")]
 [assembly: ErrorCode("dependency-unknown", 422, "A task depends on one that does not exist",
     "Submit that one first, or both in one batch.")]
 [assembly: ErrorCode("budget-exceeded", 422, "The task has used up its budget, or has too many levels of sub-tasks",

@@ -95,6 +95,7 @@ public sealed class AgentRunner(
         catch (Exception) when (taskHistory?.Pause is { } pause)
         {
             result.MergeFrom(pause.Result);
+            result.MayLeaveMemory = result.Sleeps && tasks.Format.IsInUse(Feature.SleepingTrees);
             result.RetryAfter = Math.Max(1, (long)(pause.Until - clock.GetUtcNow()).TotalMilliseconds);
         }
         catch (Exception error)

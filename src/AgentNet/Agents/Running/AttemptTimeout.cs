@@ -3,7 +3,7 @@ using AgentNet.Tasks;
 
 namespace AgentNet.Running;
 
-/// <summary>Cancels an attempt that takes too long. Time in which the task or one of its sub-tasks waits for a person does not count.</summary>
+/// <summary>Cancels an attempt that takes too long. The coordinator knows which of its time does not count.</summary>
 internal sealed class AttemptTimeout : IDisposable
 {
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(49);   // the limit of a timer
@@ -55,9 +55,8 @@ internal sealed class AttemptTimeout : IDisposable
         try
         {
             var task = await _tasks.GetAsync(_taskId, End);
-            var waited = task.WaitedForPersonUntil(_clock.GetUtcNow().ToUnixTimeMilliseconds()) - (task.Attempts.LastOrDefault()?.WaitedBefore ?? 0);
-            var left = _limit + TimeSpan.FromMilliseconds(waited) - _clock.GetElapsedTime(_startedAt);
-            return task.AsksPersonSince > 0 && left < PollInterval ? PollInterval : left;
+            var left = _limit + TimeSpan.FromMilliseconds(task.UncountedTimeUntil(_clock.GetUtcNow().ToUnixTimeMilliseconds())) - _clock.GetElapsedTime(_startedAt);
+            return task.IsTimeoutStopped && left < PollInterval ? PollInterval : left;
         }
         catch (Exception unknown) when (unknown is DbException or AgentNetException)
         {

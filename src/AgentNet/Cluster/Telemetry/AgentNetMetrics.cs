@@ -110,12 +110,12 @@ public sealed class AgentNetMetrics
         var questions = statistics.Capabilities.FirstOrDefault(work => work.Name == Question.Capability)?.Queued ?? 0;
         return
         [
-            In(Math.Max(0, statistics.Pending - questions), NameOf(TaskState.Pending)),
+            In(Math.Max(0, statistics.Pending + statistics.SleepingQuestions - questions), NameOf(TaskState.Pending)),
             In(statistics.Waiting, NameOf(TaskState.Waiting)),
             In(statistics.Assigned, NameOf(TaskState.Assigned)),
             In(statistics.InProgress, NameOf(TaskState.InProgress)),
             In(questions, Question.Capability),
-            In(statistics.Sleeping, "sleeping"),
+            In(statistics.Sleeping - statistics.SleepingQuestions, "sleeping"),
         ];
     }
 

@@ -46,7 +46,14 @@ public sealed class TaskResults(TimeProvider clock)
         }
     }
 
-    /// <param name="result">Null if the relay may have missed it.</param>
+    /// <summary>Adds the results of a turn. A request for a task that falls asleep or has its place again ends too, so that it looks at the task.</summary>
+    internal void Read(Turn turn)
+    {
+        foreach (var happened in turn.Events)
+            if (happened is { Ended: not null } or { Slept: not null } or { Started.HasPlaceAgain: true }) Add(happened.TaskId, happened.Ended);
+    }
+
+    /// <param name="result">Null if the task has changed without ending, or the relay may have missed its end.</param>
     internal void Add(string taskId, TaskEnded? result)
     {
         List<Waiter>? waiters;

@@ -87,8 +87,7 @@ public sealed class TaskFeed : ReceiveActor, IWithTimers
         _sequence = turn.Sequence;
         _clock.Read(turn);
         _turns.Add(turn);
-        foreach (var happened in turn.Events)
-            if (happened.Ended is { } ended) _results.Add(happened.TaskId, ended);
+        _results.Read(turn);
 
         var next = new TurnsRead([turn], IsWhole: true, _sequence);
         foreach (var waiter in _waitingForTasks.Take(turn)) waiter.Recipient.Tell(next);

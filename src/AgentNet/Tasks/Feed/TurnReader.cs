@@ -30,7 +30,7 @@ public sealed class TurnReader(IRequiredActor<TaskFeed> feed, CoordinatorJournal
             for (var index = 0; index < turn.Events.Count; index++)
             {
                 var happened = turn.Events[index];
-                if (only?.Contains(happened) == false) continue;
+                if (only?.Contains(happened) == false || happened.IsBookkeeping) continue;
 
                 if (!turn.IsExcerpt) happened.Id = new EventId(turn.Sequence, index);
                 if (happened.Id.CompareTo(after) > 0) yield return happened;

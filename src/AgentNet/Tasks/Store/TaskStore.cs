@@ -217,7 +217,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         if (query.States.Count > 0 && !query.States.Contains(TaskState.Completed)) rows = rows.Where(row => row.State != (int)TaskState.Completed);
         if (query.States.Count > 0 && query.States.All(state => state < TaskState.Completed)) rows = rows.Where(row => row.WakeAt != 0);
         if (query.States.Count > 0) rows = rows.Where(row => row.State.In(query.States.Select(state => (int)state)));
-        if (query.Capability != "") rows = rows.Where(row => row.Capability == query.Capability);
+        if (query.Capability == OpenTask.QuestionCapability) rows = rows.Where(row => row.Capability == OpenTask.QuestionCapability);
+        else if (query.Capability != "") rows = rows.Where(row => row.Capability == query.Capability);
 
         // "@alice" must not find "writer@bob@alice", which has one '@' more.
         var ats = query.Agent.Count(c => c == '@');
@@ -268,7 +269,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         EndedAt = task.EndedAt,
         Info = task.ToByteArray(),
         Tenant = TenantId.TenantOf(task.Request.Id),
-        WakeAt = task.AsleepSince > 0 ? task.RetryAt : 0,
+        WakeAt = task.WakeTime,
         IsHeld = task.IsHeld ? 1 : 0,
         Person = ToColumn(task.Request.Person),
         IsHidden = task.Request.IsHiddenFromPerson ? 1 : 0,

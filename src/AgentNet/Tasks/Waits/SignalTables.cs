@@ -21,6 +21,11 @@ internal sealed class SignalTables(Database database)
     public static Task<List<long>> FindWakingAsync(DataConnection db, int limit) =>
         db.ReadRowsAsync($"SELECT task_number FROM signal_waits WHERE signal <> '' LIMIT {limit}", row => row.GetInt64(0));
 
+    /// <summary>Returns the same for tasks in the coordinator's memory. These wake also if it has no room for others, since only that makes room.</summary>
+    public static Task<List<long>> FindWakingInMemoryAsync(DataConnection db) => db.ReadRowsAsync(
+        $"SELECT task_number FROM signal_waits WHERE signal <> '' AND NOT EXISTS (SELECT 1 FROM tasks WHERE number = task_number) LIMIT {RowsAtOnce}",
+        row => row.GetInt64(0));
+
     /// <summary>Adds the signals that these sleeping tasks wait for, in the transaction that stores the tasks.</summary>
     public IEnumerable<Statement> AddWaits(IReadOnlyList<TaskInfo> sleeping)
     {
