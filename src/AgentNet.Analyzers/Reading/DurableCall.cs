@@ -42,8 +42,11 @@ internal sealed class DurableCall(IInvocationOperation invocation, DurableKind k
         _ => kind.ToString().ToLowerInvariant(),
     };
 
-    /// <summary>The arguments that identify it, without the input or key of a sub-task.</summary>
-    public IEnumerable<IOperation> Identity => identity.Select(invocation.Argument).OfType<IOperation>();
+    /// <summary>The arguments that identify it, without the input or key of a sub-task. A question with a key needs no others.</summary>
+    public IEnumerable<IOperation> Identity =>
+        kind == DurableKind.Question && invocation.Argument("key") is { ConstantValue: not { HasValue: true, Value: null } } key
+            ? [key]
+            : identity.Select(invocation.Argument).OfType<IOperation>();
 
     /// <summary>The work of a step, or the branches of a race.</summary>
     public IOperation? Work => invocation.Argument("work") ?? invocation.Argument("branches");

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Storage;
 
 namespace AgentNet.History;
@@ -53,6 +54,9 @@ internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
 
         // A task that must never repeat a call has to know each one, also after a crash. So has a race, to cancel the calls of its losers.
         if (begun.Kind == OperationKind.Call && (history.HoldsFor(operation) || operation.Scope.IsInRace)) MarkAllDecisive();
+
+        // A later attempt withdraws a question that it no longer asks.
+        if (begun is { Kind: OperationKind.Call, Name: Question.Capability }) MarkAllDecisive();
 
         // Functions of models may run at the same time, and only the entries tell whose sub-task is whose.
         if (begun.Kind == OperationKind.Call && FunctionStepNames.FindCall(operation.Scope.Step?.Record) is not null) MarkAllDecisive();

@@ -134,7 +134,7 @@ internal sealed class OpenWaits(TaskHistory history)
         // A signal that has arrived in the last moment saves the sleep.
         var stale = signalWaits.FindAll(wait => !wait.HasLookedBeforeSleep);
         signalWaits.ForEach(wait => wait.HasLookedBeforeSleep = true);
-        if (TryLook(stale) || !history.CanSleep) return null;
+        if (TryLook(stale) || !history.CanSleep || TryWithdrawQuestions()) return null;
 
         var questions = history.Open.OfType<CallOperation>().ToList();
         var until = _waits.Count == 0
@@ -156,6 +156,20 @@ internal sealed class OpenWaits(TaskHistory history)
         history.End.PauseTask(new AttemptPause(until, result), throws: lone is not null);
         if (lone is not null) lone.Outcome = new Outcome(new OperationEnded(), null, new TaskSleepsException());
         return lone;
+    }
+
+    /// <summary>Takes the questions for which no code waits out of the inbox. Returns false if there are none.</summary>
+    private bool TryWithdrawQuestions()
+    {
+        if (history.DeadQuestions.PlanForSleep() is not { } withdraw) return false;
+
+        _looking++;
+        history.Pump.RunInBackground(async () =>
+        {
+            await withdraw();
+            lock (history.Lock) _looking--;
+        });
+        return true;
     }
 
     /// <summary>Looks for the signals of these waits. Returns false if there are none.</summary>

@@ -119,6 +119,7 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
         history.Activity.NoteEvent();
         if (operation.Outcome.Error is not null) history.Failures.Add(operation);
         history.Waits.NoteLosers(operation);
+        history.DeadQuestions.NoteDelivery();
         history.Recorder.NoteDelivery(operation);
 
         // The code may block or compute on this thread.

@@ -118,7 +118,7 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
         if (!queues.TryGetValue(key, out var queue)) return [];
 
         while (queue.TryPeek(out var first) && first.Live is not null) queue.Dequeue();
-        return queue.Where(record => record.Live is null && !record.IsWithdrawn);
+        return queue.Where(record => record is { Live: null, IsWithdrawn: false, IsDropped: false });
     }
 
     /// <summary>Matches an operation that the code begins with a stored one, starts it as a new one, or parks it.</summary>
@@ -164,7 +164,8 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
 
     private bool IsReplaying()
     {
-        while (_replay.TryPeek(out var next) && (next.Operation.IsWithdrawn || (next.End is null && next.Operation.Live is not null))) _replay.Dequeue();
+        while (_replay.TryPeek(out var next) && next is { Operation: { IsWithdrawn: true } or { IsDropped: true } } or { End: null, Operation.Live: not null })
+            _replay.Dequeue();
         return _replay.Count > 0;
     }
 

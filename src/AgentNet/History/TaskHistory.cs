@@ -35,6 +35,7 @@ internal sealed partial class TaskHistory
         Warnings = new WarningReporter(this);
         End = new AttemptEnd(this);
         Unrecorded = new UnrecordedSubTasks(this, stored);
+        DeadQuestions = new DeadQuestions(this, stored);
         _method = new CodeScope(this, step: null, End.Closing);
         Replay.Load();
         Observer?.Opened(this);
@@ -72,6 +73,8 @@ internal sealed partial class TaskHistory
     public CancellationToken CancellationToken { get; }
 
     public UnrecordedSubTasks Unrecorded { get; }
+
+    public DeadQuestions DeadQuestions { get; }
 
     /// <summary>False only for the very first attempt of a task that continues no other one.</summary>
     public bool MayHaveRunBefore => !TaskHistories.IsFirstRun(Run);

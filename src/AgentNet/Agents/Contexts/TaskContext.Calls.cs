@@ -63,8 +63,10 @@ public sealed partial class TaskContext
     }
 
     /// <param name="inputType">The declared type of the input of a typed call; null for any other call.</param>
+    /// <param name="created">Gets the operation before it begins.</param>
     private async Task<TResult> RunCallAsync<TResult>(
-        string capability, object? input, string? key, Action<TaskRequest>? configure, Type? inputType = null, string addressee = "")
+        string capability, object? input, string? key, Action<TaskRequest>? configure, Type? inputType = null, string addressee = "",
+        Action<CallOperation>? created = null)
     {
         if (key is not null) ArgumentException.ThrowIfNullOrEmpty(key);
         var content = JsonSerializer.SerializeToUtf8Bytes(input, inputType ?? typeof(object), AgentJson.Options);
@@ -88,6 +90,7 @@ public sealed partial class TaskContext
 
         var hasOwnId = request.Id != id && request.Id != "";
         var call = new CallOperation(request, hash, hasKey: key is not null, hasOwnId, typeof(TResult)) { Input = content, IsTyped = inputType is not null };
+        created?.Invoke(call);
 
         // The agent's code may act as a person, who could not submit a sub-task.
         using var scope = Tenant.Current.IsRestricted ? Tenant.UseFor(_run.Task) : null;

@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using AgentNet.History.Operations;
+using AgentNet.Messages;
 using AgentNet.People;
 
 namespace AgentNet;
@@ -5,28 +8,61 @@ namespace AgentNet;
 /// <summary>Questions to people.</summary>
 public sealed partial class TaskContext
 {
+    private static readonly string[] YesOrNo = [Question.Yes, Question.No];
+
     /// <summary>
     /// Asks a person, see `agentnet inbox`, and waits for the answer without a limit, also over restarts. The time does not count for the timeout of the
     /// task.
     /// </summary>
     /// <param name="choices">The possible answers; without any, the person can write anything.</param>
     /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
-    public Task<Answer> AskPersonAsync(string question, params string[] choices) =>
-        CallAsync<Answer>(Question.Capability, new Question(question, choices.Length == 0 ? null : choices));
+    public Task<Answer> AskPersonAsync(string question, params string[] choices) => AskPersonAsync(question, choices, key: null);
 
-    /// <summary>Asks a person for approval, as <see cref="AskPersonAsync(string, string[])"/> does.</summary>
-    public async Task<bool> ApproveAsync(string what) => (await AskPersonAsync(what, Question.Yes, Question.No)).Text == Question.Yes;
+    /// <summary>Asks a person. When the method runs again, a question with the same key gets the same answer.</summary>
+    /// <param name="choices">The possible answers; without any, the person can write anything.</param>
+    /// <param name="key">Tells this question from the others of the task. An update may then reword it.</param>
+    [OverloadResolutionPriority(-1)]
+    public Task<Answer> AskPersonAsync(string question, string[]? choices = null, string? key = null) =>
+        AskForTextAsync(to: null, question, choices, key, answer => answer);
 
     /// <summary>Asks the person of the task or the staff with a role, and waits for the answer. Clients with keys can answer too.</summary>
     /// <param name="choices">The possible answers; without any, the person can write anything.</param>
     /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
-    public Task<Answer> AskPersonAsync(Addressee to, string question, params string[] choices)
-    {
-        ArgumentNullException.ThrowIfNull(to);
-        var addressee = to == Addressee.Person && Person is null ? "" : to.ToString();
-        return RunCallAsync<Answer>(Question.Capability, new Question(question, choices.Length == 0 ? null : choices), null, null, addressee: addressee);
-    }
+    public Task<Answer> AskPersonAsync(Addressee to, string question, params string[] choices) => AskPersonAsync(to, question, choices, key: null);
+
+    /// <inheritdoc cref="AskPersonAsync(string, string[], string)"/>
+    [OverloadResolutionPriority(-1)]
+    public Task<Answer> AskPersonAsync(Addressee to, string question, string[]? choices = null, string? key = null) =>
+        AskForTextAsync(Require(to), question, choices, key, answer => answer);
+
+    /// <summary>Asks a person for approval, as <see cref="AskPersonAsync(string, string[])"/> does.</summary>
+    public Task<bool> ApproveAsync(string what) => AskForTextAsync(to: null, what, YesOrNo, key: null, IsYes);
+
+    /// <summary>Asks a person for approval. When the method runs again, a question with the same key gets the same answer.</summary>
+    /// <param name="key">Tells this question from the others of the task, such as "refund 17". An update may then reword it.</param>
+    public Task<bool> ApproveAsync(string what, string key) => AskForTextAsync(to: null, what, YesOrNo, Require(key), IsYes);
 
     /// <summary>Asks the person of the task or the staff with a role for approval.</summary>
-    public async Task<bool> ApproveAsync(Addressee to, string what) => (await AskPersonAsync(to, what, Question.Yes, Question.No)).Text == Question.Yes;
+    public Task<bool> ApproveAsync(Addressee to, string what) => AskForTextAsync(Require(to), what, YesOrNo, key: null, IsYes);
+
+    /// <inheritdoc cref="ApproveAsync(string, string)"/>
+    public Task<bool> ApproveAsync(Addressee to, string what, string key) => AskForTextAsync(Require(to), what, YesOrNo, Require(key), IsYes);
+
+    private static bool IsYes(Answer answer) => answer.Text == Question.Yes;
+
+    private static T Require<T>(T? argument, [CallerArgumentExpression(nameof(argument))] string name = "") => argument ?? throw new ArgumentNullException(name);
+
+    private Task<TResult> AskForTextAsync<TResult>(Addressee? to, string text, string[]? choices, string? key, Func<Answer, TResult> convert) =>
+        AskAsync<Answer, TResult>(to, new Question(text, choices is [] ? null : choices), key, configure: null, async answer => convert(await answer));
+
+    /// <param name="finish">Returns the task that the agent's code gets.</param>
+    private Task<TResult> AskAsync<TAnswer, TResult>(
+        Addressee? to, Question question, string? key, Action<TaskRequest>? configure, Func<Task<TAnswer>, Task<TResult>> finish)
+    {
+        CallOperation? call = null;
+        var addressee = to is null || (to == Addressee.Person && Person is null) ? "" : to.ToString();
+        var result = finish(RunCallAsync<TAnswer>(Question.Capability, question, key, configure, addressee: addressee, created: operation => call = operation));
+        if (call is not null) TaskHistory.DeadQuestions.Watch(call, result);
+        return result;
+    }
 }

@@ -55,6 +55,8 @@ internal sealed class CallOperation : Operation
     public override async Task<Outcome?> WorkAsync()
     {
         _request.Id = IdOf(History.TaskId, History.Run.Task.RetryOf.Count);
+        if (_request.IsQuestion && !await History.DeadQuestions.TryReplaceAsync(this, _request.Id)) return null;
+
         var existing = await FindInFailedTasksAsync() ?? await History.Unrecorded.FindTwinAsync(this, _request.Id) ?? await SubmitAsync();
         SubTaskId = Tenant.Current.Enter(existing?.Request.Id ?? _request.Id);
         if (existing is { EndedAt: > 0 })
