@@ -101,9 +101,9 @@ internal sealed class Scenario(HistoryNode node, string id, Func<TaskContext, Sc
     }
 
     /// <summary>Waits until the task has failed, updates its program, and submits its retry.</summary>
-    public async Task RetryAsync(string from = "")
+    public async Task RetryAsync(string from = "", TaskState state = TaskState.Failed)
     {
-        var failed = await UntilAsync(task => task.State == TaskState.Failed);
+        var failed = await UntilAsync(task => task.State == state);
         IsUpdated = true;
         var retry = new TaskRequest(failed.Request) { Id = $"{id}.retry-{failed.Request.RetryOf.Count + 1}", RetryFrom = from };
         retry.RetryOf.Insert(0, TaskId);

@@ -1,7 +1,10 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Text;
 using AgentNet.Agents;
 using AgentNet.History.Operations;
 using AgentNet.Storage;
+using AgentNet.Tasks;
 
 namespace AgentNet;
 
@@ -16,6 +19,18 @@ public sealed partial class TaskContext
     /// <summary>Returns a new id. When the method runs again, it gets the same id at the same place.</summary>
     /// <param name="name">Tells apart the ids of parallel branches.</param>
     public Guid NewGuid(string name = "") => Guid.Parse(TaskHistory.GetValue($"id {name}", Guid.NewGuid().ToString()));
+
+    /// <summary>Returns a new id for one item of a loop. When the method runs again, the item gets the same id, in whatever order the items come.</summary>
+    /// <param name="name">Tells apart several ids of one item.</param>
+    /// <param name="key">Tells this item from the others, such as its own id.</param>
+    [OverloadResolutionPriority(-1)]
+    public Guid NewGuid(string name = "", string? key = null)
+    {
+        if (key is null) return NewGuid(name);
+
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        return NewGuid($"{name} key {TaskIds.Hash(Encoding.UTF8.GetBytes(key))}");
+    }
 
     /// <summary>
     /// Waits for any time, also over restarts. For more than 10 s, the task sleeps: it needs no agent, and then this method runs again from its

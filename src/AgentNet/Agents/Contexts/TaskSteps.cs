@@ -7,7 +7,7 @@ using AgentNet.Storage;
 namespace AgentNet;
 
 /// <summary>What this attempt or an earlier one has done already, on whatever node. It is kept as long as the task. See docs/durable/durable-code.md.</summary>
-public sealed class TaskSteps(string taskId, PayloadStore payloads, CancellationToken cancellationToken)
+public sealed partial class TaskSteps(string taskId, PayloadStore payloads, CancellationToken cancellationToken)
 {
     private readonly ConcurrentDictionary<string, Task> _running = [];
     private readonly ConcurrentDictionary<string, int> _uses = [];
@@ -44,13 +44,26 @@ public sealed class TaskSteps(string taskId, PayloadStore payloads, Cancellation
     /// <summary>Does work that has no result once for its name, such as sending a mail.</summary>
     public Task OnceAsync(string step, Func<Task> work) => OnceAsync(step, WithNullResult(work));
 
-    /// <summary>Does the same as <see cref="OnceAsync{T}"/>, but at each use of the name, as in a loop. The uses are counted.</summary>
-    public async Task<T> EachAsync<T>(string step, Func<Task<T>> work) => History is null
-        ? await FindOrRunAsync($"{step} {_uses.AddOrUpdate(step, 1, (_, count) => count + 1)}", work)
-        : (T)(await History.RunAsync(new NamedStep<T>(History.NameStep(step), work, isOnce: false)))!;
+    /// <summary>
+    /// Does the same as <see cref="OnceAsync{T}(string, Func{Task{T}})"/>, but at each use of the name, as in a loop. The uses are counted, so in a parallel
+    /// or throttled loop each one needs a key.
+    /// </summary>
+    public Task<T> EachAsync<T>(string step, Func<Task<T>> work) => RunEachAsync(step, work, key: null);
 
     /// <summary>Does work that has no result at each use of the name, as in a loop.</summary>
     public Task EachAsync(string step, Func<Task> work) => EachAsync(step, WithNullResult(work));
+
+    /// <summary>Does work for one item of a loop, and stores its result. When the method runs again, the items may come in any order.</summary>
+    /// <param name="key">Tells this use of the name from the others, such as the id of the item.</param>
+    public Task<T> EachAsync<T>(string step, Func<Task<T>> work, string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        return RunEachAsync(step, work, key);
+    }
+
+    /// <summary>Does work that has no result for one item of a loop. When the method runs again, the items may come in any order.</summary>
+    /// <param name="key">Tells this use of the name from the others, such as the id of the item.</param>
+    public Task EachAsync(string step, Func<Task> work, string key) => EachAsync(step, WithNullResult(work), key);
 
     /// <summary>The result of a step that is done, or null.</summary>
     public async Task<JsonElement?> FindAsync(string step)
@@ -77,6 +90,15 @@ public sealed class TaskSteps(string taskId, PayloadStore payloads, Cancellation
         var result = await work();
         await SaveAsync(step, JsonSerializer.SerializeToElement(result, AgentJson.Options));
         return result;
+    }
+
+    private async Task<T> RunEachAsync<T>(string step, Func<Task<T>> work, string? key)
+    {
+        if (key is not null) ArgumentException.ThrowIfNullOrEmpty(key);
+        if (History is not null) return (T)(await History.RunAsync(new NamedStep<T>(History.NameStep(step), work, isOnce: false, key)))!;
+
+        var name = key is null ? step : $"{step} key {key}";
+        return await FindOrRunAsync($"{name} {_uses.AddOrUpdate(name, 1, (_, count) => count + 1)}", work);
     }
 
     private static Func<Task<object?>> WithNullResult(Func<Task> work) => async () =>
