@@ -107,6 +107,7 @@ public sealed partial class Tenant
         Change(own.DeclinedBy, LeaveAgent);
         own.Problem = LeaveFailure(own.Problem);
         if (IsRestricted) own.WaitsFor = "";
+        if (own.Undo is { Ending: { } ending } undo) undo.Ending = Leave(ending);
         foreach (var attempt in own.Attempts)
         {
             (attempt.AgentId, attempt.Problem) = (LeaveAgent(attempt.AgentId), LeaveFailure(attempt.Problem));
@@ -151,6 +152,7 @@ public sealed partial class Tenant
         if (own.Started is { } started) started.Node = LeaveNode(started.Node);
         if (own.AttemptEnded is { } attempt) (attempt.Problem, attempt.Node) = (LeaveFailure(attempt.Problem), LeaveNode(attempt.Node));
         if (own.Woken is { } woken) woken.Task = null;
+        own.Undo = null;
         if (own.Ended is { } ended) own.Ended = Leave(ended);
         if (own.LateResult is { } late)
         {
