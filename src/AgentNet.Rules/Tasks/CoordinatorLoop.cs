@@ -177,7 +177,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             case ExtendBudget extension: return tasks.Extend(extension);
             case RecordStep record: return tasks.Record(record);
             case ReportProgress report: return new ProgressRecorded { Attempt = report.Attempt, NextPart = tasks.Report(report) };
-            case RenewLeases renewal: return new LeasesRenewed { Unwanted = { tasks.Renew(renewal) }, Stopping = { tasks.FindStopping(renewal) } };
+            case RenewLeases renewal: return Renew(renewal);
             case BeginEffect effect: return tasks.Allow(effect);
             case FindTasks query: return Find(query);
             case GetVersions: return tasks.ReportVersions();
@@ -195,6 +195,9 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             default: throw new ArgumentException($"{command.Descriptor.Name} is not a command of the coordinator.");
         }
     }
+
+    private LeasesRenewed Renew(RenewLeases renewal) =>
+        new() { Unwanted = { tasks.Renew(renewal) }, Stopping = { tasks.FindStopping(renewal) }, RenewedAt = tasks.Uptime, ClockEpoch = tasks.Epoch };
 
     private ResultRecorded Complete(AttemptResult result) => new() { Attempt = result.Attempt, Late = !tasks.Complete(result) };
 
@@ -253,7 +256,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         {
             AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = request, HasBudget = tasks.LimitsModels(task),
             Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory, IsFirstSend = isFirst, Route = task.Attempt!.Route,
-            Undo = task.Info.Undo,
+            Undo = task.Info.Undo, RenewedAt = tasks.Uptime - Math.Max(0, tasks.Now - task.RenewedAt), ClockEpoch = tasks.Epoch,
         });
     }
 }

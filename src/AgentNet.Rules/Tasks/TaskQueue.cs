@@ -52,7 +52,7 @@ public sealed partial class TaskQueue(
     internal long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Milliseconds of a monotonic clock, which cannot be set.</summary>
-    private long Uptime => (long)clock.GetElapsedTime(0).TotalMilliseconds;
+    internal long Uptime => (long)clock.GetElapsedTime(0).TotalMilliseconds;
 
     public void Start(string node) => Start(node, lastNumber: 0);
 

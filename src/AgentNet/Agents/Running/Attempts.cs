@@ -13,6 +13,7 @@ namespace AgentNet.Agents;
 public sealed class Attempts : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(30);
 
     private const int PartsAtOnce = 100;
 
@@ -26,6 +27,8 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     private readonly List<AttemptResult> _results = [];
     private readonly List<IActorRef> _waitingForEnd = [];
     private readonly HandOvers _handOvers = new();
+    private readonly LeaseClock _leases = new(TimeProvider.System);
+    private readonly List<AttemptId> _unconfirmed = [];
 
     public Attempts(AgentRunner runner, PayloadStore payloads, IRequiredActor<Coordinator> coordinator, StoreFormat format)
     {
@@ -59,6 +62,8 @@ public sealed class Attempts : ReceiveActor, IWithTimers
             foreach (var recorded in several.Results) Forget(recorded.Attempt);
         });
         Receive<LeasesRenewed>(renewed => CancelAttempts(renewed.Unwanted, "the coordinator no longer wants it"));
+        Receive<Confirmation>(StartConfirmed);
+        Receive<Status.Failure>(failure => _log.Debug(failure.Cause, "The coordinator has not confirmed attempts. The next renewal asks again."));
         Receive<StopAttempts>(stop =>
         {
             var running = _attempts.Values.Where(attempt => attempt.Result is null && stop.AgentIds.Contains(attempt.AgentId)).Select(attempt => attempt.Id).ToList();
@@ -93,6 +98,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     {
         foreach (var start in starts) StartAttempt(start);
         SendResults();
+        AskForConfirmation();
     }
 
     private void TakeOver(HandOverAttempt part)
@@ -130,13 +136,45 @@ public sealed class Attempts : ReceiveActor, IWithTimers
             if (running.Id.Token.IsNewerThan(id.Token)) return;
             (running.Id, running.AgentId) = (id, start.Run.AgentId);
             if (running.Result is not null) Report(running, new AttemptResult(running.Result));
+            else if (running.Unstarted is not null) StartIfFresh(start, running);
             return;
         }
 
         var attempt = new Attempt(id, start.Run.AgentId);
         _attempts[id.TaskId] = attempt;
+        StartIfFresh(start, attempt);
+    }
 
-        _ = RunAsync(start, attempt, Self);
+    /// <summary>An attempt that may have arrived after its lease waits for the coordinator, since another node may have the task by now.</summary>
+    private void StartIfFresh(Start start, Attempt attempt)
+    {
+        attempt.Unstarted = _leases.IsFresh(start.Run) ? null : start;
+        if (attempt.Unstarted is null) _ = RunAsync(start, attempt, Self);
+        else _unconfirmed.Add(attempt.Id);
+    }
+
+    private void AskForConfirmation()
+    {
+        if (_unconfirmed.Count == 0) return;
+
+        var renewal = new RenewLeases { Node = _node, Version = _runner.Version, Attempts = { _unconfirmed } };
+        var request = _leases.BeginRequest();
+        _unconfirmed.Clear();
+        _coordinator.Ask<LeasesRenewed>(renewal, ConfirmationTimeout).PipeTo(Self, success: answer => new Confirmation(request, renewal.Attempts, answer));
+    }
+
+    private void StartConfirmed(Confirmation confirmation)
+    {
+        CancelAttempts(confirmation.Answer.Unwanted, "the coordinator no longer wants it");
+        if (!_leases.Accept(confirmation.Request, confirmation.Answer)) return;
+
+        foreach (var id in confirmation.Attempts)
+        {
+            if (_attempts.GetValueOrDefault(id.TaskId) is not { Unstarted: { } start } attempt || !attempt.Id.Equals(id)) continue;
+
+            attempt.Unstarted = null;
+            _ = RunAsync(start, attempt, Self);
+        }
     }
 
     private async Task RunAsync(Start start, Attempt attempt, IActorRef self)
@@ -218,10 +256,12 @@ public sealed class Attempts : ReceiveActor, IWithTimers
             }
 
             renewal.Attempts.Add(attempt.Id);
+            if (attempt.Unstarted is not null) _unconfirmed.Add(attempt.Id);
             if (attempt.Parts.Count > 0) ReportProgress(attempt);
         }
 
         SendResults();
+        AskForConfirmation();
         _handOvers.ForgetIncomplete();
         if (renewal.Attempts.Count > 0 || renewal.Leaving) _coordinator.Tell(renewal);
     }
@@ -266,6 +306,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     public sealed record PartMade(string TaskId, Payload Part);
     private sealed record ReportAll;
     private sealed record Renew;
+    private sealed record Confirmation(LeaseClock.Request Request, IReadOnlyList<AttemptId> Attempts, LeasesRenewed Answer);
     private readonly record struct Ended(Attempt Attempt, AttemptResult Result);
 
     private sealed class Attempt(AttemptId id, string agentId)
@@ -273,6 +314,9 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         public AttemptId Id { get; set; } = id;
 
         public string AgentId { get; set; } = agentId;
+
+        /// <summary>What the attempt starts with, while it waits for the coordinator to confirm its lease.</summary>
+        public Start? Unstarted { get; set; }
 
         public AttemptResult? Result { get; set; }
 
