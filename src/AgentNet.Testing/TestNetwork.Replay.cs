@@ -53,6 +53,10 @@ public sealed partial class TestNetwork
 
     private async Task<List<string>> FindReplayProblemsAsync(HistoryFile history, HistoryRow entries)
     {
+        // A replay checks an update, also if this process has exported the task.
+        var build = Services.GetRequiredService<TaskHistories>().Build;
+        foreach (var entry in entries.Entries.Where(entry => entry.Begun?.Build == build)) entry.Begun.Build = ~build;
+
         var values = history.Values.Select(value => new NamedValue(value.Key, JsonSerializer.SerializeToUtf8Bytes(value.Value), MustBeNew: false)).ToList();
         await Services.GetRequiredService<HistoryStore>().AppendAsync(history.TaskId, number: 0, entries, values, CancellationToken.None);
         _node.Import(history.TaskId);

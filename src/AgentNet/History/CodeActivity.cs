@@ -7,7 +7,7 @@ internal sealed class CodeActivity(TaskHistory history, TimeProvider stopwatch)
     private long? _lastWorkAt;
     private int _enteringThreads;
 
-    public CodeThreads Threads { get; } = new(stopwatch);
+    public CodeThreads Threads { get; } = new(stopwatch, history.Services.Times.MaxExclusiveTime);
 
     /// <summary>The timestamp of the last beginning or outcome.</summary>
     public long LastEventAt { get; private set; } = stopwatch.GetTimestamp();

@@ -31,6 +31,9 @@ internal sealed partial class FunctionStepNames
         return _plain.Contains((step, call)) ? step : $"{call}/{step}";
     }
 
+    /// <summary>Whether a step of this name is the function of a model or the executor of a workflow.</summary>
+    public static bool IsCall(string step) => CallName.IsMatch(step);
+
     /// <summary>Returns the name of the innermost function of a model that is this step or contains it.</summary>
-    public static string? FindCall(RecordedOperation? step) => step is null || CallName.IsMatch(step.Begun.Name) ? step?.Begun.Name : FindCall(step.Parent);
+    public static string? FindCall(RecordedOperation? step) => step is null || IsCall(step.Begun.Name) ? step?.Begun.Name : FindCall(step.Parent);
 }

@@ -15,6 +15,9 @@ internal sealed record HistoryTimes
     /// <summary>After an outcome that nothing has followed, the code may be awaiting something that the history cannot see.</summary>
     public TimeSpan QuietAfterOutcome { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long a thread in the code keeps the next outcome waiting. Code that computes for longer must not stop its parallel branches.</summary>
+    public TimeSpan MaxExclusiveTime { get; init; } = TimeSpan.FromMilliseconds(250);
+
     /// <summary>How long a replay waits for an operation that the code had begun before, in addition to twice the time that it took then.</summary>
     public TimeSpan ReplayTimeout { get; init; } = TimeSpan.FromSeconds(1);
 

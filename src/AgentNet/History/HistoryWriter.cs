@@ -1,3 +1,4 @@
+using AgentNet.History.Matching;
 using AgentNet.Messages;
 
 namespace AgentNet.History;
@@ -55,6 +56,7 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
 
     private async Task<bool> WriteAfterAsync(Task<bool> before)
     {
+        CodePosition.Forget();
         if (!await before.ConfigureAwait(ConfigureAwaitOptions.ForceYielding)) return false;
 
         Queue<Item> items;

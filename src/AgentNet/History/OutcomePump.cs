@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AgentNet.History.Matching;
 using AgentNet.History.Operations;
 using AgentNet.Tenants;
 
@@ -39,6 +40,7 @@ internal sealed class OutcomePump(TaskHistory history)
         Debug.Assert(!history.Lock.IsHeldByCurrentThread, "The code of the task never runs under the lock.");
         for (var operation = TakeNext(endsDelivery: false); operation is not null; operation = TakeNext(endsDelivery: true))
         {
+            CodePosition.Receive(operation);
             if (operation.Outcome!.Error is { } error) operation.Done.TrySetException(error);
             else operation.Done.TrySetResult(operation.Outcome.Value);
         }
@@ -111,7 +113,7 @@ internal sealed class OutcomePump(TaskHistory history)
                 }
 
                 var operation = history.Outcomes.TakeNext();
-                if (operation is not null) threads.Enter(operation);
+                if (operation is not null) threads.NoteDelivery(operation);
                 return operation;
             }
             catch (Exception error)

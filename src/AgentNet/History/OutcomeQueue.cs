@@ -65,9 +65,16 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
     /// <param name="position">Its position among all outcomes.</param>
     public void AddOutOfOrder(Operation operation, int position) => _outOfOrder.Enqueue(operation, position);
 
-    /// <summary>Whether an outcome is known and stored, or no longer needed.</summary>
-    public bool IsReady(Operation operation) =>
-        operation.Scope.IsWithdrawn || (operation.Outcome is not null && history.Recorder.HasWritten(operation.NeedsEntries));
+    /// <summary>Whether an outcome is no longer needed, or is stored and the code can get it.</summary>
+    public bool IsReady(Operation operation)
+    {
+        if (operation.Scope.IsWithdrawn) return true;
+        if (operation.Outcome is null || !history.Recorder.HasWritten(operation.NeedsEntries)) return false;
+        if (history.Activity.Threads.Admits(operation)) return true;
+
+        history.Pump.WakeIn(CodeThreads.CheckInterval);
+        return false;
+    }
 
     /// <summary>Returns the operation whose outcome the code gets now, or null.</summary>
     public Operation? TakeNext()

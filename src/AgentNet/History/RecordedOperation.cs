@@ -18,6 +18,9 @@ internal sealed class RecordedOperation(int number, OperationBegun begun, Record
     /// <summary>The position of its outcome among all outcomes.</summary>
     public int EndPosition { get; set; }
 
+    /// <summary>The number of outcomes that were stored before its beginning, if an earlier attempt began it.</summary>
+    public int EndsBefore { get; set; }
+
     /// <summary>The number of operations that had begun when it failed for the first time; null if it never has.</summary>
     public int? FailedAfter { get; set; }
 

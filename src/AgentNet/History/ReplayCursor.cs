@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AgentNet.History.Matching;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
 
@@ -25,9 +26,18 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
     private readonly List<Operation> _parked = [];
     private readonly List<int> _seen = [];
     private RecordedOperation? _firstReopened;
+    private UnnamedIds? _ids;
     private Operation? _firstAdded;
     private int _departures;
-    private bool _hasDeparted;
+    private uint? _build;
+
+    /// <summary>The build of the program. Tests change it to stand for an update.</summary>
+    public uint Build { get => _build ??= history.Services.Build; set => _build = value; }
+
+    /// <summary>Whether the code has not kept to the stored order.</summary>
+    public bool HasDeparted { get; private set; }
+
+    public LeftOutWork LeftOut { get => field ??= new LeftOutWork(history, stored); private set; }
 
     /// <summary>Whether beginnings or outcomes of earlier attempts are still to come.</summary>
     public bool HasMarks => _replay.Count > 0;
@@ -36,10 +46,14 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
 
     private HistoryTimes Times => history.Services.Times;
 
+    private EqualUses EqualUses => field ??= new EqualUses(history, stored);
+
     public void Load()
     {
         if (stored.Operations.Count == 0) return;
 
+        LeftOut = new LeftOutWork(history, stored);
+        _ids = new UnnamedIds(history, stored);
         foreach (var record in stored.Operations)
             if (record is { IsDropped: false, IsInEndedStep: false }) Enqueue(_known, OperationKey.Of(record.Begun), record);
 
@@ -71,8 +85,24 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
         _known.GetValueOrDefault(new OperationKey(OperationKind.Value, name, "", 0))?.Select(record => record.Begun.Value) ?? [];
 
     /// <summary>Returns the value that an earlier attempt got at this point, or null.</summary>
-    public string? TakeValue(OperationBegun begun) =>
-        _known.GetValueOrDefault(OperationKey.Of(begun))?.TryDequeue(out var known) == true ? known.Begun.Value : null;
+    public string? TakeValue(OperationBegun begun)
+    {
+        begun.Build = Build;
+        if (_known.GetValueOrDefault(OperationKey.Of(begun))?.TryDequeue(out var known) != true) return null;
+
+        _ids?.NoteTaken(known!);
+        EqualUses.Check(begun, known!);
+        return known!.Begun.Value;
+    }
+
+    public void NoteNewValue(RecordedOperation value)
+    {
+        _ids?.NoteNew(value.Begun);
+        EqualUses.Check(value.Begun, value);
+    }
+
+    /// <summary>Whether the code is known to have a reason for leaving out an operation.</summary>
+    public bool IsExcused(RecordedOperation record) => _excused.Contains(record);
 
     /// <summary>Notes a beginning or an outcome that the code has passed in this attempt.</summary>
     public void NotePassed(Mark mark) => _seen.Add(mark.Number);
@@ -80,7 +110,12 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
     /// <summary>Stores the order of this attempt if it differs from the stored one, so that the next replay need not depart again.</summary>
     public void RecordOrder()
     {
-        if (_hasDeparted) history.Recorder.Append(new HistoryEntry { Order = new OperationOrder { Marks = { _seen } } });
+        if (!HasDeparted) return;
+
+        // Work that is left out stays expected, since the code may replace it after the sleep.
+        var order = new OperationOrder { Marks = { _seen } };
+        if (LeftOut.Find() is { } missed) order.Marks.Add(missed.End is null ? [missed.Number] : [missed.Number, -missed.Number]);
+        history.Recorder.Append(new HistoryEntry { Order = order });
     }
 
     /// <summary>Forgets the parked operations of branches that have lost their race.</summary>
@@ -125,14 +160,27 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
     public void Recognize(Operation operation)
     {
         Debug.Assert(history.Lock.IsHeldByCurrentThread);
-        var known = FindUnmatched(_known, OperationKey.Of(operation.Begun));
-
-        // Functions of models that run at the same time may ask equal questions, and each must get its own answer.
-        if (operation.Begun.Kind == OperationKind.Call && FunctionStepNames.FindCall(operation.Scope.Step?.Record) is { } function)
-            known = known.Where(other => (FunctionStepNames.FindCall(other.Parent) ?? function) == function);
-        if ((known.FirstOrDefault() ?? FindSameTime(operation)) is { } record) Match(operation, record);
+        operation.Begun.Build = Build;
+        EqualUses.NoteArrival(operation);
+        if ((FindEqual(operation) ?? FindSameTime(operation)) is { } record) Match(operation, record);
         else if (operation.Begun.IsUnordered) history.Start(operation);
         else if (IsReplaying() || !TryStart(operation)) Park(operation);
+    }
+
+    /// <summary>Finds the oldest equal operation of earlier attempts. Each of several steps keeps its own, but an update may move one to another step.</summary>
+    private RecordedOperation? FindEqual(Operation operation)
+    {
+        var (known, step) = (FindUnmatched(_known, OperationKey.Of(operation.Begun)), operation.Scope.Step?.Record);
+        if (known.FirstOrDefault(record => record.Parent == step) is { } own) return own;
+
+        // Functions of models that run at the same time may ask equal questions, and each must get its own answer.
+        if (operation.Begun.Kind == OperationKind.Call && FunctionStepNames.FindCall(step) is { } function)
+            known = known.Where(other => (FunctionStepNames.FindCall(other.Parent) ?? function) == function);
+        if (operation.HasFixedSlot || operation.Begun.HasKey || operation.Begun.IsUnordered) return known.FirstOrDefault();
+
+        // Equal steps may have been swapped, and a call in one must not run again for that.
+        return known.FirstOrDefault(record => record.Begun.Build != Build
+            || (operation is not StepOperation && step is not null && record.Parent is { } other && OperationKey.Of(other.Begun) == OperationKey.Of(step.Begun)));
     }
 
     private void Park(Operation operation)
@@ -146,10 +194,12 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
         if (record.CaughtFailure is not null) history.Warnings.Report(CodeWarnings.FailureRetried(record.Begun.Name));
         operation.IsAdded = record.Begun.IsUnordered;
         history.Attach(operation, record);
+        _ids?.NoteMatched(record);
+        EqualUses.Check(operation, isInserted: false);
         if (record.End is null || record.IsEndQueued) return;
 
         history.Outcomes.AddOutOfOrder(operation, record.EndPosition);
-        _hasDeparted |= !record.Begun.IsUnordered;
+        HasDeparted |= !record.Begun.IsUnordered;
     }
 
     /// <summary>Finds the stored delay that ends at the same time as this one, whose length the code computes from the clock.</summary>
@@ -172,9 +222,15 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
     /// <summary>Starts an unknown operation, unless it stands for a known one that is left over. Returns false if it has to wait longer.</summary>
     private bool TryStart(Operation operation)
     {
-        if (_hasDeparted && operation.Begun is { Kind: OperationKind.Delay, Name: "" } && TryMatchOtherLength(operation)) return true;
+        if (HasDeparted && operation.Begun is { Kind: OperationKind.Delay, Name: "" } && TryMatchOtherLength(operation)) return true;
 
-        if (_hasDeparted && FindTwin(operation) is var (twin, fields))
+        if (HasDeparted && FindUseWithoutKey(operation) is { } use)
+        {
+            Match(operation, use);
+            return true;
+        }
+
+        if (HasDeparted && FindTwin(operation) is var (twin, fields))
         {
             // An input whose fields are all equal only has them in another order.
             var decision = stored.FindDecision(CodeWarnings.CallChangedCode, twin.Begun.Name);
@@ -195,12 +251,20 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
             _excused.Add(twin);
         }
 
+        if (HasDeparted && !LeftOut.TryAdmit(operation)) return !history.End.IsRunning;
+
         operation.IsAdded = IsReplaying();
         if (operation is { IsAdded: true, Begun: { Kind: not OperationKind.Delay, HasKey: false } }) _firstAdded ??= operation;
         history.Start(operation);
+        EqualUses.Check(operation, isInserted: operation.IsAdded && !LeftOut.FollowsRetriedFailure(_replay.Peek().Operation));
         if (operation is DelayOperation { IsAdded: true } delay && delay.Until <= history.Now) history.Outcomes.Finish(delay, Outcome.Of(null));
         return true;
     }
+
+    /// <summary>An update may give the uses of a step keys. Those that have begun before are still recognized by their order.</summary>
+    private RecordedOperation? FindUseWithoutKey(Operation operation) => operation is StepOperation { Begun: { HasKey: true } begun }
+        ? FindUnmatched(_known, OperationKey.Of(begun) with { Identity = "" }).FirstOrDefault(record => record.Begun.Build != Build)
+        : null;
 
     /// <summary>
     /// A delay with the same end or a similar length, such as a random one, is a stored delay. Any other may replace the next stored one or come before it.
@@ -269,7 +333,7 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
             return false;
         }
 
-        _hasDeparted = true;
+        HasDeparted = true;
         if (_parked.Count == 0) SkipUnmatched();
         else if (!StartParked()) return false;
         _departures++;

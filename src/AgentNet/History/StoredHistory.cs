@@ -8,7 +8,7 @@ internal sealed partial class StoredHistory
     private readonly List<HistoryEntry> _entries;
     private readonly List<Mark> _marks = [];
     private readonly Dictionary<string, bool> _decisions = [];
-    private string _held = "";
+    private readonly List<string> _holds = [];
 
     /// <param name="values">The named payloads of the task. The content of large ones is null.</param>
     public StoredHistory(IEnumerable<HistoryEntry> entries, Dictionary<string, byte[]?> values, int nextRow)
@@ -52,6 +52,8 @@ internal sealed partial class StoredHistory
     /// <summary>Returns what an operator has decided about a warning: true for --reuse, false for --again, or null.</summary>
     public bool? FindDecision(string code, string subject) => _decisions.TryGetValue($"{code} {subject}", out var reuse) ? reuse : null;
 
+    public bool WasHeldFor(string code, string subject) => _holds.Count > 0 && _holds.Contains($"{code} {subject}");
+
     /// <summary>Adds an entry that is being stored.</summary>
     public void Add(HistoryEntry entry)
     {
@@ -67,6 +69,7 @@ internal sealed partial class StoredHistory
         {
             case HistoryEntry.KindOneofCase.Begun:
                 Operations.Add(new RecordedOperation(Operations.Count + 1, entry.Begun, entry.Begun.Parent == 0 ? null : At(entry.Begun.Parent)));
+                Operations[^1].EndsBefore = EndCount;
                 _marks.Add(new Mark(Operations[^1]));
                 break;
             case HistoryEntry.KindOneofCase.Ended:
@@ -84,10 +87,10 @@ internal sealed partial class StoredHistory
                 ExpireDecisions();
                 break;
             case HistoryEntry.KindOneofCase.Held:
-                _held = entry.Held;
+                _holds.Add(entry.Held);
                 break;
             case HistoryEntry.KindOneofCase.Reuse:
-                _decisions[_held] = entry.Reuse;
+                _decisions[_holds.LastOrDefault("")] = entry.Reuse;
                 break;
             case HistoryEntry.KindOneofCase.Round:
                 Round = entry.Round;

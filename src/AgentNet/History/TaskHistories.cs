@@ -1,3 +1,4 @@
+using AgentNet.History.Matching;
 using AgentNet.Messages;
 using AgentNet.Signals;
 using AgentNet.Storage;
@@ -21,6 +22,10 @@ internal sealed class TaskHistories(
     ILogger<TaskHistory> logger)
 {
     private readonly CancellationTokenSource _leaving = new();
+    private readonly Lazy<uint> _build = new(() => ProgramBuild.Identify(options.Version));
+
+    /// <inheritdoc cref="ProgramBuild"/>
+    public uint Build => _build.Value;
 
     public HistoryStore Store => store;
 

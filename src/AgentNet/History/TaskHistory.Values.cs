@@ -16,7 +16,7 @@ internal sealed partial class TaskHistory
 
             if (!End.IsRunning || scope.IsWithdrawn) return fresh;
 
-            Recorder.Record(begun, scope);
+            Replay.NoteNewValue(Recorder.Record(begun, scope));
             Recorder.MarkAllDecisive();
             return fresh;
         }
@@ -39,6 +39,14 @@ internal sealed partial class TaskHistory
         // A large value of this attempt may still be on its way.
         await WriteAsync();
         return await Services.Payloads.FindAsync(TaskId, NameOf(slot), CancellationToken);
+    }
+
+    /// <summary>Returns the content of a slot to code that keeps track of its own progress.</summary>
+    public ValueTask<byte[]?> LookUpAsync(string slot)
+    {
+        lock (Lock)
+            if (HasValue(slot)) Replay.LeftOut.NoteLookup(slot);
+        return FindValueAsync(slot);
     }
 
     public async ValueTask<byte[]> ReadValueAsync(string slot) =>

@@ -216,8 +216,6 @@ internal sealed partial class TaskHistory
             if (operation is WaitOperation wait) Waits.Add(wait);
             else if (operation is CallOperation call) Waits.BeginLooking(call);
         }
-
-        operation.Unparked?.SetResult();
     }
 
     /// <summary>Notes that an operation gets its outcome, or will never get one.</summary>
@@ -235,7 +233,7 @@ internal sealed partial class TaskHistory
         begun.IsUnordered = IsOutsideOfOrder.Value;
         if (begun.Kind == OperationKind.Delay) begun.Version = _version;
         if (Activity.Threads.CurrentCause is { } cause) cause.HasReaction = true;
-        if (CodeScope.Current?.History == this) Activity.Threads.Enter();
+        if (CodeScope.Current?.History == this) Activity.Threads.NoteBegin(operation);
         Activity.NoteBegin(operation.BegunAt);
         operation.Scope.OpenCount++;
         _open.Add(operation);

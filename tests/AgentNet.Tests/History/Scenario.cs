@@ -36,6 +36,7 @@ internal sealed class Scenario(HistoryNode node, string id, Func<TaskContext, Sc
     {
         Interlocked.Increment(ref _runs);
         Round = order.Round;
+        if (IsUpdated) context.TaskHistory.Replay.Build++;
         return method(context, this);
     }
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.History.Matching;
 using AgentNet.History.Operations;
 using AgentNet.Storage;
 using AgentNet.Tasks;
@@ -14,11 +15,11 @@ public sealed partial class TaskContext
     /// <summary>Returns the current time. When the method runs again, it gets the same time at the same place.</summary>
     /// <param name="name">Tells apart the times of parallel branches.</param>
     public DateTimeOffset GetUtcNow(string name = "") =>
-        DateTimeOffset.Parse(TaskHistory.GetValue($"time {name}", Clock.GetUtcNow().ToString("O")), CultureInfo.InvariantCulture);
+        DateTimeOffset.Parse(TaskHistory.GetValue(ValueNames.Time + name, Clock.GetUtcNow().ToString("O")), CultureInfo.InvariantCulture);
 
     /// <summary>Returns a new id. When the method runs again, it gets the same id at the same place.</summary>
     /// <param name="name">Tells apart the ids of parallel branches.</param>
-    public Guid NewGuid(string name = "") => Guid.Parse(TaskHistory.GetValue($"id {name}", Guid.NewGuid().ToString()));
+    public Guid NewGuid(string name = "") => Guid.Parse(TaskHistory.GetValue(ValueNames.Id + name, Guid.NewGuid().ToString()));
 
     /// <summary>Returns a new id for one item of a loop. When the method runs again, the item gets the same id, in whatever order the items come.</summary>
     /// <param name="name">Tells apart several ids of one item.</param>

@@ -69,7 +69,7 @@ public sealed partial class TaskSteps(string taskId, PayloadStore payloads, Canc
     public async Task<JsonElement?> FindAsync(string step)
     {
         var slot = Slots.OfStep(step);
-        var result = History is null ? await payloads.FindAsync(taskId, slot, cancellationToken) : await History.FindValueAsync(slot);
+        var result = History is null ? await payloads.FindAsync(taskId, slot, cancellationToken) : await History.LookUpAsync(slot);
         return result is { } json ? JsonElement.Parse(json) : null;
     }
 

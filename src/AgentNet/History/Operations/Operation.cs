@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.History.Matching;
 using AgentNet.Messages;
 using AgentNet.Schemas;
 
@@ -15,6 +16,9 @@ internal abstract class Operation(OperationKind kind, string name, string identi
 
     /// <summary>The code that has begun it.</summary>
     public CodeScope Scope { get; set; } = null!;
+
+    /// <summary>What its branch had done before; null if that is unknown.</summary>
+    public CodePosition? Position { get; set; }
 
     /// <summary>Its place in the history; null while it is unknown whether it is new.</summary>
     public RecordedOperation? Record { get; set; }
