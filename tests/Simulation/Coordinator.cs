@@ -48,6 +48,7 @@ internal sealed class Coordinator
         if (!_world.IsLarge) CheckCounters();
         if (_loop.BeginLooking() is { } query) Look(query);
         if (_loop.NextWrite() is { } write) Write(write);
+        if (!_loop.IsWriting && !_world.IsLarge) CheckThatSleepingTreesHaveLeft();
         if (_loop.IsWriting || _loop.LastTurn < _checkedTurn + Math.Max(10, _world.NodeCount)) return;
 
         _checkedTurn = _loop.LastTurn;
@@ -94,6 +95,17 @@ internal sealed class Coordinator
         var running = Tasks.OpenTasks.Where(task => task.TakesPlace).CountBy(task => task.Attempt!.AgentId).ToDictionary();
         foreach (var agentId in _world.Registry.Agents.Select(agent => agent.Id).Union(running.Keys))
             World.Require("counters-match", Tasks.Agents.AttemptsOf(agentId) == running.GetValueOrDefault(agentId), $"Those of {agentId} do not.");
+    }
+
+    private void CheckThatSleepingTreesHaveLeft()
+    {
+        var now = _clock.GetUtcNow().ToUnixTimeMilliseconds();
+        foreach (var root in Tasks.OpenTasks.Where(task => task is { Parent: null, Info.MayLeaveMemory: true }))
+        {
+            var isNeeded = root.Tree.Any(task => task.IsConversation || task.OpenDependencies > 0 || task.Info.WakeTime <= now
+                || task.Dependants.Any(dependant => Tasks.FindOpen(dependant.Id) is not null));
+            World.Require("sleeping-trees-leave", isNeeded, $"The tree of {root.Id} only sleeps, and is in memory.");
+        }
     }
 
     private void CheckThatNobodyWaitsInVain()

@@ -10,6 +10,7 @@ internal sealed class Journal(World world)
     private readonly List<Turn> _turns = [];
     private readonly Dictionary<string, TaskInfo> _stored = [];
     private readonly Dictionary<string, TaskInfo> _sleepers = [];
+    private readonly Dictionary<long, string> _waits = [];
     private readonly HashSet<string> _ended = [];
     private readonly UnstoredTasks _unstored = new(storedTurn: 0);
     private readonly TaskQueue _replica = new(() => world.Registry, world.Options, world.Strategies, world, new Random(0), world.TenantOptions);
@@ -23,15 +24,25 @@ internal sealed class Journal(World world)
     public IEnumerable<EndedTask> FindStored(IEnumerable<string> ids) =>
         ids.Select(id => _stored.GetValueOrDefault(id) ?? _sleepers.GetValueOrDefault(id)).OfType<TaskInfo>().Select(EndedTask.Of);
 
-    public Sleepers FindSleepers(SleeperQuery query) => new(
-        [.. _sleepers.Values.Where(task => task.RetryAt <= query.DueAt).Take(query.MaxDue).Select(task => task.Clone())],
-        new HashSet<long>(),
-        [.. _sleepers.Values.Where(task => query.Ids.Contains(task.Request.Id)).Select(task => task.Clone())]);
+    /// <summary>The signals that were sent. Each has the id of the task that waits for it.</summary>
+    public HashSet<string> Signals { get; } = [];
+
+    public Sleepers FindSleepers(SleeperQuery query)
+    {
+        var signalled = _waits.Where(wait => Signals.Contains(wait.Value)).Select(wait => wait.Key).ToHashSet();
+        var due = Read(task => task.WakeTime <= query.DueAt || signalled.Contains(task.Number)).Take(query.MaxDue).ToList();
+        var named = Read(task => query.Ids.Contains(task.Request.Id));
+        var roots = due.Concat(named).Select(task => task.RootNumber).Where(number => number != 0).ToHashSet();
+        return new Sleepers(due, signalled, named) { Relatives = Read(task => roots.Contains(task.RootNumber)) };
+
+        List<TaskInfo> Read(Func<TaskInfo, bool> fits) => [.. _sleepers.Values.Where(fits).Select(task => task.Clone())];
+    }
+
+    public bool Knows(string id) => _replica.Find(id) is not null;
 
     public bool HasEnded(string id) => _ended.Contains(id);
 
-    public List<string> FindQuestions(string id) =>
-        [.. _replica.FindOpen(id)?.SubTasks.Where(task => task.IsQuestion).Select(task => task.Id).Order() ?? Enumerable.Empty<string>()];
+    public List<string> FindSubTasks(string id) => [.. _replica.FindOpen(id)?.SubTasks.Select(task => task.Id).Order() ?? Enumerable.Empty<string>()];
 
     public void CheckAccepted(string id) =>
         World.Require("accepted-is-written", _replica.Find(id) is not null || _ended.Contains(id), $"{id} was accepted, and nobody knows it.");
@@ -53,6 +64,7 @@ internal sealed class Journal(World world)
             _replica.Apply(happened.Clone());
         }
 
+        if (!world.IsLarge) CheckTreesAndPlaces();
         _unstored.Add(turn.Sequence, _replica.TakeSlept());
         _unstored.Add(turn.Sequence, _replica.TakeEnded());
         return true;
@@ -70,9 +82,12 @@ internal sealed class Journal(World world)
 
         foreach (var task in next.Tasks.Where(task => task.EndedAt == 0))
         {
-            World.Require("sleeps-once", _sleepers.ContainsKey(task.Request.Id) == (task.AsleepSince == 0), $"{task.Request.Id} was not to be stored.");
-            if (task.AsleepSince > 0) _sleepers.Add(task.Request.Id, task.Clone());
-            else _sleepers.Remove(task.Request.Id);
+            // A task in memory is stored only to remove its row, or to add or remove its wait.
+            var (hadRow, hadWait) = (_sleepers.Remove(task.Request.Id), _waits.Remove(task.Number));
+            var isExpected = task.IsInMemory ? hadRow || hadWait || task.AwaitedSignals.Count > 0 : !hadRow;
+            World.Require("sleeps-once", isExpected, $"{task.Request.Id} was not to be stored.");
+            if (!task.IsInMemory) _sleepers.Add(task.Request.Id, task.Clone());
+            if (task.AwaitedSignals is [var signal]) _waits.Add(task.Number, signal);
         }
 
         foreach (var task in next.Tasks.Where(task => task.EndedAt > 0))
@@ -136,6 +151,22 @@ internal sealed class Journal(World world)
             var newest = new AttemptId { TaskId = id, Token = task!.Info.Attempts.LastOrDefault()?.Token };
             World.Require("newest-attempt-counts", ended.Result is null || ended.Result.ContentType == $"{newest}", $"{id} has the result of another attempt.");
         }
+    }
+
+    private void CheckTreesAndPlaces()
+    {
+        foreach (var task in _replica.OpenTasks)
+        {
+            World.Require("trees-are-whole", task.Request.ParentId == "" || task.Parent == _replica.FindOpen(task.Request.ParentId), $"{task.Id} has another parent.");
+            World.Require("trees-are-whole", task.Request.ParentId == "" || task.Parent is not null, $"{task.Id} is in memory without its parent.");
+            World.Require("trees-are-whole", task.Parent is not null || task.TreeSize == task.Tree.Count(), $"The tree of {task.Id} is miscounted.");
+        }
+
+        var working = _replica.OpenTasks.Where(task => task.IsWorking).ToList();
+        foreach (var (capability, count) in working.CountBy(task => task.Request.Capability))
+            World.Require("limits-hold", count <= world.Options.Limits[capability], $"{count} tasks of {capability} work.");
+        foreach (var (agent, count) in working.Where(task => !task.IsConversation).CountBy(task => task.Attempt!.AgentId))
+            World.Require("limits-hold", count <= (world.Registry.Find(agent)?.MaxConcurrency ?? 1), $"{agent} works on {count} tasks.");
     }
 
     private void CheckLimits(OpenTask task)

@@ -52,6 +52,7 @@ internal sealed class Node(World world, string id)
 
         _work[taskId] = (run.Attempt, null);
         if (id == NodeId.Outside) RenewLeases();
+        if (run.Number == 1 && !world.IsLarge && random.Next(3) == 0) world.SubmitSubTasks(taskId, random);
         if (run.Task.Name == "deadly") Die();
         else world.At(this, random.Next(20) switch { < 14 => random.Next(2_000), < 19 => random.Next(13_000), _ => 15_000 }, () => End(taskId, random));
     }
@@ -82,9 +83,15 @@ internal sealed class Node(World world, string id)
         work.Result = new AttemptResult { Outcome = outcome, Declined = kind < 2, Permanent = random.Next(3) == 0, Node = id, StartedAt = 1, Problem = new Problem() };
         if (kind is 6 or 7) (work.Result.RetryAfter, work.Result.Sleeps) = (random.Next(1, 10_000), kind == 7);
 
-        // Only the end of a question wakes such a task before the simulation gives up.
-        if (kind > 10 && world.Journal.FindQuestions(taskId) is { Count: > 0 } questions)
-            work.Result = new AttemptResult { Node = id, StartedAt = 1, Sleeps = true, RetryAfter = 24 * 60 * 60_000, AwaitedQuestions = { questions } };
+        // Only its signal or the end of a sub-task wakes such a task before the simulation gives up.
+        var sleep = new AttemptResult { Node = id, StartedAt = 1, Sleeps = true, RetryAfter = 24 * 60 * 60_000 };
+        if (kind > 8 && world.Journal.FindSubTasks(taskId) is { Count: > 0 } subTasks)
+            work.Result = new AttemptResult(sleep) { AwaitedQuestions = { subTasks } };
+        else if (kind > 14 && !world.IsLarge && world.TrySignalLater(taskId))
+            work.Result = new AttemptResult(sleep) { AwaitedSignals = { taskId } };
+
+        // Some nodes do not know yet that the store has the format for it.
+        work.Result.MayLeaveMemory = work.Result.Sleeps && random.Next(6) > 0;
         _work[taskId] = work;
     }
 

@@ -119,6 +119,35 @@ internal sealed class World : TimeProvider
         if (home is not null) At(home, 0, () => home.Run(run));
     });
 
+    /// <summary>Submits the calls and questions of a task, to a depth of two.</summary>
+    public void SubmitSubTasks(string parentId, Random random)
+    {
+        if (parentId.Count(letter => letter == '.') >= 2) return;
+
+        foreach (var id in Enumerable.Range(1, random.Next(1, 3)).Select(number => $"{parentId}.{number}").Where(id => !_requests.ContainsKey(id)))
+        {
+            var request = new TaskRequest { Id = id, ParentId = parentId, Capability = random.Next(3) == 0 ? Question.Capability : "greet" };
+            if (random.Next(6) == 0) request.Deadline = GetUtcNow().ToUnixTimeMilliseconds() + random.Next(20_000);
+
+            // Nobody answers some of the questions that have a deadline.
+            if (request.Capability == Question.Capability && (request.Deadline == 0 || random.Next(2) == 0)) Answer(id);
+            Submit(request);
+        }
+    }
+
+    /// <summary>Sends the signal of a task after a while. Returns false if it was sent already.</summary>
+    public bool TrySignalLater(string taskId)
+    {
+        if (Journal.Signals.Contains(taskId)) return false;
+
+        At(null, Chance($"signal {taskId}").Next(20_000), () =>
+        {
+            Journal.Signals.Add(taskId);
+            Ask(null, new SignalSent(), _ => { });
+        });
+        return true;
+    }
+
     public void StartNode(string name)
     {
         var isWorker = name == NodeId.Outside;
@@ -162,7 +191,8 @@ internal sealed class World : TimeProvider
             // A wrong clock can delay a task for hours, which take too long to simulate with many nodes.
             7 when !IsLarge => ($"clocks are set by {(time - 10_000) * 360} ms", () => _clockError += (time - 10_000) * 360),
             8 when node.IsMember && !agent.IsWorker => ($"{agent.Id} moves to {node.Id}", () => agent.Node = node.Id),
-            < 12 when known is not null => ($"a client cancels {known.Id}", () => Ask(null, new CancelTasks { TaskId = known.Id }, _ => { })),
+            < 12 when known is not null => ($"a client cancels {known.Id}", () => Cancel(known.Id)),
+            13 when known is not null => ($"a client changes the priority of {known.Id}", () => Ask(null, new ChangePriority { TaskId = known.Id }, _ => { })),
             12 when known is not null => ($"a client submits {known.Id} again", () => Submit(known)),
             _ => ($"a client submits t{step}", () => Submit(NewRequest(TenantId.Add(Tenants[step % 3], $"t{step}"), known?.Id ?? "", random))),
         };
@@ -203,6 +233,12 @@ internal sealed class World : TimeProvider
         {
             if (_unanswered.Contains(request.Id)) Submit(request);
         });
+    }
+
+    private void Cancel(string id)
+    {
+        var exists = Journal.Knows(id);
+        Ask(null, new CancelTasks { TaskId = id }, _ => Require("cancel-is-kept", !exists || Journal.HasEnded(id), $"{id} is open after it was cancelled."));
     }
 
     /// <summary>Answers a question after a while, and again if the answer was lost or came too early.</summary>

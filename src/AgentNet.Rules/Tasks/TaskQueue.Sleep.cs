@@ -125,8 +125,11 @@ public sealed partial class TaskQueue
         }
 
         var awake = _open[taskId];
+        var endsWaits = !woken.StillSleeps && awake.Info.AwaitedSignals.Count > 0;
         if (!woken.StillSleeps) EndSleep(awake, now);
-        if (woken.Task is not null) _justSlept.Add(awake.Info.ToInMemory());
+
+        // The end of its waits has told the store already.
+        if (woken.Task is not null && !endsWaits) _justSlept.Add(awake.Info.ToInMemory());
     }
 
     /// <summary>Counts a sleeping task in memory, and stops the timeouts of it and its ancestors.</summary>

@@ -28,6 +28,13 @@ internal sealed class PayloadCleaner(PayloadStore payloads, ConversationStore co
             var existing = await conversations.FindExistingAsync(owners.Where(AgentId.IsConversation), cancellationToken);
             existing.UnionWith(found.Select(task => task.Request.Id));
 
+            // A sleeping task is in neither answer if it has left the store between the coordinator's answer and that of the store.
+            if (ids.Except(existing).ToList() is { Count: > 0 } missing)
+            {
+                found = await tasks.FindAsync(new FindTasks { Ids = { missing }, Limit = missing.Count }, cancellationToken);
+                existing.UnionWith(found.Select(task => task.Request.Id));
+            }
+
             // The first message of a conversation is stored with its files before the agent has started.
             foreach (var owner in owners.Where(owner => AgentId.IsConversation(owner) && !existing.Contains(owner)).ToList())
                 if ((await tasks.AskAsync<TasksFound>(new FindTasks { Agent = owner }, cancellationToken)).Count > 0) existing.Add(owner);

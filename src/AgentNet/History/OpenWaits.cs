@@ -31,7 +31,13 @@ internal sealed class OpenWaits(TaskHistory history)
     /// <summary>Keeps waits from ending until it is known whether the sub-task of a call ended before this attempt.</summary>
     public void BeginLooking(CallOperation call)
     {
-        if (!_isCatchingUp) return;
+        if (_isCatchingUp) KeepOpen(call);
+    }
+
+    /// <summary>Keeps waits from ending until <see cref="EndLooking"/>, at the latest until the call has its outcome.</summary>
+    public void KeepOpen(CallOperation call)
+    {
+        if (call.IsLooking) return;
 
         call.IsLooking = true;
         _looking++;

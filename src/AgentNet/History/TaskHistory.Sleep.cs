@@ -17,6 +17,9 @@ internal sealed partial class TaskHistory
 
     public bool CanSleep => Services.Format.CanUse(Feature.Sleep);
 
+    /// <summary>Whether the program lets tasks sleep while they only wait for sub-tasks that sleep, and every coordinator would wake them.</summary>
+    public bool SleepsOnCalls => Services.Options.SleepOnCalls && Services.Format.CanUse(Feature.History);
+
     /// <summary>Reports that a call's sub-task had not ended before this attempt.</summary>
     /// <param name="isNew">Whether it did not even exist. The code has then passed the point that earlier attempts have reached.</param>
     public void EndLooking(CallOperation call, bool isNew)
@@ -24,6 +27,24 @@ internal sealed partial class TaskHistory
         if (!call.IsLooking && call.IsWorking) return;
 
         lock (Lock) Waits.EndLooking(call, isNew);
+    }
+
+    /// <summary>Waits until the task has a place again after a call. No wait ends meanwhile, since the sub-task has ended before it.</summary>
+    public Task WaitForPlaceAsync(CallOperation call)
+    {
+        lock (Lock)
+            if (!call.Scope.IsWithdrawn) Waits.KeepOpen(call);
+        return Services.Tasks.WaitForPlaceAsync(TaskId, call.Scope.Stop);
+    }
+
+    /// <summary>Sleeps until a time, a signal or the end of a sub-task, for code that has no operations.</summary>
+    /// <exception cref="TaskSleepsException">Always.</exception>
+    public async Task SleepOnSubTasksAsync(DateTimeOffset until, IEnumerable<string> topics, IEnumerable<string> subTaskIds)
+    {
+        await Services.Tasks.AllowSleepingTreesAsync(CancellationToken);
+        var result = new AttemptResult { Sleeps = true, AwaitedSignals = { topics }, AwaitedQuestions = { subTaskIds } };
+        lock (Lock) End.PauseTask(new AttemptPause(until, result), throws: false);
+        throw new TaskSleepsException();
     }
 
     /// <summary>Waits outside of the history, for code that has no operations and keeps its own times.</summary>

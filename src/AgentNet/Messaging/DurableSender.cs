@@ -72,7 +72,7 @@ internal sealed class DurableSender(TaskClient tasks, AgentRegistry registry, Ag
     {
         if (limit is not null)
             foreach (var request in requests) await limit(request);
-        foreach (var batch in requests.Chunk(BatchSize)) await tasks.SubmitAsync(batch, cancellationToken);
+        foreach (var batch in requests.Chunk(BatchSize)) await tasks.SubmitOnceAsync(batch, cancellationToken);
     }
 
     /// <summary>Returns null for a worker that cannot take the message, since workers have no handlers.</summary>

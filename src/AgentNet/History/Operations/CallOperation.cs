@@ -1,6 +1,5 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
-using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -61,23 +60,15 @@ internal sealed class CallOperation : Operation
         SubTaskId = Tenant.Current.Enter(existing?.Request.Id ?? _request.Id);
         if (existing is { EndedAt: > 0 })
         {
+            if (existing.ParentWaits) await History.WaitForPlaceAsync(this);
             var found = await ReadAsync(existing.ToEnded(), wasRead: Record!.FailedAfter is null);
             return found with { FoundAt = existing.EndedAt };
         }
 
         _follower?.Begin(SubTaskId, Scope.Stop);
-        var isQuestion = _request.Capability == Question.Capability;
-        var maySleep = (History.SleepsWhilePaused || (isQuestion && Services.Options.SleepOnQuestions)) && Services.Format.TryUse(Feature.History);
-        _canSleep = maySleep && isQuestion;
-        History.EndLooking(this, isNew: existing is null);
-        if (maySleep && !isQuestion)
-        {
-            if (await Services.Tasks.WaitUnlessPausedAsync(SubTaskId, Scope.Stop) is { } ended) return await ReadAsync(ended, wasRead: false);
-            _canSleep = true;
-            History.EndLooking(this, isNew: false);
-        }
-
-        return await ReadAsync(await Services.Tasks.WaitAsync(SubTaskId, isOpen: existing is null, Scope.Stop), wasRead: false);
+        var ended = await WaitAsync(SubTaskId, existing);
+        if (ended.ParentWaits) await History.WaitForPlaceAsync(this);
+        return await ReadAsync(ended, wasRead: false);
     }
 
     public override async Task<Outcome> RecallAsync(OperationEnded end)
@@ -98,6 +89,29 @@ internal sealed class CallOperation : Operation
 
         var cancel = new CancelTasks { TaskId = SubTaskId, Reason = "Another branch of its parent was faster." };
         await Retry.WhileUnavailableAsync(() => Services.Tasks.CancelAsync(cancel, History.CancellationToken), History.CancellationToken);
+    }
+
+    /// <summary>Waits for the end of an open sub-task. From the moment at which that has paused, the call no longer keeps its task awake.</summary>
+    /// <param name="existing">Null if the sub-task is new.</param>
+    private async Task<TaskEnded> WaitAsync(string id, TaskInfo? existing)
+    {
+        var isChosen = History.SleepsWhilePaused || (_request.IsQuestion ? Services.Options.SleepOnQuestions : Services.Options.SleepOnCalls);
+
+        // An id that the code has chosen may belong to the sub-task of another task, whose end would not wake this one.
+        var isOwn = existing is null || Tenant.Current.Enter(existing.Request.ParentId) == Tenant.Current.Enter(History.TaskId);
+        var maySleep = isChosen && isOwn && Services.Format.TryUse(Feature.History);
+        var isPaused = _request.IsQuestion || existing is { PausedSince: > 0 };
+        if (!maySleep || !isPaused) History.EndLooking(this, isNew: existing is null);
+        if (maySleep)
+        {
+            if (!isPaused && await Services.Tasks.WaitUnlessPausedAsync(id, isOpen: existing is null, History.SleepsWhilePaused, Scope.Stop) is { } ended) return ended;
+
+            if (Services.Options.SleepOnCalls) await Services.Tasks.AllowSleepingTreesAsync(Scope.Stop);
+            _canSleep = true;
+            History.EndLooking(this, isNew: isPaused && existing is null);
+        }
+
+        return await Services.Tasks.WaitAsync(id, isOpen: existing is null, Scope.Stop);
     }
 
     /// <param name="retries">How many tasks the parent continues.</param>

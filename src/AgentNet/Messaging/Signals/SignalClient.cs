@@ -174,7 +174,7 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     {
         try
         {
-            await tasks.SubmitAsync(requests, cancellationToken);
+            await tasks.SubmitOnceAsync(requests, cancellationToken);
         }
         catch (AgentNetException known) when (known.Code == "duplicate-id" && !comparesContent)
         {

@@ -16,6 +16,10 @@ internal sealed class StageWaits(TaskContext context)
 
     private DateTimeOffset Now => context.Clock.GetUtcNow();
 
+    private DateTimeOffset NextEnd => _open.Count == 0 ? Now + SignalRules.LongestWait : _open.Min(wait => wait.End);
+
+    private List<string> Signals => [.. _open.Select(wait => wait.Signal).OfType<string>().Distinct()];
+
     /// <param name="values">The values that the stage can refer to.</param>
     public async Task BeginAsync(StageRun stage, Dictionary<string, JsonNode?> values)
     {
@@ -69,11 +73,10 @@ internal sealed class StageWaits(TaskContext context)
     }
 
     /// <summary>Waits until the next stage ends. For a longer time the run sleeps, and begins again afterwards.</summary>
-    public Task SleepAsync()
-    {
-        var next = _open.Min(wait => wait.End);
-        return context.TaskHistory.SleepAsync(next, [.. _open.Select(wait => wait.Signal).OfType<string>().Distinct()]);
-    }
+    public Task SleepAsync() => context.TaskHistory.SleepAsync(NextEnd, Signals);
+
+    /// <summary>Sleeps until the next stage or one of these tasks ends.</summary>
+    public Task SleepOnAsync(IEnumerable<string> taskIds) => context.TaskHistory.SleepOnSubTasksAsync(NextEnd, Signals, taskIds);
 
     /// <exception cref="AgentNetException">This is not the name and key of a signal.</exception>
     private static string TopicOf(string signal) => signal.Split('/', 2) is [var name, var key] ? SignalRules.TopicOf(name, key) : SignalRules.TopicOf(signal, "");

@@ -1,6 +1,7 @@
 using System.Text;
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -19,6 +20,9 @@ internal sealed class WorkflowRun(
     // The progress is part of every message that carries the task.
     private const int MaxProgressBytes = 16_000;
 
+    // A run that wakes submits all its tasks again. With more of them, that costs more than its memory does.
+    private const int MaxTasksToSleep = 1000;
+
     // Tasks of other runs and clients make room too, and this run does not follow those.
     private static readonly TimeSpan SubmitInterval = TimeSpan.FromSeconds(1);
 
@@ -26,6 +30,9 @@ internal sealed class WorkflowRun(
         workflow.Stages.ToDictionary(stage => stage.Id, stage => new StageRun(context.TaskId, stage) { Earlier = earlier[stage.Id] });
 
     private readonly Dictionary<string, StageRun> _open = [];
+
+    // The open tasks that sleep or are questions.
+    private readonly HashSet<string> _resting = [];
     private readonly StageWaits _waits = new(context);
 
     // The open tasks that the coordinator has not accepted yet.
@@ -33,14 +40,19 @@ internal sealed class WorkflowRun(
     private int _partSize = StageRun.BatchSize;
     private long _lastTurn;
 
+    private bool MaySleepOnTasks => context.TaskHistory.SleepsOnCalls && _stages.Values.Sum(stage => stage.Total) <= MaxTasksToSleep;
+
+    private bool CanSleepOnTasks => _resting.Count == _open.Count && _unsent.Count == 0 && MaySleepOnTasks;
+
     public async Task<JsonNode?> RunAsync()
     {
         // The feed starts before the first submission, so no end of a task is missed. The statistics of a tenant have no last turn.
         _lastTurn = (await Retry.WhileUnavailableAsync(() => tasks.AskAsync<Statistics>(new GetStatistics(), cancellationToken), cancellationToken)).LastTurn;
         while (!await AdvanceAsync())
         {
-            if (_open.Count > 0) await FollowTasksAsync();
-            else await _waits.SleepAsync();
+            if (_open.Count == 0) await _waits.SleepAsync();
+            else if (CanSleepOnTasks) await _waits.SleepOnAsync(_open.Keys);
+            else await FollowTasksAsync();
         }
 
         var output = _stages[workflow.Output];
@@ -49,7 +61,7 @@ internal sealed class WorkflowRun(
             : throw new PermanentTaskException(output.Cause.Reason.Code, output.Cause.Reason.Message);
     }
 
-    /// <summary>Returns when tasks of the run have ended, a stage has waited long enough, or there may be room for more tasks.</summary>
+    /// <summary>Returns when tasks of the run have ended or all rest, a stage has waited long enough, or there may be room for more tasks.</summary>
     private async Task FollowTasksAsync()
     {
         using var due = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Clock);
@@ -64,8 +76,13 @@ internal sealed class WorkflowRun(
                 _lastTurn = turn.Sequence;
                 var open = _open.Count;
                 foreach (var happened in turn.Events)
+                {
                     if (happened.Ended is { } ended) EndTask(happened.TaskId, ended);
-                if (_open.Count < open) return;
+                    else if (happened.Slept is not null) Rest(happened.TaskId);
+                    else if (happened.Woken is not null) _resting.Remove(happened.TaskId);
+                }
+
+                if (_open.Count < open || CanSleepOnTasks) return;
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -184,12 +201,19 @@ internal sealed class WorkflowRun(
     {
         try
         {
-            var submitted = await tasks.SubmitAsync(requests, canWait, cancellationToken);
-            var ended = submitted.Where(task => task.Existing && task.State >= TaskState.Completed).Select(task => task.Id);
-            foreach (var ids in ended.Chunk(QuerySize))
+            var submitted = await tasks.SubmitAsync(requests, canWait, refusesDeleted: true, cancellationToken);
+            foreach (var question in requests.Where(request => request.Capability == Question.Capability)) Rest(question.Id);
+
+            var maySleep = MaySleepOnTasks;
+            var known = submitted.Where(task => task.Existing && (task.State >= TaskState.Completed || maySleep)).Select(task => task.Id);
+            foreach (var ids in known.Chunk(QuerySize))
             {
                 foreach (var task in await tasks.FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Length }, cancellationToken))
-                    EndTask(Tenant.Current.Enter(task.Request.Id), new TaskEnded { State = task.State, Result = task.Result, Problem = task.Problem });
+                {
+                    var id = Tenant.Current.Enter(task.Request.Id);
+                    if (task.EndedAt > 0) EndTask(id, new TaskEnded { State = task.State, Result = task.Result, Problem = task.Problem });
+                    else if (task.AsleepSince > 0) Rest(id);
+                }
             }
 
             return null;
@@ -202,7 +226,13 @@ internal sealed class WorkflowRun(
 
     private void EndTask(string taskId, TaskEnded outcome)
     {
+        _resting.Remove(taskId);
         if (_open.Remove(taskId, out var stage)) stage.EndTask(taskId, outcome);
+    }
+
+    private void Rest(string taskId)
+    {
+        if (_open.ContainsKey(taskId)) _resting.Add(taskId);
     }
 
     /// <summary>Reads the values that the templates of a stage refer to.</summary>

@@ -3,15 +3,12 @@ using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Schemas;
 using AgentNet.Storage;
-using AgentNet.Tenants;
 
 namespace AgentNet.Tasks;
 
 /// <summary>Calls capabilities by their names or methods. There is one overload for each return type that such a method can have.</summary>
 public sealed partial class TaskClient
 {
-    private static readonly TimeSpan MaxPauseDelay = TimeSpan.FromSeconds(2);
-
     /// <summary>Submits a task, waits until it has ended, and returns its result. Cancelling the call ends only the wait.</summary>
     /// <exception cref="AgentNetException">The task was refused, or has not completed.</exception>
     public async Task<TResult?> CallAsync<TResult>(
@@ -73,20 +70,6 @@ public sealed partial class TaskClient
     /// <inheritdoc cref="TaskAdmission.AskForAsync"/>
     internal ValueTask AskForAsync(TaskRequest task, Type resultType, CancellationToken cancellationToken) =>
         admission.AskForAsync(task, resultType, cancellationToken);
-
-    /// <summary>Waits until a task has ended. Returns null as soon as it or one of its sub-tasks sleeps or asks a person.</summary>
-    internal async Task<TaskEnded?> WaitUnlessPausedAsync(string taskId, CancellationToken cancellationToken)
-    {
-        // Most tasks end soon. One that takes long is asked less often.
-        for (var time = FeedTimeout; ; time = TimeSpan.FromTicks(Math.Min(2 * time.Ticks, MaxPauseDelay.Ticks)))
-        {
-            if (await results.WaitAsync(Tenant.Current.Enter(taskId), time, cancellationToken) is { } ended) return Tenant.Current.Leave(ended);
-
-            var task = await Retry.WhileUnavailableAsync(() => GetAsync(taskId, cancellationToken), cancellationToken);
-            if (task.EndedAt > 0) return task.ToEnded();
-            if (task.PausedSince > 0) return null;
-        }
-    }
 
     internal static TaskRequest CreateRequest(string capability, object? input, Type inputType, TaskCallOptions? options)
     {

@@ -39,14 +39,19 @@ public sealed partial class TaskClient(
 
     /// <summary>Submits a batch, of which all tasks are accepted or none. They may depend on each other.</summary>
     public Task<IReadOnlyList<SubmittedTask>> SubmitAsync(IReadOnlyCollection<TaskRequest> tasks, CancellationToken cancellationToken = default) =>
-        SubmitAsync(tasks, canWait: false, cancellationToken);
+        SubmitAsync(tasks, canWait: false, refusesDeleted: true, cancellationToken);
+
+    /// <summary>Submits tasks for a sender that needs no result, and may repeat itself. A task that has run and was deleted since counts as existing.</summary>
+    internal Task SubmitOnceAsync(IReadOnlyCollection<TaskRequest> tasks, CancellationToken cancellationToken) =>
+        SubmitAsync(tasks, canWait: false, refusesDeleted: false, cancellationToken);
 
     /// <inheritdoc cref="TaskAdmission.FindInputSchemaAsync"/>
     internal Task<string> FindInputSchemaAsync(string capability, CancellationToken cancellationToken) =>
         admission.FindInputSchemaAsync(capability, cancellationToken);
 
     /// <param name="canWait">Whether these sub-tasks are refused at the usual limit of open tasks, instead of twice that.</param>
-    internal async Task<IReadOnlyList<SubmittedTask>> SubmitAsync(IReadOnlyCollection<TaskRequest> tasks, bool canWait, CancellationToken cancellationToken)
+    internal async Task<IReadOnlyList<SubmittedTask>> SubmitAsync(
+        IReadOnlyCollection<TaskRequest> tasks, bool canWait, bool refusesDeleted, CancellationToken cancellationToken)
     {
         using var span = Tracing.Start("submit", tasks.Count == 1 ? tasks.First().Capability : "batch", ActivityKind.Producer, tasks.FirstOrDefault()?.TraceParent ?? "");
         var tenant = Tenant.Current;
@@ -62,7 +67,7 @@ public sealed partial class TaskClient(
         foreach (var task in requests) await StoreInputAsync(task, cancellationToken);
         try
         {
-            var submission = new SubmitTasks { Tasks = { requests }, CanWait = canWait, Origin = admission.Origin };
+            var submission = new SubmitTasks { Tasks = { requests }, CanWait = canWait, RefusesDeleted = refusesDeleted, Origin = admission.Origin };
             var size = submission.CalculateSize();
             if (size > MaxBatchBytes)
                 throw new AgentNetException("batch-too-large", $"The batch has {size} bytes, and the limit is {MaxBatchBytes}. Submit it in parts.");
@@ -75,7 +80,9 @@ public sealed partial class TaskClient(
                 if (task.Dependencies.Count > 0) named.AddRange(task.Dependencies);
             if (named.Count > 0) submission.EndedTasks.Add(await _ended.FindAsync(named, cancellationToken));
             if (submission.EndedTasks.Count > 0) size = submission.CalculateSize();
-            var accepted = SingletonAnswers.Unwrap<TasksSubmitted>(await _submissions.SendAsync(submission, size).WaitAsync(cancellationToken)).Tasks;
+            var answer = await _submissions.SendAsync(submission, size).WaitAsync(cancellationToken);
+            if (answer is Problem { Code: Problem.TaskDeleted }) answer = await ConfirmDeletionAsync(submission, answer, cancellationToken);
+            var accepted = SingletonAnswers.Unwrap<TasksSubmitted>(answer).Tasks;
             return tenant.Name == "" && !tenant.IsRestricted ? accepted : [.. accepted.Select(tenant.Leave)];
         }
         catch (AgentNetException refused) when (refused.Code is not ("coordinator-unavailable" or "coordinator-timeout"))
@@ -83,6 +90,21 @@ public sealed partial class TaskClient(
             await DeleteInputsAsync(requests, cancellationToken);
             throw;
         }
+    }
+
+    /// <summary>Repeats a submission if its task is not deleted, but has reached the store just after that was read. Returns the last answer.</summary>
+    private async Task<object> ConfirmDeletionAsync(SubmitTasks submission, object answer, CancellationToken cancellationToken)
+    {
+        while (answer is Problem { Code: Problem.TaskDeleted })
+        {
+            var missing = submission.Tasks.Select(task => task.Id).Except(submission.EndedTasks.Select(task => task.Id)).ToList();
+            if ((await _ended.FindAsync(missing, cancellationToken)).ToList() is not { Count: > 0 } stored) break;
+
+            submission = new SubmitTasks(submission) { EndedTasks = { stored } };
+            answer = await _submissions.SendAsync(submission, submission.CalculateSize()).WaitAsync(cancellationToken);
+        }
+
+        return answer;
     }
 
     /// <summary>Submits a task and waits until it has ended, successfully or not. Cancelling the wait does not cancel the task.</summary>
@@ -143,13 +165,14 @@ public sealed partial class TaskClient(
     private async Task<IEnumerable<TaskInfo>> FindStoredAsync(FindTasks query, CancellationToken cancellationToken)
     {
         // The coordinator is asked first, so that no task is missed if it ends meanwhile. Such a task can be in both answers.
-        var open = await FindOpenAsync(query, cancellationToken);
+        var outdated = new HashSet<long>();
+        var open = await FindOpenAsync(query, cancellationToken, outdated);
 
         // An ended task can be a sub-task of an open one.
         if (query.BelowIds.Count > 0) query = new FindTasks(query) { BelowIds = { open.Select(task => task.Request.Id) } };
         // The coordinator's copy of a sleeping task is newer than the one in the store.
         var stored = await store.FindAsync(query, cancellationToken);
-        return stored.Where(task => task.EndedAt > 0).Concat(open).Concat(stored)
+        return stored.Where(task => task.EndedAt > 0).Concat(open).Concat(stored.Where(task => !outdated.Contains(task.Number)))
             .DistinctBy(task => task.Request.Id).OrderByDescending(task => task.Number).Take(query.Limit);
     }
 
@@ -174,7 +197,8 @@ public sealed partial class TaskClient(
     }
 
     /// <summary>Finds open tasks, with several requests if one answer would be too large.</summary>
-    private async Task<List<TaskInfo>> FindOpenAsync(FindTasks query, CancellationToken cancellationToken)
+    /// <param name="outdated">Gets the numbers of tasks that the store may still list as sleeping.</param>
+    private async Task<List<TaskInfo>> FindOpenAsync(FindTasks query, CancellationToken cancellationToken, HashSet<long>? outdated = null)
     {
         var (found, next) = (new List<TaskInfo>(), query);
         while (true)
@@ -185,6 +209,7 @@ public sealed partial class TaskClient(
 
             // Coordinators of earlier versions ignore that only held tasks are wanted.
             found.AddRange(answer.Tasks.Where(task => !query.Held || task.IsHeld));
+            outdated?.UnionWith(answer.OutdatedNumbers);
             if (!answer.IsCut) return found;
             next = new FindTasks(query) { BeforeNumber = answer.Tasks[^1].Number, Limit = query.Limit - found.Count };
         }

@@ -19,6 +19,9 @@ internal sealed class WorkerCall(WorkerHistory history, AuditLog audit, Operatio
     /// <summary>When the call has ended, as far as <see cref="LookAsync"/> has seen; null while it is open. A refusal comes before all else.</summary>
     public long? EndedAt => _refusal is null ? _ended?.EndedAt : 0;
 
+    /// <summary>Whether the sub-task, or one of its own, slept or asked a person at the last look, and the parent may sleep meanwhile.</summary>
+    public bool IsPaused { get; private set; }
+
     private TaskRequest Parent => history.Request;
 
     private TaskClient Tasks => history.Services.Tasks;
@@ -34,6 +37,19 @@ internal sealed class WorkerCall(WorkerHistory history, AuditLog audit, Operatio
         var known = ids.Select(found.GetValueOrDefault).FirstOrDefault(task => task is not null);
         if (found.ContainsKey(Id) || known?.State == TaskState.Completed) _ended = known!.EndedAt > 0 ? known : null;
         else _refusal = await SubmitAsync(known, cancellationToken);
+        IsPaused = history.Services.Options.SleepOnCalls && found.GetValueOrDefault(Id) is { EndedAt: 0, PausedSince: > 0 };
+    }
+
+    /// <summary>Whether the call has ended, and its parent has no place to continue yet.</summary>
+    public async Task<bool> WaitsForPlaceAsync(CancellationToken cancellationToken) =>
+        _ended is { ParentWaits: true } && await Tasks.WaitsForPlaceAsync(history.TaskId, cancellationToken);
+
+    /// <summary>Waits until another look may find something new.</summary>
+    public Task WaitAsync(CancellationToken stop)
+    {
+        if (_ended is not null) return Tasks.WaitForPlaceAsync(history.TaskId, stop);
+        if (history.Services.Options.SleepOnCalls && !IsPaused) return Tasks.WaitUnlessPausedAsync(Id, isOpen: false, isUrgent: false, stop);
+        return Tasks.WaitAsync(Id, stop);
     }
 
     /// <summary>Returns the outcome of a call that has ended.</summary>

@@ -18,6 +18,8 @@ internal sealed partial class WorkerOperations
         services.Format.Require(Feature.Sleep);
         var sleep = new AttemptResult { Sleeps = true };
         await ChangeLastAsync(workers, work, PlanAsync, cancellationToken);
+        if (sleep.AwaitedQuestions.Count > 0 && services.Options.SleepOnCalls) await services.Tasks.AllowSleepingTreesAsync(cancellationToken);
+        sleep.MayLeaveMemory = services.Format.IsInUse(Feature.SleepingTrees);
         await workers.EndAsync(work, sleep, cancellationToken);
 
         async Task PlanAsync(WorkerHistory history)
@@ -30,7 +32,7 @@ internal sealed partial class WorkerOperations
                     until = 0;
                 else if (begun.Kind is OperationKind.Delay or OperationKind.Signal)
                     until = Math.Min(until, begun.Until);
-                else if (begun is { Kind: OperationKind.Call, Name: Question.Capability })
+                else if (begun.Kind == OperationKind.Call && (begun.Name == Question.Capability || services.Options.SleepOnCalls))
                     sleep.AwaitedQuestions.Add(TaskIds.OfCall(history.TaskId, begun.Slot, 1));
                 else
                     throw new AgentNetException("invalid-request", $"The task cannot sleep during '{begun.Name}'. List only operations with 'canSleep'.");

@@ -27,11 +27,11 @@ internal sealed class WorkerWait(
     /// <summary>The index of the contender that has won, or null while that is open.</summary>
     public int? Winner { get; private set; } = operation.Begun.Kind == OperationKind.Race ? null : 0;
 
-    /// <summary>Whether the task may sleep meanwhile. Only a question wakes it when it ends, and a short delay is not worth a new attempt.</summary>
-    public bool CanSleep => Candidates.Select(index => contenders[index].Begun).All(begun => begun.Kind switch
+    /// <summary>Whether the task may sleep meanwhile. A short delay is not worth a new attempt.</summary>
+    public bool CanSleep => Candidates.All(index => contenders[index].Begun.Kind switch
     {
-        OperationKind.Call => begun.Name == Question.Capability,
-        OperationKind.Delay => begun.Until - Now > Services.Times.LongestWaitInPlace.TotalMilliseconds,
+        OperationKind.Call => contenders[index].Begun.Name == Question.Capability || _calls[index] is { IsPaused: true },
+        OperationKind.Delay => contenders[index].Begun.Until - Now > Services.Times.LongestWaitInPlace.TotalMilliseconds,
         _ => true,
     });
 
@@ -73,7 +73,7 @@ internal sealed class WorkerWait(
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(stop);
         await Task.WhenAny(Candidates.Select(index => _calls[index] is { } call
-            ? Services.Tasks.WaitAsync(call.Id, done.Token)
+            ? call.WaitAsync(done.Token)
             : Task.Delay(TimeToLook(contenders[index].Begun), Services.Clock, done.Token)));
         await done.CancelAsync();
 
@@ -124,7 +124,9 @@ internal sealed class WorkerWait(
         }
 
         if (await FindEndTimeAsync(index, cancellationToken) is null) return null;
-        return _calls[index] is { } call ? await call.ReadEndAsync(cancellationToken) : new OperationEnded { Result = ByteString.CopyFromUtf8("null") };
+        if (_calls[index] is not { } call) return new OperationEnded { Result = ByteString.CopyFromUtf8("null") };
+
+        return await call.WaitsForPlaceAsync(cancellationToken) ? null : await call.ReadEndAsync(cancellationToken);
     }
 
     private Task<JsonElement?> TakeAsync(OperationBegun signal, CancellationToken cancellationToken) =>

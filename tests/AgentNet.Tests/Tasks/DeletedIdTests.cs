@@ -1,0 +1,65 @@
+using AgentNet.Messages;
+using AgentNet.Storage;
+using AgentNet.Tasks;
+using AgentNet.Tenants;
+
+namespace AgentNet.Tests.Tasks;
+
+public sealed class DeletedIdTests : IAsyncLifetime
+{
+    private LocalCluster _network = null!;
+    private int _runs;
+
+    private TaskClient Tasks => _network.Get<TaskClient>();
+
+    public async Task InitializeAsync() =>
+        _network = await LocalCluster.StartAsync(1, net => net.AddAgent("counter", "count", () => Interlocked.Increment(ref _runs)));
+
+    public async Task DisposeAsync() => await _network.DisposeAsync();
+
+    [Fact]
+    public async Task The_id_of_an_expired_task_is_refused_with_its_whole_batch()
+    {
+        await RunAndExpireAsync("old");
+
+        var refusal = await Should.ThrowAsync<AgentNetException>(() => Tasks.SubmitAsync([Request("new"), Request("old")]));
+
+        refusal.Code.ShouldBe("task-deleted");
+        refusal.Message.ShouldStartWith("Task 'old' has ended and was deleted");
+        (await Tasks.FindAsync(new FindTasks { Limit = 10 })).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_sender_that_only_repeats_itself_is_not_refused()
+    {
+        await RunAndExpireAsync("old");
+
+        await Tasks.SubmitOnceAsync([Request("old"), Request("new")], CancellationToken.None);
+
+        await Tasks.WaitAsync("new");
+        _runs.ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task A_task_is_the_same_at_every_moment_between_its_end_and_its_row()
+    {
+        await Tasks.RunAsync(Request("same"));
+
+        await Wait.UntilAsync(async () => (await Tasks.SubmitAsync(Request("same"))).Existing && await IsStoredAsync("same"), isStored => isStored);
+
+        (await Tasks.SubmitAsync(Request("same"))).State.ShouldBe(TaskState.Completed);
+        _runs.ShouldBe(1);
+    }
+
+    private static TaskRequest Request(string id) => new() { Id = id, Capability = "count" };
+
+    private async Task<bool> IsStoredAsync(string id) => await _network.Get<TaskStore>().FindAsync(Tenant.Current.Enter(id)) is not null;
+
+    private async Task RunAndExpireAsync(string id)
+    {
+        await Tasks.RunAsync(Request(id));
+        await Wait.UntilAsync(() => IsStoredAsync(id), isStored => isStored);
+        await _network.Get<TaskStore>().DeleteAsync(DateTimeOffset.UtcNow.AddDays(1));
+        await Wait.UntilAsync(() => Tasks.FindAsync(new FindTasks { Ids = { id }, Limit = 1 }), found => found.Count == 0);
+    }
+}
