@@ -2,7 +2,6 @@ using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Scores;
 using AgentNet.Tasks;
-using static System.FormattableString;
 
 namespace AgentNet.Versions;
 
@@ -15,8 +14,7 @@ internal sealed class ScoreWatcher(TaskClient tasks, VersionClient versions, Sco
     {
         foreach (var rollout in await FindRolloutsAsync(cancellationToken))
         {
-            var sums = await scores.SumAsync(DateTimeOffset.FromUnixTimeMilliseconds(rollout.BeganAt), cancellationToken);
-            if (FindReason(rollout, sums) is not { } reason) continue;
+            if (await FindReasonAsync(rollout, cancellationToken) is not { } reason) continue;
 
             var withdrawal = new ChangeRollout
             {
@@ -40,19 +38,22 @@ internal sealed class ScoreWatcher(TaskClient tasks, VersionClient versions, Sco
         }
     }
 
-    private string? FindReason(Rollout rollout, List<ScoreSums> sums)
+    private async Task<string?> FindReasonAsync(Rollout rollout, CancellationToken cancellationToken)
     {
-        var pairs = (
-            from own in sums
-            where own.Version == rollout.Version && registry.View.Offering(own.Capability).Any(agent => agent.Service == rollout.Service)
-            join others in sums on (own.Capability, own.Name, rollout.Baseline) equals (others.Capability, others.Name, others.Version)
-            select (Own: own, Others: others)).ToList();
-        return (
-            from pair in pairs
-            where ScoreTest.IsWorse((pair.Own.Count, pair.Own.Sum), (pair.Others.Count, pair.Others.Sum), pairs.Count)
-            select $"'{pair.Own.Capability}' has a mean '{pair.Own.Name}' of {Describe(pair.Own)}, and on {rollout.Baseline} of {Describe(pair.Others)}.")
-            .FirstOrDefault();
+        var since = DateTimeOffset.FromUnixTimeMilliseconds(rollout.BeganAt);
+        var comparisons = (
+            from sums in (await scores.SumByTenantAsync(since, cancellationToken)).GroupBy(sums => (sums.Capability, sums.Name))
+            where registry.View.Offering(sums.Key.Capability).Any(agent => agent.Service == rollout.Service)
+            let byVersion = sums.ToLookup(one => one.Version)
+            where byVersion.Contains(rollout.Version) && byVersion.Contains(rollout.Baseline)
+            select new ScoreComparison([.. byVersion[rollout.Version]], [.. byVersion[rollout.Baseline]])).ToList();
+        foreach (var worse in comparisons.Where(comparison => comparison.IsWorse(comparisons.Count)))
+        {
+            // A tenant can give any scores, so it decides only while the network works for no one else.
+            if (worse.FindDecidingTenant(comparisons.Count) is not { } tenant || !await scores.HasOtherTenantsAsync(tenant, since, cancellationToken))
+                return worse.Describe();
+        }
 
-        static string Describe(ScoreSums sums) => Invariant($"{sums.Sum / sums.Count:0.00} in {sums.Count} tasks");
+        return null;
     }
 }

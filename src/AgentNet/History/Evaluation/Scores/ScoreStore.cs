@@ -39,13 +39,35 @@ internal sealed class ScoreStore(Database database)
     }
 
     /// <summary>Sums the scores of the tasks of all tenants that have ended since a time.</summary>
-    public Task<List<ScoreSums>> SumAsync(DateTimeOffset since, CancellationToken cancellationToken) => database.ReadAsync(db => Task.Run(
+    public Task<List<ScoreSums>> SumAsync(DateTimeOffset since, CancellationToken cancellationToken) => SumAsync(since, new SqlPart("''"), cancellationToken);
+
+    /// <summary>Does the same as <see cref="SumAsync(DateTimeOffset, CancellationToken)"/> for each tenant.</summary>
+    public Task<List<ScoreSums>> SumByTenantAsync(DateTimeOffset since, CancellationToken cancellationToken)
+    {
+        var end = database.IsPostgres ? "strpos(task_id, '~')" : "instr(task_id, '~')";
+        return SumAsync(since, new SqlPart($"CASE WHEN {end} > 0 THEN substr(task_id, 1, {end} - 1) ELSE '' END"), cancellationToken);
+    }
+
+    /// <summary>Whether tasks of users have ended since a time that belong to another tenant than this one, or to none.</summary>
+    public Task<bool> HasOtherTenantsAsync(string tenant, DateTimeOffset since, CancellationToken cancellationToken) => database.ReadAsync(async db =>
+        await db.ReadValueAsync<long>(
+            $"""
+            SELECT COUNT(*) FROM (
+                SELECT 1 FROM tasks WHERE tenant <> {tenant} AND ended_at >= {since.ToUnixTimeMilliseconds()} AND capability NOT LIKE '.%' LIMIT 1) others
+            """,
+            cancellationToken) > 0);
+
+    private Task<List<ScoreSums>> SumAsync(DateTimeOffset since, SqlPart tenant, CancellationToken cancellationToken) => database.ReadAsync(db => Task.Run(
         () => db.ReadList(
             row => new ScoreSums(
-                row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt64(3), row.GetDouble(4) / Million, row.GetDouble(5) / Million / Million),
+                row.GetString(0), row.GetString(1), row.GetString(2), row.GetInt64(4), row.GetDouble(5) / Million, row.GetDouble(6) / Million / Million)
+            {
+                Tenant = row.GetString(3),
+            },
             $"""
-            SELECT capability, version, name, COUNT(*), SUM(CAST(value AS DOUBLE PRECISION)), SUM(CAST(value AS DOUBLE PRECISION) * value)
-            FROM scores WHERE ended_at >= {since.ToUnixTimeMilliseconds()} GROUP BY capability, version, name ORDER BY 1, 2, 3
+            SELECT capability, version, name, CAST({tenant} AS TEXT), COUNT(*),
+                SUM(CAST(value AS DOUBLE PRECISION)), SUM(CAST(value AS DOUBLE PRECISION) * value)
+            FROM scores WHERE ended_at >= {since.ToUnixTimeMilliseconds()} GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, 3, 4
             """),
         cancellationToken));
 
