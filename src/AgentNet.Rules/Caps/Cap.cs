@@ -36,19 +36,16 @@ internal sealed class Cap(string name, CapOptions options)
     };
 
     /// <summary>Returns whose allowance a task uses, or null if this cap does not count it.</summary>
-    public string? FindKey(TaskRequest task)
-    {
-        // System tasks have a capability that starts with '.'.
-        if (task.ParentId != "" || task.IsQuestion || task.Capability.StartsWith('.')) return null;
-        if (options.Capability != "" && options.Capability != task.Capability) return null;
+    public string? FindKey(TaskInfo task) => FindKey(task.Request, task.Origin);
 
-        var value = options.For switch
-        {
-            ForPerson => task.Person,
-            ForLabel => task.Labels.Select(label => label.Split('=', 2)).FirstOrDefault(label => label.Length == 2 && label[0] == options.Label)?[1] ?? "",
-            _ => "",
-        };
-        return FindKey(TenantId.TenantOf(task.Id), PersonId.MarkOf(value));
+    /// <inheritdoc cref="FindKey(TaskInfo)"/>
+    /// <param name="origin">Work that follows from a task with the same key counts no more than a sub-task. It might wait for that task otherwise.</param>
+    public string? FindKey(TaskRequest task, WorkOrigin? origin)
+    {
+        if (task.ParentId != "" || task.IsQuestion || !Counts(task.Capability)) return null;
+
+        var key = FindKey(TenantId.TenantOf(task.Id), task.Person, task.Labels);
+        return origin is not null && origin.Counted.Any(Counts) && key == FindKey(origin.Tenant, origin.Person, origin.Labels) ? null : key;
     }
 
     public int FirstDayOf(int day) => options.Per == Month ? CostUnits.FirstOfMonth(day) : day;
@@ -64,6 +61,16 @@ internal sealed class Cap(string name, CapOptions options)
     };
 
     private static HashSet<string> KeysOf(CapOptions options, string[] values) => [.. options.For == ForTenant ? values : values.Select(PersonId.MarkOf)];
+
+    // System tasks have a capability that starts with '.'.
+    private bool Counts(string capability) => !capability.StartsWith('.') && (options.Capability == "" || options.Capability == capability);
+
+    private string? FindKey(string tenant, string person, IEnumerable<string> labels) => FindKey(tenant, PersonId.MarkOf(options.For switch
+    {
+        ForPerson => person,
+        ForLabel => labels.Select(label => label.Split('=', 2)).FirstOrDefault(label => label.Length == 2 && label[0] == options.Label)?[1] ?? "",
+        _ => "",
+    }));
 
     private bool Includes(string value) => value != "" && !_except.Contains(value) && (_only.Count == 0 || _only.Contains(value));
 }

@@ -14,12 +14,12 @@ internal sealed class RateCaps(IReadOnlyDictionary<string, CapOptions> options)
     public bool IsEmpty => _caps.Length == 0;
 
     /// <summary>Refuses new tasks that exceed a cap.</summary>
-    public Problem? Check(IReadOnlyCollection<TaskRequest> added, long now)
+    public Problem? Check(IReadOnlyCollection<TaskRequest> added, WorkOrigin? origin, long now)
     {
         foreach (var cap in _caps.Where(cap => cap.Options.AtLimit == Cap.Refuse))
         {
             var max = cap.Options.Tasks!.Value;
-            foreach (var (key, count) in added.Select(cap.FindKey).OfType<string>().CountBy(key => key))
+            foreach (var (key, count) in added.Select(task => cap.FindKey(task, origin)).OfType<string>().CountBy(key => key))
             {
                 var limit = $"The limit '{cap.Name}' allows {max} {(max == 1 ? "request" : "requests")} each {cap.Options.Per}.";
                 if (count > max) return new Problem(Problem.RateLimited, $"{limit} Send fewer at once.");
@@ -33,7 +33,7 @@ internal sealed class RateCaps(IReadOnlyDictionary<string, CapOptions> options)
     }
 
     /// <summary>Counts an accepted task. Returns the time from which it may start, or 0 if it may start at once.</summary>
-    public long Count(TaskRequest task, long now)
+    public long Count(TaskInfo task, long now)
     {
         if (_ends.Count >= _keysAtNextCleanup) RemoveIdle(now);
 
@@ -55,7 +55,7 @@ internal sealed class RateCaps(IReadOnlyDictionary<string, CapOptions> options)
 
     public string? Explain(TaskInfo task, long now) =>
         task is { AttemptCount: 0, AsleepSince: 0 } && task.RetryAt > now
-        && Array.Find(_caps, cap => cap.Options.AtLimit == Cap.Wait && cap.FindKey(task.Request) is not null) is { } full
+        && Array.Find(_caps, cap => cap.Options.AtLimit == Cap.Wait && cap.FindKey(task) is not null) is { } full
             ? $"The cap '{full.Name}' allows {full.Options.Tasks} {(full.Options.Tasks == 1 ? "task" : "tasks")} each {full.Options.Per}. "
                 + $"To allow more, raise AgentNet:Caps:{full.Name}:Tasks."
             : null;

@@ -16,11 +16,11 @@ internal sealed class RunningCaps(IReadOnlyDictionary<string, CapOptions> option
     public bool IsEmpty => _caps.Length == 0;
 
     /// <summary>Refuses new tasks for which there is no place.</summary>
-    public Problem? Check(IReadOnlyCollection<TaskRequest> added)
+    public Problem? Check(IReadOnlyCollection<TaskRequest> added, WorkOrigin? origin)
     {
         foreach (var cap in _caps.Where(cap => cap.Options.AtLimit == Cap.Refuse))
         {
-            foreach (var (key, count) in added.Select(cap.FindKey).OfType<string>().CountBy(key => key))
+            foreach (var (key, count) in added.Select(task => cap.FindKey(task, origin)).OfType<string>().CountBy(key => key))
             {
                 var max = cap.Options.Running;
                 if (count + (_gates.GetValueOrDefault((cap, key))?.Taken ?? 0) <= max) continue;
@@ -42,7 +42,7 @@ internal sealed class RunningCaps(IReadOnlyDictionary<string, CapOptions> option
         if (_placesByTask.ContainsKey(id)) return true;
         if (_waitingAt.ContainsKey(id)) return false;
 
-        var keys = _caps.Select(cap => (Cap: cap, Key: cap.FindKey(task.Request)!)).Where(key => key.Key is not null).ToList();
+        var keys = _caps.Select(cap => (Cap: cap, Key: cap.FindKey(task)!)).Where(key => key.Key is not null).ToList();
         if (!isRunning && keys.Select(_gates.GetValueOrDefault).FirstOrDefault(gate => gate is { IsFull: true }) is { } full)
         {
             (_waitingAt[id] = full).Waiting.Add(task.Number, id);

@@ -133,5 +133,6 @@ internal static class BiddingRules
     {
         call.State = state;
         call.Input = null;
+        call.Origin = null;
     }
 }

@@ -25,5 +25,6 @@ public sealed partial class AgentMessage
         Kind = MessageKind.Response,
         TraceParent = TraceParent,
         Tenant = Tenant,
+        Origin = Origin,
     };
 }

@@ -32,8 +32,8 @@ public sealed partial class FindTasks
             && (!WithoutTenant || TenantId.TenantOf(request.Id) == "")
             && (SubmittedAfter == 0 || task.SubmittedAt >= SubmittedAfter)
             && (SubmittedBefore == 0 || task.SubmittedAt < SubmittedBefore)
-            && (Person == "" || Person == request.Person)
-            && !(WithoutHidden && request.IsHiddenFromPerson)
+            && (Person == "" || Person == task.Owner)
+            && !(WithoutHidden && task.IsHiddenFromPerson)
             && Labels.All(request.Labels.Contains);
     }
 }

@@ -1,5 +1,7 @@
 using AgentNet.Tasks;
 
+using AgentNet.Sealing;
+
 namespace AgentNet.Messages;
 
 public sealed partial class TaskInfo
@@ -45,6 +47,11 @@ public sealed partial class TaskInfo
         return Math.Max(paused, Request.Timeout == 0 ? attempt.SubTaskTimeUntil(now) : 0) + attempt.NoPlaceTimeUntil(now);
     }
 
+    /// <summary>The person of the task, or else the one whose request has led to it. Empty if there is none.</summary>
+    internal string Owner => Request.Person == "" && Origin is not null ? Origin.Person : Request.Person;
+
+    internal bool IsHiddenFromPerson => Request.IsHiddenFromPerson || Origin is { IsHidden: true };
+
     /// <summary>Whether this only tells the store that the coordinator has the task in memory, and for which signals it waits.</summary>
     internal bool IsInMemory => State == TaskState.Assigned;
 
@@ -52,6 +59,9 @@ public sealed partial class TaskInfo
     internal IEnumerable<string> NeededTasks => Request.Dependencies.Concat(Request.RetryOf);
 
     internal bool HasNeededTasks => Request.Dependencies.Count > 0 || Request.RetryOf.Count > 0;
+
+    /// <summary>Reads a task from the store, and decrypts its texts.</summary>
+    internal static TaskInfo Read(byte[] stored) => TextSeal.Open(Parser.ParseFrom(stored));
 
     internal TaskEnded ToEnded() => new()
     {

@@ -1,3 +1,4 @@
+using AgentNet.Messaging;
 using AgentNet.People;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -14,8 +15,15 @@ public sealed partial class TaskRequest
 
     internal bool IsQuestion => Capability == OpenTask.QuestionCapability;
 
-    /// <summary>Whether this is a question for others, such as the approval of the person's own refund.</summary>
-    internal bool IsHiddenFromPerson => IsQuestion && Addressee != ToPerson;
+    /// <summary>Whether this is a question for others, such as the approval of the person's own refund, or a message between agents.</summary>
+    internal bool IsHiddenFromPerson => IsQuestion ? Addressee != ToPerson : DurableMessage.Is(this);
+
+    /// <summary>Limits this task to what the work that asks for it may use. Its own lists can only be narrower.</summary>
+    internal void Narrow(CapabilityList? only, CapabilityList? may)
+    {
+        Only = CapabilityList.Intersect(only, Only);
+        May = CapabilityList.Intersect(may, May);
+    }
 
     /// <summary>Returns the stored id of a task that the input names. A person's own ids are stored with their mark.</summary>
     internal string FindStoredId(string namedId)

@@ -1,3 +1,4 @@
+using AgentNet.Sealing;
 using AgentNet.Tasks;
 using Google.Protobuf;
 
@@ -14,7 +15,7 @@ public sealed partial class Turn
     /// <summary>Reads a turn that may keep these bytes.</summary>
     public static Turn Read(byte[] bytes)
     {
-        var turn = Parser.ParseFrom(bytes);
+        var turn = TextSeal.Open(Parser.ParseFrom(bytes));
         turn._bytes = bytes;
         return turn;
     }

@@ -32,6 +32,9 @@ internal sealed class SealKey(byte[] secret)
     /// <summary>A name that tells keys apart, and does not reveal them.</summary>
     public string Name => Convert.ToHexStringLower(_id);
 
+    /// <summary>Whether this process has opened a store with a key.</summary>
+    public static bool IsAnyKnown { get; private set; }
+
     private static ReadOnlySpan<byte> Mark => "\0sealed\u0001"u8;
 
     public static bool IsSealed(ReadOnlySpan<byte> content) => content.Length >= Encrypted.Start.Value && content.StartsWith(Mark);
@@ -43,7 +46,11 @@ internal sealed class SealKey(byte[] secret)
     public static byte[]? TryOpenPayload(string owner, ReadOnlySpan<byte> content) => Known.GetValueOrDefault(NameOf(content))?.TryOpen(owner, content);
 
     /// <summary>Uses this key for <see cref="TryOpenPayload"/>.</summary>
-    public void Publish() => Known[Name] = this;
+    public void Publish()
+    {
+        Known[Name] = this;
+        IsAnyKnown = true;
+    }
 
     /// <summary>Returns a hash that cannot be used to test guesses of the content without this key.</summary>
     internal byte[] Hash(ReadOnlySpan<byte> content) =>

@@ -3,7 +3,7 @@ using AgentNet.Messaging;
 
 namespace AgentNet.Tasks;
 
-/// <summary>Decides which labels a sub-task inherits.</summary>
+/// <summary>Decides which labels a task inherits from its parent or its origin.</summary>
 internal static class TaskLabels
 {
     // The network sets these to say how one task was submitted, which is not true of its sub-tasks.
@@ -13,9 +13,12 @@ internal static class TaskLabels
         DurableMessage.IdLabel, DurableMessage.TypeLabel, DurableMessage.KindLabel, DurableMessage.SentAtLabel, DurableMessage.ForAllLabel,
     ];
 
-    /// <summary>Returns the labels of the parent, except those with a name that the sub-task has itself.</summary>
-    public static IEnumerable<string> Inherit(TaskInfo parent, TaskRequest subTask) =>
-        parent.Labels.Where(label => NameOf(label) is var name && !NotInherited.Contains(name) && !subTask.Labels.Any(own => NameOf(own) == name));
+    /// <summary>Returns the labels that a task passes on.</summary>
+    public static IEnumerable<string> PassOn(IEnumerable<string> labels) => labels.Where(label => !NotInherited.Contains(NameOf(label)));
+
+    /// <summary>Returns the labels that a new task gets, which are those with a name that it does not have itself.</summary>
+    public static IEnumerable<string> Inherit(IEnumerable<string> labels, TaskRequest task) =>
+        PassOn(labels).Where(label => NameOf(label) is var name && !task.Labels.Any(own => NameOf(own) == name));
 
     private static string NameOf(string label) => label.Split('=', 2)[0];
 }

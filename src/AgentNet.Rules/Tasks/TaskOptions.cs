@@ -69,6 +69,9 @@ public sealed class TaskOptions
     /// <summary>Whether a question that has lost a Task.WhenAny is withdrawn when its task falls asleep without awaiting it.</summary>
     public bool WithdrawLostQuestions { get; set; }
 
+    /// <summary>Whether all work that an agent begins keeps the person and all limits of its task, as sub-tasks do. See docs/secure/origin.md.</summary>
+    public bool PassOrigin { get; set; }
+
     /// <summary>Whether the prompts of models and the stack traces of failures are stored, for `agentnet task ID --steps`. See docs/ai/steps.md.</summary>
     public bool RecordSteps { get; set; } = true;
 

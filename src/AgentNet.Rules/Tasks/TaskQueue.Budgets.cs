@@ -28,7 +28,7 @@ public sealed partial class TaskQueue
         var usualLength = usage.OutputTokens;
         var allowances = task.IsInUndo ? [] : Spending.FindAll(task.Request, Now);
         var isLimited = !request.AnyLength || allowances.Any(allowance => LimitsLength(allowance, request))
-            || task.Budgeted.Any(limited => limited.Budget!.Tokens > 0 || (limited.Budget.Cost > 0 && request.OutputPrice > 0));
+            || FindBudgeted(task).Any(limited => limited.Budget!.Tokens > 0 || (limited.Budget.Cost > 0 && request.OutputPrice > 0));
 
         // The request is a repetition, because its answer was lost.
         if ((FindStep(task, step) ?? Costs.FindReservation(task.Id, step)) is { } reserved)
@@ -39,7 +39,7 @@ public sealed partial class TaskQueue
 
         var shortest = request.AnyLength ? ShortestAnswer : Math.Min(ShortestAnswer, usualLength);
         if (request.AnyLength && isLimited) usage.OutputTokens = request.Longest > 0 ? request.Longest : int.MaxValue;
-        foreach (var limited in task.Budgeted)
+        foreach (var limited in FindBudgeted(task))
         {
             var (budget, used) = (limited.Budget!.Times(1 + limited.Info.BudgetExtensions), limited.Info.Usage ?? new Usage());
 
@@ -98,7 +98,7 @@ public sealed partial class TaskQueue
 
     /// <summary>Sums the running reservations within a budget. Those of the asking task's ancestors do not count, since they may wait for it.</summary>
     private Usage? SumRunning(OpenTask limited, OpenTask asking) => Costs.Running
-        .Where(use => _open.TryGetValue(use.TaskId, out var user) && user.Budgeted.Contains(limited) && !asking.Ancestors.Contains(user))
+        .Where(use => _open.TryGetValue(use.TaskId, out var user) && FindBudgeted(user).Contains(limited) && !FindUsers(asking).Skip(1).Contains(user))
         .Aggregate((Usage?)null, (sum, use) => Usage.Sum(sum, use.Step.Usage, null));
 
     private Problem? CheckDepth(OpenTask parent, TaskRequest request)
@@ -150,6 +150,6 @@ public sealed partial class TaskQueue
         if (replaced is not null) steps.Remove(replaced);
         if (steps.Count == StepsToRemember) steps.RemoveAt(0);
         steps.Add(step);
-        foreach (var user in task.Ancestors.Prepend(task)) user.Info.Usage = Usage.Sum(user.Info.Usage, step.Usage, replaced?.Usage);
+        foreach (var user in FindUsers(task)) user.Info.Usage = Usage.Sum(user.Info.Usage, step.Usage, replaced?.Usage);
     }
 }

@@ -93,8 +93,9 @@ public sealed partial class TaskQueue
         return answer;
     }
 
-    private Problem? CheckCaps(IReadOnlyCollection<TaskRequest> added) =>
-        _limits.Quotas.Check(added) ?? (_rates.IsEmpty ? null : _rates.Check(added, Now)) ?? (_runningCaps.IsEmpty ? null : _runningCaps.Check(added));
+    private Problem? CheckCaps(IReadOnlyCollection<TaskRequest> added, WorkOrigin? origin) => _limits.Quotas.Check(added)
+        ?? (_rates.IsEmpty ? null : _rates.Check(added, origin, Now))
+        ?? (_runningCaps.IsEmpty ? null : _runningCaps.Check(added, origin));
 
     private string? ExplainCaps(OpenTask task) => _rates.Explain(task.Info, Now) ?? _runningCaps.Explain(task.Id);
 

@@ -37,7 +37,7 @@ public sealed partial class TaskQueue
         _lastEventAt = happened.At;
         _statistics.Count(happened, happened.Step is null ? null : _open.GetValueOrDefault(happened.TaskId));
         if (happened.CoordinatorStarted is { } started) ApplyEpoch(started);
-        else if (happened.Submitted is { } request) ApplySubmitted(request, happened.At);
+        else if (happened.Submitted is { } request) ApplySubmitted(request, happened.Origin, happened.At);
         else if (happened.LateResult is not null) KeepLateResult(happened);
         else if (happened.Woken is { } woken) ApplyWoken(happened.TaskId, woken, happened.At);
         else if (happened.Step is not null) ApplyStep(happened);
@@ -100,7 +100,7 @@ public sealed partial class TaskQueue
 
         var parent = task.Parent = request.ParentId == "" ? null : _open.GetValueOrDefault(request.ParentId);
         SetPriority(task);
-        task.Budget = request.Budget ?? (parent is null ? options.Budget?.ToMessage() : null);
+        task.Budget = Budget.Narrow(request.Budget ?? (parent is null ? options.Budget?.ToMessage() : null), info.Origin?.Budget);
         if (parent is not null) AddSubTask(parent, task);
         if (task.IsQuestion)
             foreach (var asking in task.Ancestors) asking.BeginQuestion(info.SubmittedAt);
@@ -110,12 +110,13 @@ public sealed partial class TaskQueue
         if (info.State is TaskState.Assigned or TaskState.InProgress) OpenAttempt(task, info.Attempts[^1], info.Attempts[^1].AssignedAt);
     }
 
-    private void ApplySubmitted(TaskRequest request, long at)
+    private void ApplySubmitted(TaskRequest request, WorkOrigin? origin, long at)
     {
-        var info = new TaskInfo { Request = request, Number = ++_lastNumber, SubmittedAt = at };
+        var info = new TaskInfo { Request = request, Number = ++_lastNumber, SubmittedAt = at, Origin = origin };
         if (request.ParentId != "" && _open.GetValueOrDefault(request.ParentId)?.Info is { Labels.Count: > 0 } parent)
-            info.InheritedLabels.Add(TaskLabels.Inherit(parent, request));
-        if (!_rates.IsEmpty) info.RetryAt = _rates.Count(request, at);
+            info.InheritedLabels.Add(TaskLabels.Inherit(parent.Labels, request));
+        else if (origin is not null) info.InheritedLabels.Add(TaskLabels.Inherit(origin.Labels, request));
+        if (!_rates.IsEmpty) info.RetryAt = _rates.Count(info, at);
         Open(new OpenTask(info));
     }
 

@@ -22,7 +22,7 @@ public sealed partial class TaskQueue
             var problem = TaskRequestRules.Check(request);
             if (request.Strategy != "" && strategies.Find(request.Strategy) is null)
                 problem ??= new Problem("invalid-request", $"There is no strategy '{request.Strategy}'. Known are {strategies.Names}.");
-            if (known is not null && !IsSame(known, request))
+            if (known is not null && !IsSame(known, request, submission.WorkOrigin))
                 problem = new Problem("duplicate-id", $"Task '{request.Id}' exists with other content. Choose another id.");
             if (known is null && !added.TryAdd(request.Id, request))
                 problem = new Problem("duplicate-id", $"The submission has two tasks '{request.Id}'. Give each its own id.");
@@ -36,12 +36,13 @@ public sealed partial class TaskQueue
         var full = CheckRoom(added, submission.CanWait);
         foreach (var request in added.Values)
             if (request.ParentId != "") _open[request.ParentId].Refusal = full is null ? null : (full.Message, Now);
-        if ((full ?? CheckCaps(added.Values)) is { } refusal) return refusal;
+        if ((full ?? CheckCaps(added.Values, submission.WorkOrigin)) is { } refusal) return refusal;
 
         List<TaskRequest> sorted = [.. added.Values];
         if (sorted.Exists(request => request.Dependencies.Count > 0) && SortByDependencies(added, ended, sorted) is { } wrong) return wrong;
 
-        foreach (var request in sorted) Decide(request.Id, null, new TaskEvent { Submitted = request });
+        foreach (var request in sorted)
+            Decide(request.Id, null, new TaskEvent { Submitted = request, Origin = FindOrigin(request, submission.WorkOrigin) });
 
         // If agents are free, the most urgent tasks of the batch get them.
         var tasks = sorted.ConvertAll(request => _open[request.Id]);
@@ -58,9 +59,13 @@ public sealed partial class TaskQueue
     private string? ExplainRefusal(OpenTask task) =>
         task is { Attempt: not null, Refusal: var (message, at) } && Now - at < RefusalLifetimeMs ? $"There is no room for its next sub-task. {message}" : null;
 
-    private bool IsSame(EndedTask known, TaskRequest request)
+    private bool IsSame(EndedTask known, TaskRequest request, WorkOrigin? origin)
     {
         if (known.Fingerprint == EndedTask.FingerprintOf(request)) return true;
+
+        // The same code may have submitted it before its program passed the list on.
+        if (origin?.Only is { } only && only.Equals(request.Only) && known.Fingerprint == EndedTask.FingerprintOf(new TaskRequest(request) { Only = null }))
+            return true;
 
         // Earlier versions write the priority of the parent into each sub-task, and may run beside this one.
         if (_open.GetValueOrDefault(request.ParentId) is not { Request: { HasPriority: true } parent }) return false;

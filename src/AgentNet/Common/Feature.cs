@@ -40,6 +40,7 @@ public static class Feature
     internal const int DeclaredTools = 11;   // earlier versions would not show them to the model
     internal const int ExecutorSteps = 11;   // earlier versions would find no checkpoint, and run the whole workflow again
     internal const int TypedQuestions = 11;  // earlier versions would accept any answer
+    internal const int SealedTexts = 11;     // earlier versions show a placeholder for the messages of progress and errors
     internal const int Undo = 12;        // earlier versions would end a task without undoing its work
     internal const int SleepingTrees = 12;   // earlier versions would wake a stored task without its parent and its sub-tasks
     internal const int Places = 11;      // earlier coordinators would not tell a task that it may continue after its sub-tasks

@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Messaging;
+using AgentNet.Sealing;
 using AgentNet.Tenants;
 using LinqToDB;
 using LinqToDB.Async;
@@ -20,7 +21,7 @@ public sealed class DeadLetterStore(Database database, AgentNetOptions options, 
         var expired = (clock.GetUtcNow() - options.Tasks.Retention).ToUnixTimeMilliseconds();
         return database.WriteAsync(
         [
-            .. letters.Select(Insert),
+            .. letters.Select(letter => Insert(database.Seal?.Texts?.Seal(letter) ?? letter)),
             $"""
             DELETE FROM dead_letters WHERE at < {expired} OR id IN (
                 SELECT id FROM (
@@ -36,7 +37,7 @@ public sealed class DeadLetterStore(Database database, AgentNetOptions options, 
     {
         var contents = await database.ReadAsync(db =>
             db.GetTable<DeadLetterRow>().OrderByDescending(row => row.At).ThenBy(row => row.Id).Select(row => row.Content).ToListAsync(cancellationToken));
-        return contents.ConvertAll(DeadLetter.Parser.ParseFrom);
+        return contents.ConvertAll(content => TextSeal.Open(DeadLetter.Parser.ParseFrom(content)));
     }
 
     /// <summary>Deletes these, unless they were recorded again meanwhile. Returns how many there were.</summary>

@@ -38,5 +38,5 @@ internal sealed class FailedMessageStore(Database database, PayloadStore payload
         database.WriteAsync([.. ids.SelectMany(id => new[] { payloads.NoteWrite(id), payloads.Insert(id, Dismissed, Mark) })], cancellationToken);
 
     private async Task<List<TaskInfo>> ReadAsync(Func<DataConnection, Task<List<TaskRow>>> query) =>
-        (await database.ReadAsync(query)).ConvertAll(row => TaskInfo.Parser.ParseFrom(row.Info));
+        (await database.ReadAsync(query)).ConvertAll(row => TaskInfo.Read(row.Info));
 }

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
+using AgentNet.Sealing;
 using AgentNet.Storage.Replication;
 using LinqToDB;
 using LinqToDB.Data;
@@ -122,6 +123,9 @@ public sealed class Database : IDisposable
 
     /// <summary>The connection options of linq2db, for AgentNet and for Akka.Persistence.Sql.</summary>
     public DataOptions Options => _sqliteOptions ?? Postgres.Options;
+
+    /// <summary>The keys of this store, once a node has opened them. Stores encrypt the messages of progress and errors with it.</summary>
+    internal PayloadSeal? Seal { get; set; }
 
     /// <summary>The id by which nodes know that they share a store. It is empty before <see cref="Initialize"/>.</summary>
     public string StoreId { get; private set; } = "";

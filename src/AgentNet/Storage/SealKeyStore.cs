@@ -12,6 +12,7 @@ public sealed class SealKeyStore(Database database, PayloadSeal seal)
     /// <exception cref="AgentNetException">The payloads are encrypted, and the node lacks the key.</exception>
     public void Open()
     {
+        database.Seal = seal;
         var isWritten = false;
         while (!isWritten)
         {

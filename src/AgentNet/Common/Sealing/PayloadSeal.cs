@@ -1,3 +1,5 @@
+using AgentNet.Storage;
+
 namespace AgentNet.Sealing;
 
 /// <summary>
@@ -13,6 +15,12 @@ public sealed class PayloadSeal(AgentNetOptions options)
 
     /// <summary>The keys that this node has, and those that it has found in the store.</summary>
     internal Dictionary<string, SealKey> Keys { get; private set; } = [];
+
+    /// <summary>Null while the messages of progress and errors are to be stored as they are.</summary>
+    internal TextSeal? Texts =>
+        _current is not null && _cluster?.State.Members.All(node => NodeId.HasSealKeys(node) && NodeId.FormatOf(node) >= Feature.SealedTexts) != false
+            ? new TextSeal(_current)
+            : null;
 
     /// <summary>Returns the name of the key that encrypts new payloads.</summary>
     /// <param name="stored">See <see cref="Open"/>.</param>

@@ -5,6 +5,7 @@ using AgentNet.Balancing;
 using AgentNet.Messages;
 using AgentNet.Pools;
 using AgentNet.Registry;
+using AgentNet.Sealing;
 using AgentNet.Storage;
 using AgentNet.Telemetry;
 using Akka.Event;
@@ -76,7 +77,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
 
         Recover<SnapshotOffer>(offer =>
         {
-            var snapshot = (CoordinatorSnapshot)offer.Snapshot;
+            var snapshot = TextSeal.Open((CoordinatorSnapshot)offer.Snapshot);
             Loop.Restore(snapshot);
             _epochStarts.AddRange(snapshot.EpochStarts);
             foreach (var turn in snapshot.RecentTurns) _recentTurns.Add(turn);
@@ -347,6 +348,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
     {
         snapshot.EpochStarts.Add(_epochStarts);
         snapshot.RecentTurns.Add(_recentTurns.Newest(TurnBytesInSnapshot));
+        _journal.Seal(snapshot);
         SaveSnapshot(snapshot);
     }
 

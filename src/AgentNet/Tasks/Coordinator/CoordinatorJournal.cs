@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Sealing;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Mapping;
@@ -32,7 +33,7 @@ public sealed class CoordinatorJournal(Database database)
             return await all.Where(row => row.SequenceNumber > after)
                 .OrderBy(row => row.SequenceNumber).Take(TurnsAtOnce).Select(row => row.Message).ToListAsync(cancellationToken);
         });
-        var turns = rows.ConvertAll(Turn.Parser.ParseFrom);
+        var turns = rows.ConvertAll(row => TextSeal.Open(Turn.Parser.ParseFrom(row)));
         return [.. turns.TakeWhile((turn, index) => turn.Sequence == turns[0].Sequence + index)];
     }
 
@@ -53,7 +54,11 @@ public sealed class CoordinatorJournal(Database database)
     public void Skip(long lostTurn) => database.Write([Insert([new Turn { Sequence = lostTurn }])]);
 
     /// <summary>Writes turns. Fails if one of them exists: another coordinator has written it.</summary>
-    internal Task WriteAsync(IReadOnlyList<Turn> turns, CancellationToken cancellationToken) => database.WriteHereAsync([Insert(turns)], cancellationToken);
+    internal Task WriteAsync(IReadOnlyList<Turn> turns, CancellationToken cancellationToken) =>
+        database.WriteHereAsync([Insert(database.Seal?.Texts is { } seal ? [.. turns.Select(seal.Seal)] : turns)], cancellationToken);
+
+    /// <summary>Prepares a snapshot for the store.</summary>
+    internal void Seal(CoordinatorSnapshot snapshot) => database.Seal?.Texts?.Seal(snapshot);
 
     /// <summary>Returns the turns after each of these. A turn is parsed once, if several positions need it.</summary>
     internal async Task<List<Turn>[]> ReadAllAsync(List<long> positions)

@@ -182,7 +182,7 @@ public sealed partial class TaskStore
 
         async Task<List<TaskInfo>> ReadAsync(long after) => (await database.ReadAsync(db => db.GetTable<TaskRow>()
             .Where(row => row.State != (int)TaskState.Completed && row.Number > after).OrderBy(row => row.Number).Take(DeletedAtOnce).Select(row => row.Info)
-            .ToListAsync())).ConvertAll(TaskInfo.Parser.ParseFrom);
+            .ToListAsync())).ConvertAll(TaskInfo.Read);
     }
 
     private sealed record ExpiredRow(long Number, string Id, string ParentId, long EndedAt);

@@ -26,7 +26,7 @@ public sealed partial class TaskStore
         var named = query.Ids.Count == 0 ? [] : await asleep.Where(row => row.Id.In(query.Ids)).Select(row => row.Info).ToListAsync();
         if (query.BatchIds.Count > 0)
             named.AddRange(await asleep.Where(row => row.BatchId.In(query.BatchIds) && row.BatchId != "").Take(SleeperQuery.MaxOfBatches).Select(row => row.Info).ToListAsync());
-        var found = new Sleepers(due.ConvertAll(TaskInfo.Parser.ParseFrom), signalled.ToHashSet(), named.ConvertAll(TaskInfo.Parser.ParseFrom));
+        var found = new Sleepers(due.ConvertAll(TaskInfo.Read), signalled.ToHashSet(), named.ConvertAll(TaskInfo.Read));
         return found.Due.Concat(found.Named).Any(task => task.RootNumber != 0) ? await AddTreesAsync(db, found) : found;
     });
 
@@ -48,7 +48,7 @@ public sealed partial class TaskStore
             foreach (var some in numbers.Except(known.Keys).ToList().Chunk(RowsAtOnce))
             {
                 var rows = await db.ReadRowsAsync($"SELECT info FROM tasks WHERE number IN ({some}) AND wake_at <> 0", row => (byte[])row[0]);
-                foreach (var task in rows.Select(TaskInfo.Parser.ParseFrom)) known.Add(task.Number, task);
+                foreach (var task in rows.Select(TaskInfo.Read)) known.Add(task.Number, task);
             }
         }
     }

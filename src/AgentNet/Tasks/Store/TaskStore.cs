@@ -51,7 +51,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         after = [.. after, .. ReplaceNeeds(tasks)];
 
         // Rows in the order of their keys are added at the end of the table.
-        var rows = tasks.Select(ToRow).OrderBy(row => row.Number).ToList();
+        var seal = database.Seal?.Texts;
+        var rows = tasks.Select(task => ToRow(seal?.Seal(task) ?? task)).OrderBy(row => row.Number).ToList();
         var parts = rows.Chunk(RowsAtOnce).ToList();
         try
         {
@@ -151,7 +152,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         if (!TaskRequestRules.IsValidId(id)) return null;
 
         var info = await database.ReadAsync(db => db.GetTable<TaskRow>().Where(row => row.Id == id).Select(row => row.Info).FirstOrDefaultAsync(cancellationToken));
-        return info is null ? null : TaskInfo.Parser.ParseFrom(info);
+        return info is null ? null : TaskInfo.Read(info);
     }
 
     /// <summary>Finds those of these tasks that have ended or sleep.</summary>
@@ -159,7 +160,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     {
         var storable = ids.Where(id => ToColumn(id) == id).Distinct().ToList();
         var infos = await database.ReadAsync(db => db.GetTable<TaskRow>().Where(row => row.Id.In(storable)).Select(row => row.Info).ToListAsync());
-        return infos.ConvertAll(info => TaskInfo.Parser.ParseFrom(info));
+        return infos.ConvertAll(TaskInfo.Read);
     }
 
     /// <summary>Finds ended and sleeping tasks, newest first.</summary>
@@ -169,7 +170,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
 
         var infos = await database.ReadAsync(db =>
             Filter(db, query).OrderByDescending(row => row.Number).Take(query.Limit).Select(row => row.Info).ToListAsync(cancellationToken));
-        return [.. infos.Select(info => TaskInfo.Parser.ParseFrom(info))];
+        return [.. infos.Select(TaskInfo.Read)];
     }
 
     /// <summary>The ids of ended tasks that these asked for, directly or not.</summary>

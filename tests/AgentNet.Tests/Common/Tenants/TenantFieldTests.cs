@@ -24,10 +24,11 @@ public sealed class TenantFieldTests
         "TaskRequest.labels", "TaskRequest.name", "TaskRequest.needs", "TaskRequest.retry_from", "TaskRequest.strategy", "TaskRequest.tags",
         "TaskRequest.trace_parent", "TaskRequest.version_range", "TaskSlept.awaited_signals", "TaskStep.name", "TaskStep.version", "TaskStep.what",
         "FindTasks.person", "TaskInfo.inherited_labels", "TaskRequest.addressee", "TaskRequest.person", "TaskRequest.region",
+        "WorkOrigin.counted", "WorkOrigin.labels", "WorkOrigin.person", "WorkOrigin.region", "WorkOrigin.tenant",
         "TaskRequest.answer_schema",
 
         // These are ids, but the API does not show them.
-        "AttemptResult.awaited_questions",
+        "AttemptResult.awaited_questions", "WorkOrigin.payer_id",
     ];
 
     [Fact]

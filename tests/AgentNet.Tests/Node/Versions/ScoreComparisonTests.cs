@@ -1,0 +1,34 @@
+using AgentNet.Scores;
+using AgentNet.Versions;
+
+namespace AgentNet.Tests.Versions;
+
+public sealed class ScoreComparisonTests
+{
+    [Fact]
+    public void A_tenant_decides_if_it_alone_lowers_the_new_version_or_raises_the_old_one()
+    {
+        var lowered = new ScoreComparison([Sums("1.1", "fair", 200, 0.9), Sums("1.1", "loud", 5000, 0)], [Sums("1.0", "fair", 200, 0.9)]);
+        var raised = new ScoreComparison([Sums("1.1", "fair", 200, 0.5)], [Sums("1.0", "fair", 200, 0.5), Sums("1.0", "loud", 5000, 1)]);
+
+        foreach (var comparison in (ScoreComparison[])[lowered, raised])
+        {
+            comparison.IsWorse(comparisons: 1).ShouldBeTrue();
+            comparison.FindDecidingTenant(comparisons: 1).ShouldNotBeNull();
+        }
+    }
+
+    [Theory]
+    [InlineData("a", "b")]
+    [InlineData("", "b")]
+    public void No_tenant_decides_if_others_agree(string one, string other)
+    {
+        var comparison = new ScoreComparison(
+            [Sums("1.1", one, 200, 0.1), Sums("1.1", other, 200, 0.1)], [Sums("1.0", one, 200, 0.9), Sums("1.0", other, 200, 0.9)]);
+
+        (comparison.IsWorse(comparisons: 1), comparison.FindDecidingTenant(comparisons: 1)).ShouldBe((true, null));
+    }
+
+    private static ScoreSums Sums(string version, string tenant, int count, double mean) =>
+        new("greet", version, "vote", count, count * mean, count * mean) { Tenant = tenant };
+}
