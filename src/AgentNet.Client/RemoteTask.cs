@@ -41,6 +41,9 @@ public sealed record RemoteTask(
     /// <summary>The signals that wake the task, each as NAME/KEY.</summary>
     public IReadOnlyList<string>? AwaitedSignals { get; init; }
 
+    /// <summary>Whether the sleeping task also wakes when one of its sub-tasks or questions ends.</summary>
+    public bool AwaitsSubTask { get; init; }
+
     /// <summary>The limit or resource for which the task waits, and what would help.</summary>
     public string? WaitsFor { get; init; }
 

@@ -66,7 +66,7 @@ internal sealed class OutboxSender(
         if (MayBeForgotten(entry, claimedAt, network.Tasks.Retention)
             && (await tasks.FindAsync(new FindTasks { Ids = { request.Id }, Limit = 1 }, cancellationToken)).Count == 0) throw Unconfirmed(entry);
 
-        await tasks.SubmitAsync(request, cancellationToken);
+        await tasks.SubmitOnceAsync([request], cancellationToken);
     }
 
     private async Task SignalAsync(OutboxEntry entry, OutboxSignal signal, long claimedAt, CancellationToken cancellationToken)

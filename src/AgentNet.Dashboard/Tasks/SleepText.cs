@@ -17,6 +17,7 @@ internal static class SleepText
         { AttemptCount: 0 } => $"Starts at {browser.Time(task.RetryAt)}.",
         _ when HasEnd(task) => $"Sleeps until {browser.Time(task.RetryAt)}.",
         { AsksPersonSince: > 0 } => "Sleeps until a person answers.",
+        { AwaitsQuestion: true } => "Sleeps until a sub-task ends.",
         _ => "Sleeps without a time limit.",
     };
 

@@ -15,6 +15,7 @@ internal static class WaitingReason
     {
         { AwaitedSignals: { } signals } => $"waits for {string.Join(" or ", signals)}{(until < DateTimeOffset.UtcNow + (SignalRules.LongestWait / 2) ? $" until {PlainTime.Describe(until)}" : "")}",
         { AsksPersonSince: not null } when SignalRules.EndOfWait(until, DateTimeOffset.UtcNow) is null => "waits for a person",
+        { AwaitsSubTask: true } when SignalRules.EndOfWait(until, DateTimeOffset.UtcNow) is null => "sleeps until a sub-task ends",
         _ when SignalRules.EndOfWait(until, DateTimeOffset.UtcNow) is null => "sleeps without a limit",
         { Attempt: 0 } => $"starts on {PlainTime.Describe(until)}",
         _ => $"sleeps until {PlainTime.Describe(until)}",

@@ -31,6 +31,9 @@ public sealed record TaskResource(
     /// <summary>The signals that wake the task earlier, each as NAME/KEY.</summary>
     public IReadOnlyList<string>? AwaitedSignals { get; init; }
 
+    /// <summary>True if the task also wakes when one of its sub-tasks or questions ends.</summary>
+    public bool? AwaitsSubTask { get; init; }
+
     /// <summary>The resources that the task needs on its node, including those that its capability names.</summary>
     public IReadOnlyList<string>? Needs { get; init; }
 
@@ -90,6 +93,7 @@ public sealed record TaskResource(
             StartAt = request.StartAt.ToTime(),
             AsleepSince = task.AsleepSince.ToTime(),
             AwaitedSignals = task.AwaitedSignals.Count == 0 ? null : task.AwaitedSignals,
+            AwaitsSubTask = task.AwaitsQuestion ? true : null,
             WaitsFor = task.WaitsFor.OrNull(),
             IsHeld = task.IsHeld ? true : null,
             RetryOf = request.RetryOf.Count == 0 ? null : request.RetryOf,

@@ -1,7 +1,6 @@
 using System.Text;
 using AgentNet.Agents;
 using AgentNet.Messages;
-using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -31,8 +30,8 @@ internal sealed class WorkflowRun(
 
     private readonly Dictionary<string, StageRun> _open = [];
 
-    // The open tasks that sleep or are questions.
-    private readonly HashSet<string> _resting = [];
+    // The open tasks that sleep.
+    private readonly HashSet<string> _asleep = [];
     private readonly StageWaits _waits = new(context);
 
     // The open tasks that the coordinator has not accepted yet.
@@ -42,7 +41,7 @@ internal sealed class WorkflowRun(
 
     private bool MaySleepOnTasks => context.TaskHistory.SleepsOnCalls && _stages.Values.Sum(stage => stage.Total) <= MaxTasksToSleep;
 
-    private bool CanSleepOnTasks => _resting.Count == _open.Count && _unsent.Count == 0 && MaySleepOnTasks;
+    private bool CanSleepOnTasks => _asleep.Count == _open.Count && _unsent.Count == 0 && MaySleepOnTasks;
 
     public async Task<JsonNode?> RunAsync()
     {
@@ -61,7 +60,7 @@ internal sealed class WorkflowRun(
             : throw new PermanentTaskException(output.Cause.Reason.Code, output.Cause.Reason.Message);
     }
 
-    /// <summary>Returns when tasks of the run have ended or all rest, a stage has waited long enough, or there may be room for more tasks.</summary>
+    /// <summary>Returns when tasks of the run have ended or all sleep, a stage has waited long enough, or there may be room for more tasks.</summary>
     private async Task FollowTasksAsync()
     {
         using var due = new CancellationTokenSource(Timeout.InfiniteTimeSpan, context.Clock);
@@ -78,8 +77,8 @@ internal sealed class WorkflowRun(
                 foreach (var happened in turn.Events)
                 {
                     if (happened.Ended is { } ended) EndTask(happened.TaskId, ended);
-                    else if (happened.Slept is not null) Rest(happened.TaskId);
-                    else if (happened.Woken is not null) _resting.Remove(happened.TaskId);
+                    else if (happened.Slept is not null) NoteSleep(happened.TaskId);
+                    else if (happened.Woken is not null) _asleep.Remove(happened.TaskId);
                 }
 
                 if (_open.Count < open || CanSleepOnTasks) return;
@@ -202,8 +201,6 @@ internal sealed class WorkflowRun(
         try
         {
             var submitted = await tasks.SubmitAsync(requests, canWait, refusesDeleted: true, cancellationToken);
-            foreach (var question in requests.Where(request => request.Capability == Question.Capability)) Rest(question.Id);
-
             var maySleep = MaySleepOnTasks;
             var known = submitted.Where(task => task.Existing && (task.State >= TaskState.Completed || maySleep)).Select(task => task.Id);
             foreach (var ids in known.Chunk(QuerySize))
@@ -212,7 +209,7 @@ internal sealed class WorkflowRun(
                 {
                     var id = Tenant.Current.Enter(task.Request.Id);
                     if (task.EndedAt > 0) EndTask(id, new TaskEnded { State = task.State, Result = task.Result, Problem = task.Problem });
-                    else if (task.AsleepSince > 0) Rest(id);
+                    else if (task.AsleepSince > 0) NoteSleep(id);
                 }
             }
 
@@ -226,13 +223,13 @@ internal sealed class WorkflowRun(
 
     private void EndTask(string taskId, TaskEnded outcome)
     {
-        _resting.Remove(taskId);
+        _asleep.Remove(taskId);
         if (_open.Remove(taskId, out var stage)) stage.EndTask(taskId, outcome);
     }
 
-    private void Rest(string taskId)
+    private void NoteSleep(string taskId)
     {
-        if (_open.ContainsKey(taskId)) _resting.Add(taskId);
+        if (_open.ContainsKey(taskId)) _asleep.Add(taskId);
     }
 
     /// <summary>Reads the values that the templates of a stage refer to.</summary>
