@@ -21,6 +21,7 @@ public sealed class DurableCodeFixes : CodeFixProvider
         Descriptors.StepInLoop.Id,
         Descriptors.UnrecordedRace.Id,
         Descriptors.UnreadableResult.Id,
+        Descriptors.MissingKey.Id,
     ];
 
     public override FixAllProvider GetFixAllProvider() => WellKnownFixAllProviders.BatchFixer;
@@ -48,6 +49,7 @@ public sealed class DurableCodeFixes : CodeFixProvider
 
     private static (string Title, TextChange Change)? FindFix(Diagnostic finding, SyntaxNode node, SemanticModel model)
     {
+        if (finding.Properties.TryGetValue(Descriptors.Key, out var key)) return key is not null && node is SimpleNameSyntax use ? AddKey(use, key) : null;
         if (finding.Id == Descriptors.StepInLoop.Id && node is SimpleNameSyntax name)
             return ("Use EachAsync", new TextChange(name.Identifier.Span, "EachAsync"));
         if (finding.Id == Descriptors.SwallowedSleep.Id) return node is CatchClauseSyntax clause ? AddFilter(clause, model) : null;
@@ -58,6 +60,15 @@ public sealed class DurableCodeFixes : CodeFixProvider
 
         var arguments = finding.Id == Descriptors.UnrecordedRace.Id ? $"({TimeOf((InvocationExpressionSyntax)node, model)})" : "";
         return ($"Use {context}.{member}", new TextChange(node.Span, $"{context}.{member}{arguments}"));
+    }
+
+    private static (string Title, TextChange Change) AddKey(SimpleNameSyntax name, string key)
+    {
+        var arguments = name.Ancestors().OfType<InvocationExpressionSyntax>().First().ArgumentList;
+        var end = arguments.Arguments.Count == 0 ? arguments.OpenParenToken.Span.End : arguments.Arguments.Span.End;
+        var between = name.SyntaxTree.GetText().ToString(TextSpan.FromBounds(name.Identifier.Span.End, end));
+        var (title, method) = name.Identifier.Text == "OnceAsync" ? ("Use EachAsync with a key", "EachAsync") : ("Add a key", name.Identifier.Text);
+        return (title, new TextChange(TextSpan.FromBounds(name.SpanStart, end), $"{method}{between}{(arguments.Arguments.Count == 0 ? "" : ", ")}key: {key}"));
     }
 
     private static string TimeOf(InvocationExpressionSyntax delay, SemanticModel model)

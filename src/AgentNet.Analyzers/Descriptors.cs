@@ -6,6 +6,9 @@ internal static class Descriptors
     /// <summary>The property of a finding that has the member of TaskContext which replaces the reported code, such as "NewGuid()".</summary>
     public const string Replacement = nameof(Replacement);
 
+    /// <summary>The property of a finding in a parallel or throttled loop. It has the expression for the key of an item, or null if none is obvious.</summary>
+    public const string Key = nameof(Key);
+
     public static readonly DiagnosticDescriptor ChangingValue = Create(
         "AGN001",
         "A changing value identifies a call, step or wait",
@@ -19,7 +22,7 @@ internal static class Descriptors
     public static readonly DiagnosticDescriptor StepInLoop = Create(
         "AGN003",
         "A step has the same name in each round of a loop",
-        "The step {0} has the same name in each round of a loop, so it runs only once. Use EachAsync, or put an id into the name.");
+        "The step {0} has the same name in each round of a loop, so it runs only once. Use EachAsync with the id of the item as its key.");
 
     public static readonly DiagnosticDescriptor UnrecordedRace = Create(
         "AGN004",
@@ -36,7 +39,14 @@ internal static class Descriptors
         "A result cannot be read back from JSON",
         "The result of this {0} cannot be read back from JSON: {1}. {2}.");
 
+    // Projects that have made the first category an error must still build after an update, so later rules have another one.
+    public static readonly DiagnosticDescriptor MissingKey = Create(
+        "AGN007",
+        "The items of a parallel loop need keys",
+        "The items of this loop come to this {0} in no fixed order, so a replay cannot tell whose result is whose. {1}.",
+        category: "AgentNet.Keys");
+
     // Suggestions, so that a new rule breaks no build that treats warnings as errors. A project raises the whole category in its .editorconfig.
-    private static DiagnosticDescriptor Create(string id, string title, string message) =>
-        new(id, title, message, category: "AgentNet", DiagnosticSeverity.Info, isEnabledByDefault: true);
+    private static DiagnosticDescriptor Create(string id, string title, string message, string category = "AgentNet") =>
+        new(id, title, message, category, DiagnosticSeverity.Info, isEnabledByDefault: true);
 }

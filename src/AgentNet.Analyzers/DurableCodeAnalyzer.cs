@@ -19,6 +19,7 @@ public sealed class DurableCodeAnalyzer : DiagnosticAnalyzer
         Descriptors.UnrecordedRace,
         Descriptors.LostSignal,
         Descriptors.UnreadableResult,
+        Descriptors.MissingKey,
     ];
 
     public override void Initialize(AnalysisContext context)
@@ -46,7 +47,10 @@ public sealed class DurableCodeAnalyzer : DiagnosticAnalyzer
     private static IEnumerable<Diagnostic> Check(IOperation? operation, SourceCode source) => operation switch
     {
         _ when DurableCall.From(operation) is { } call =>
-            [.. ChangingValueRule.Check(call, source), .. StepInLoopRule.Check(call, source), .. UnreadableResultRule.Check(call, source)],
+        [
+            .. ChangingValueRule.Check(call, source), .. StepInLoopRule.Check(call, source), .. UnreadableResultRule.Check(call, source),
+            .. MissingKeyRule.Check(call, source),
+        ],
         IInvocationOperation other =>
             [.. SwallowedSleepRule.Check(other, source), .. UnrecordedRaceRule.Check(other, source), .. LostSignalRule.Check(other, source)],
         ITryOperation attempt => SwallowedSleepRule.Check(attempt, source),

@@ -41,8 +41,15 @@ public sealed partial class RepositoryTests
     }
 
     [Fact]
-    public void No_rule_breaks_a_build_that_treats_warnings_as_errors() =>
-        new DurableCodeAnalyzer().SupportedDiagnostics.ShouldAllBe(rule => rule.DefaultSeverity == DiagnosticSeverity.Info && rule.Category == "AgentNet");
+    public void No_rule_breaks_a_build_that_treats_warnings_as_errors()
+    {
+        var rules = new DurableCodeAnalyzer().SupportedDiagnostics;
+
+        rules.ShouldAllBe(rule => rule.DefaultSeverity == DiagnosticSeverity.Info);
+
+        // Projects from a released template make this whole category a warning.
+        rules.Where(rule => rule.Category == "AgentNet").Select(rule => rule.Id).ShouldBe(["AGN001", "AGN002", "AGN003", "AGN004", "AGN005", "AGN006"]);
+    }
 
     [GeneratedRegex(@"^## (?<id>AGN\d+):.*?^```csharp\n(?<code>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Section();

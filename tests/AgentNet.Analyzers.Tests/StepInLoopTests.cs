@@ -40,4 +40,14 @@ public sealed class StepInLoopTests
     public async Task The_fix_uses_EachAsync() =>
         (await Code.FixAsync("""foreach (var person in people) await context.Steps.OnceAsync<int>("mail", () => Send(person));"""))
             .ShouldNotBeNull().ShouldContain("""context.Steps.EachAsync<int>("mail", """);
+
+    [Fact]
+    public async Task In_a_parallel_loop_it_adds_a_key() =>
+        (await Code.FixAsync("""await Parallel.ForEachAsync(people, async (person, _) => await context.Steps.OnceAsync("mail", () => Send(person)));"""))
+            .ShouldNotBeNull().ShouldContain("""context.Steps.EachAsync("mail", () => Send(person), key: person)""");
+
+    [Fact]
+    public async Task Without_an_obvious_key_such_a_loop_gets_no_fix() => (await Code.FixAsync("""
+        await Task.WhenAll(new Bill[0].Select(async bill => { await Task.Yield(); await context.Steps.OnceAsync("mail", () => Send(bill)); }));
+        """)).ShouldBeNull();
 }

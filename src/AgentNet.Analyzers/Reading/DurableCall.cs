@@ -18,13 +18,13 @@ internal sealed class DurableCall(IInvocationOperation invocation, DurableKind k
         ["AskPersonAsync"] = (DurableKind.Question, ["question", "choices"]),
         ["ApproveAsync"] = (DurableKind.Question, ["what"]),
         ["OnceAsync"] = (DurableKind.Step, ["step"]),
-        ["EachAsync"] = (DurableKind.Step, ["step"]),
+        ["EachAsync"] = (DurableKind.Step, ["step", "key"]),
         ["FirstAsync"] = (DurableKind.Race, ["name"]),
         ["WaitForAsync"] = (DurableKind.Signal, ["name", "key"]),
         ["DelayAsync"] = (DurableKind.Delay, ["name"]),
         ["StartOverAsync"] = (DurableKind.StartOver, []),
         ["GetUtcNow"] = (DurableKind.Value, ["name"]),
-        ["NewGuid"] = (DurableKind.Value, ["name"]),
+        ["NewGuid"] = (DurableKind.Value, ["name", "key"]),
     };
 
     public IInvocationOperation Invocation => invocation;

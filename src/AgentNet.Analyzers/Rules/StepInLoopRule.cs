@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using AgentNet.Analyzers.Reading;
 
 namespace AgentNet.Analyzers.Rules;
@@ -7,8 +8,11 @@ internal static class StepInLoopRule
 {
     public static IEnumerable<Diagnostic> Check(DurableCall call, SourceCode source)
     {
-        if (call.Name == "OnceAsync" && call.Invocation.Argument("step") is { } name && IsRepeated(call.Invocation, name, source, []))
-            yield return Diagnostic.Create(Descriptors.StepInLoop, call.NameLocation, name.Syntax);
+        if (call.Name != "OnceAsync" || call.Invocation.Argument("step") is not { } name || !IsRepeated(call.Invocation, name, source, [])) yield break;
+
+        var properties = ImmutableDictionary<string, string?>.Empty;
+        if (RacingLoop.Around(call.Invocation, source) is { } loop) properties = properties.Add(Descriptors.Key, loop.FindKey(call.Invocation));
+        yield return Diagnostic.Create(Descriptors.StepInLoop, call.NameLocation, properties, name.Syntax);
     }
 
     /// <param name="use">The step, or a use of the helper method that contains it.</param>
