@@ -81,6 +81,14 @@ public sealed partial class AgentNetHttpClient : IDisposable
     public Task AnswerAsync(string questionId, string answer, string? by = null, CancellationToken cancellationToken = default) => SendAsync(
         HttpMethod.Post, $"/v1/inbox/{Escape(questionId)}", new AnswerToQuestion(answer, by), ApiJson.Default.AnswerToQuestion, ApiJson.Default.JsonElement, cancellationToken);
 
+    /// <summary>Answers a typed question with a value that fits its <see cref="RemoteQuestion.Schema"/>. Another one is refused with invalid-answer.</summary>
+    /// <param name="by">The name of the person who answers. It is not needed if the <see cref="AgentNetHttpClientOptions.ApiKey"/> is a token.</param>
+    public Task AnswerAsync<T>(string questionId, T value, string? by = null, CancellationToken cancellationToken = default)
+    {
+        var json = JsonSerializer.SerializeToElement(value, TypeOf<T>());
+        return AnswerAsync(questionId, json.ValueKind == JsonValueKind.String ? json.GetString()! : json.GetRawText(), by, cancellationToken);
+    }
+
     /// <summary>Creates a short token, with which the page of a person calls one agent. The client must speak for people, or have the role full.</summary>
     public Task<RemoteToken> CreateTokenAsync(string person, string agent, RemoteTokenOptions? options = null, CancellationToken cancellationToken = default)
     {

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace AgentNet;
 
 /// <summary>A question that an agent asks people.</summary>
@@ -16,4 +18,7 @@ public sealed record RemoteQuestion(
 
     /// <summary>Whether the answers are "yes" and "no".</summary>
     public bool IsApproval { get; init; }
+
+    /// <summary>The JSON Schema that the answer must fit. If this is null, the answer is a text.</summary>
+    public JsonElement? Schema { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using AgentNet.Agents;
 using AgentNet.People;
 using AgentNet.Signals;
 using AgentNet.Tenants;
@@ -117,6 +119,12 @@ public sealed partial class TestNetwork : IAsyncDisposable
         await SettleAsync();
         return question;
     }
+
+    /// <summary>Answers the oldest question with a value, such as the record that <c>AskPersonAsync&lt;T&gt;</c> asks for.</summary>
+    /// <exception cref="AgentNetException">The value does not fit the question, which stays open.</exception>
+    /// <exception cref="TestNetworkException">No agent will ask a question.</exception>
+    public Task<OpenQuestion> AnswerAsync<T>(T value, string? by = null) =>
+        AnswerAsync(AnswerForm.TextOf(JsonSerializer.SerializeToElement(value, AgentJson.Options)), by);
 
     /// <summary>Lets time pass. Delays, timeouts, retries and schedules happen in their order, each at its time.</summary>
     /// <param name="time">With zero, this only waits until everything waits.</param>

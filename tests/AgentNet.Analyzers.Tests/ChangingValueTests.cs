@@ -15,6 +15,7 @@ public sealed class ChangingValueTests
     [InlineData("""await context.WaitForAsync("paid", "order " + «DateTimeOffset.UtcNow».Ticks);""")]
     [InlineData("""await context.SignalAsync("paid", id, (id, «Environment.TickCount»));""")]
     [InlineData("""await context.ApproveAsync(string.Format("Ship on {0}?", «DateTime.Today»));""")]
+    [InlineData("""await context.AskPersonAsync<int>("How many?", key: $"{«Guid.NewGuid()»}");""")]
     [InlineData("""await context.DelayAsync(Day, «Guid.NewGuid()».ToString());""")]
     [InlineData("""await context.Steps.OnceAsync($"mail {«DateTime.UtcNow»}", () => Send(id));""")]
     public Task What_identifies_an_operation_must_not_change(string code) => Code.CheckAsync(Rule, code);
@@ -32,6 +33,7 @@ public sealed class ChangingValueTests
     [Theory]
     [InlineData("""await context.CallAsync<int>("charge", new { id = context.NewGuid(), at = context.GetUtcNow() });""")]
     [InlineData("""await context.CallAsync<int>("charge", new Bill(id, DateTime.UtcNow), key: id);""")]
+    [InlineData("""await context.ApproveAsync($"Ship on {DateTime.Today}?", key: id); await context.AskPersonAsync($"{DateTime.Today}?", key: id);""")]
     [InlineData("""await context.CallAsync<int>("charge", id, task => task.Deadline = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());""")]
     [InlineData("""await context.DelayAsync(new DateTime(2030, 1, 1) - DateTime.UtcNow); await context.DelayAsync(Day * (1 + Random.Shared.NextDouble()));""")]
     [InlineData("""await context.WaitForAsync("paid", id, DateTime.Today.AddDays(1) - DateTime.Now); await context.StartOverAsync(DateTime.UtcNow);""")]

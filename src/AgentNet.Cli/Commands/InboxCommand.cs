@@ -11,12 +11,17 @@ namespace AgentNet.Cli.Commands;
 internal static class InboxCommand
 {
     private static readonly Argument<string?> Id = new("ID") { Description = "The id of the question, or a part of it that no other id has", Arity = ArgumentArity.ZeroOrOne };
-    private static readonly Argument<string?> Text = new("ANSWER") { Description = "Your answer; without it the question is shown", Arity = ArgumentArity.ZeroOrOne };
+    private static readonly Argument<string[]> Words = new("ANSWER")
+    {
+        Description = "Your answer, or NAME=VALUE for each field of a form; without it the question is shown",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
     private static readonly Option<string> As = new("--as") { HelpName = "NAME", Description = "Your name", DefaultValueFactory = _ => Environment.UserName };
 
     public static CliCommand Create()
     {
-        var command = new CliCommand("inbox", "Lists the questions that agents ask people, and answers them", "agentnet inbox 3f2a yes") { Id, Text, As };
+        var command = new CliCommand("inbox", "Lists the questions that agents ask people, and answers them", "agentnet inbox 3f2a yes") { Id, Words, As };
         command.SetAction(RunAsync);
         return command;
     }
@@ -34,18 +39,59 @@ internal static class InboxCommand
 
         var meant = open.Find(question => question.Id == id) is { } exact ? [exact] : open.FindAll(question => question.Id.Contains(id, StringComparison.Ordinal));
         if (meant.Count > 1 || id == "") throw new AgentNetException("invalid-request", $"'{id}' does not identify a single question. Type more of its id.");
-        if (context.Get(Text) is not { } text)
+        if (context.Get(Words) is not [_, ..] words)
         {
             if (meant.Count == 0) throw new AgentNetException("question-closed", $"No open question has '{id}' in its id. See `agentnet inbox`.");
-            context.Print(meant[0], meant[0].Text);
+            context.Print(meant[0], () => Show(meant[0], context));
             return;
         }
 
         // If the question is no longer open, the error of the node says why.
         var question = meant.FirstOrDefault()?.Id ?? id;
+        var text = ReadAnswer(words, AnswerForm.Of(meant.FirstOrDefault()?.Schema), isOpen: meant.Count > 0);
         var answer = await context.PostAsync<Answer>($"/v1/inbox/{Uri.EscapeDataString(question)}", new AnswerBody(text, context.Get(As)));
         context.Print(answer, "Answered.");
     }
+
+    private static string ReadAnswer(string[] words, AnswerForm? form, bool isOpen)
+    {
+        if (form is { Single: null } && words.All(JsonInput.IsField))
+            return form.Join(words.Select(word => word.Split('=', 2)).Select(field => (field[0], field[1]))).ToJsonString();
+
+        return words.Length == 1 || !isOpen
+            ? words[0]
+            : throw new AgentNetException("invalid-input", form is { Single: null }
+                ? $"'{words.First(word => !JsonInput.IsField(word))}' is not NAME=VALUE. Put quotes around text with spaces."
+                : "This question takes one answer. Put quotes around text with spaces.");
+    }
+
+    private static void Show(OpenQuestion question, CommandContext context)
+    {
+        context.Out.WriteLine(question.Text);
+        if (AnswerForm.Of(question.Schema) is not { } form) return;
+
+        context.Out.WriteLine();
+        if (form.Single is { } only)
+        {
+            context.Out.WriteLine($"Answer with {only.Takes}: agentnet inbox {question.Id} ANSWER");
+            return;
+        }
+
+        context.PrintTable(
+            ["FIELD", "TAKES", "REQUIRED", Column.Optional("DESCRIPTION")],
+            form.Fields.Select(field => (string?[])[field.Name, field.Takes, field.IsRequired ? "yes" : "no", field.Description == "" ? null : field.Description]));
+        context.Out.WriteLine();
+        var needed = form.Fields.Where(field => field.IsRequired).DefaultIfEmpty(form.Fields[0]);
+        context.Out.WriteLine($"Answer with: agentnet inbox {question.Id} {string.Join(' ', needed.Select(field => $"{field.Name}=VALUE"))}");
+    }
+
+    private static string DescribeAnswers(OpenQuestion question) => (question.Choices, AnswerForm.Of(question.Schema)) switch
+    {
+        ({ } choices, _) => string.Join(", ", choices),
+        (_, { Single: { } only }) => only.Takes,
+        (_, { } form) => string.Join(' ', form.Fields.Select(field => $"{field.Name}=")),
+        _ => "any",
+    };
 
     private static string?[] ToRow(OpenQuestion question, HashSet<string> models) =>
     [
@@ -53,7 +99,7 @@ internal static class InboxCommand
         question.AgentId is { } agent && models.Contains(AgentId.PoolOf(agent)) ? $"{agent} (a language model)" : question.AgentId,
         question.Id,
         question.Addressee == Addressee.Person ? $"person:{question.Person}" : question.Addressee?.ToString(),
-        question.Choices is null ? "any" : string.Join(", ", question.Choices),
+        DescribeAnswers(question),
         question.Text,
     ];
 }

@@ -1,3 +1,10 @@
+using System.ComponentModel;
+using AgentNet.Agents;
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tasks;
+using Microsoft.Extensions.DependencyInjection;
+
 namespace AgentNet.Cli.Tests.Commands;
 
 [Collection(nameof(TestNode))]
@@ -17,6 +24,26 @@ public sealed class InboxCommandTests(TestNode node)
     }
 
     [Fact]
+    public async Task A_typed_question_shows_its_fields_and_takes_them_by_name()
+    {
+        var tasks = node.Services.GetRequiredService<TaskClient>();
+        var schema = PayloadSchema.Of(typeof(Refund)).Text;
+        await tasks.SubmitAsync(new TaskRequest { Id = "refund", Capability = "ask-person", Input = Payload.FromObject(new Question("How much?")), AnswerSchema = schema });
+
+        (await node.RunAsync("inbox")).Output.ShouldMatch(@"refund +amount= note= +How much\?");
+        var shown = (await node.RunAsync("inbox", "refund")).Output;
+        shown.ShouldMatch(@"amount +a number +yes +In euros");
+        shown.ShouldEndWith("Answer with: agentnet inbox refund amount=VALUE\n");
+
+        var refused = await node.RunAsync("inbox", "refund", "amount=all");
+        (refused.ExitCode, refused.Error.Contains("/amount")).ShouldBe((4, true));
+        (await node.RunAsync("inbox", "refund", "amount=80", "late")).Error.ShouldContain("'late' is not NAME=VALUE");
+        (await node.RunAsync("inbox", "refund", "amount=80", "note=17")).ShouldBe(new Outcome(0, "Answered.\n", ""));
+
+        (await tasks.ReadAsync<Answer>((await tasks.WaitAsync("refund")).Result))!.Text.ShouldBe("""{"amount":80,"note":"17"}""");
+    }
+
+    [Fact]
     public async Task A_whole_id_is_enough_where_others_contain_it()
     {
         string[] questions = ["wall", "wall-2"];
@@ -24,6 +51,9 @@ public sealed class InboxCommandTests(TestNode node)
 
         (await node.RunAsync("inbox", "wal", "white")).ExitCode.ShouldBe(2);
         (await node.RunAsync("inbox", "", "white")).ExitCode.ShouldBe(2);
+        (await node.RunAsync("inbox", "wall", "light", "blue")).ExitCode.ShouldBe(2);
         foreach (var id in questions) (await node.RunAsync("inbox", id, "white")).ShouldBe(new Outcome(0, "Answered.\n", ""));
     }
+
+    private sealed record Refund([Description("In euros")] decimal Amount, string? Note = null);
 }

@@ -43,6 +43,18 @@ public sealed class QuestionTests(HistoryNode node, StrictNode strict) : IClassF
     }
 
     [Fact]
+    public async Task A_question_with_a_key_keeps_its_place_and_its_expiry()
+    {
+        var (task, old) = await AskAndUpdateAsync(node, async (context, task) =>
+            (await context.AskPersonAsync<bool>(task.IsUpdated ? "Please check: Pay?" : "Pay?", task.Runs * Scenario.Day, key: "pay"))!.Value);
+
+        (await UntilAskedAsync(node, task, "Pay?")).AnswerUntil.ShouldBe(old.AnswerUntil.ShouldNotBeNull());
+        await InboxOf(node).AnswerAsync(old.Id, "no");
+
+        (await task.ShouldCompleteAsync()).ShouldBe("False");
+    }
+
+    [Fact]
     public async Task A_question_that_an_update_has_put_behind_a_new_one_is_asked_again_in_its_turn()
     {
         var (task, _) = await AskAndUpdateAsync(node, async (context, task) =>
@@ -108,6 +120,54 @@ public sealed class QuestionTests(HistoryNode node, StrictNode strict) : IClassF
         (await task.ShouldCompleteAsync("remind", "remind")).ShouldBe("True");
     }
 
+    [Fact]
+    public async Task A_typed_question_stays_open_until_an_answer_fits()
+    {
+        var task = await strict.StartAsync(async (context, task) =>
+        {
+            var answer = await context.AskPersonAsync<Refund>(Addressee.Role("staff"), "How much?");
+            await task.SleepAsync(context);
+            return $"{answer.Value.Amount} by {answer.By}";
+        });
+        var question = await UntilAskedAsync(strict, task, "How much?");
+        question.Schema!.Value.GetProperty("required")[0].GetString().ShouldBe("amount");
+
+        (await Should.ThrowAsync<AgentNetException>(() => InboxOf(strict).AnswerAsync(question.Id, new { amount = "all" }))).Message.ShouldContain("/amount");
+        await InboxOf(strict).AnswerAsync(question.Id, new Refund(80), by: "Ada");
+        await task.WakeAsync();
+
+        (await task.ShouldCompleteAsync()).ShouldBe("80 by Ada");
+    }
+
+    [Fact]
+    public async Task An_answer_that_no_longer_fits_the_type_holds_the_task()
+    {
+        var (task, _) = await AskAndUpdateAsync(
+            node,
+            async (context, task) => task.IsUpdated
+                ? (await context.AskPersonAsync<Renamed>("How much?")).Value.Total > 0
+                : (await context.AskPersonAsync<Refund>("How much?")).Value.Amount > 0,
+            answer: "80");
+
+        (await task.UntilHeldAsync()).ShouldEndWith("(stored-data-mismatch)");
+    }
+
+    [Fact]
+    public async Task An_expired_question_is_null_in_each_run_and_leaves_the_inbox()
+    {
+        var task = await strict.StartAsync(async (context, task) =>
+        {
+            var answer = await context.AskPersonAsync<Refund>("How much?", TimeSpan.FromMilliseconds(100));
+            await task.SleepAsync(context);
+            return answer is null;
+        });
+        await task.UntilAsync(info => info.AwaitedSignals.Count > 0);
+
+        (await InboxOf(strict).GetAsync(task.Id)).ShouldBeEmpty();
+        await task.WakeAsync();
+        (await task.ShouldCompleteAsync()).ShouldBe("True");
+    }
+
     private static InboxClient InboxOf(HistoryNode node) => node.Network.Get<InboxClient>();
 
     /// <summary>Waits until this is the only open question of the task.</summary>
@@ -133,4 +193,8 @@ public sealed class QuestionTests(HistoryNode node, StrictNode strict) : IClassF
         updated.SetResult();
         return (task, question);
     }
+
+    private sealed record Refund(decimal Amount);
+
+    private sealed record Renamed(decimal Total = 0);
 }

@@ -21,6 +21,7 @@ public sealed class CodeTests
     [InlineData("docs/ai/replay.md")]
     [InlineData("docs/durable/retrying.md")]
     [InlineData("docs/durable/durable-code.md")]
+    [InlineData("docs/durable/questions.md")]
     [InlineData("docs/agents/messages.md")]
     [InlineData("docs/ai/model-agents.md")]
     [InlineData("docs/ai/teams.md")]

@@ -19,12 +19,23 @@ internal static class InboxEndpoints
     private static async Task<Answer> AnswerAsync(string id, HttpContext http, InboxClient inbox)
     {
         var body = await GatewayJson.ReadAsync<AnswerBody>(http);
+        var text = body switch
+        {
+            { Answer: { } answer, Value: null } => answer,
+            { Answer: null, Value: { } value } => AnswerForm.TextOf(value),
+            _ => throw new AgentNetException("invalid-request", """Send either a text as { "answer": "yes" }, or JSON as { "value": { "amount": 80 } }."""),
+        };
 
         // A person whose name is known from a token cannot answer under another name.
-        return await inbox.AnswerAsync(id, body.Answer, http.User.NameInAnswers() ?? body.By, http.RequestAborted);
+        return await inbox.AnswerAsync(id, text, http.User.NameInAnswers() ?? body.By, http.RequestAborted);
     }
 }
 
+/// <param name="Answer">The answer as a text.</param>
 /// <param name="By">The name of the person, if the node does not know it from a token.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AnswerBody(string Answer, string? By = null);
+public sealed record AnswerBody(string? Answer = null, string? By = null)
+{
+    /// <summary>Instead of a text: JSON that fits the schema of a typed question.</summary>
+    public JsonElement? Value { get; init; }
+}

@@ -77,12 +77,14 @@ internal sealed class TaskUpdates(TaskClient tasks, TaskView view)
         {
             { Submitted: { Capability: Question.Capability } asked } =>
                 await tasks.ReadAsync<Question>(asked.Input, cancellationToken) is { } question
-                    ? TaskView.StatusOf(request, A2AState.InputRequired, happened.At, TaskView.Write(question.Text, question.Choices))
+                    ? TaskView.StatusOf(request, A2AState.InputRequired, happened.At, TaskView.Write(question.Text, question.Choices, FormOf(asked)))
                     : null,
             { Ended: not null } when IsAsking() && (await tasks.GetAsync(taskId, cancellationToken)).AsksPersonSince == 0 =>
                 TaskView.StatusOf(request, A2AState.Working, happened.At, null),
             _ => null,
         };
+
+        static AnswerForm? FormOf(TaskRequest question) => question.AnswerSchema == "" ? null : new AnswerForm(question.AnswerSchema);
 
         bool IsAsking() => status.StartsWith($"{(int)A2AState.InputRequired}-", StringComparison.Ordinal);
     }

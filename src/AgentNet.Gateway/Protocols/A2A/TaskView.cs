@@ -39,7 +39,9 @@ internal sealed class TaskView(PayloadStore payloads, InboxClient inbox)
         return new[] { task.SubmittedAt, last?.AssignedAt ?? 0, last?.StartedAt ?? 0, last?.EndedAt ?? 0, task.EndedAt }.Max();
     }
 
-    public static string Write(string question, IReadOnlyList<string>? choices) => choices is { Count: > 0 } ? $"{question} ({string.Join(" or ", choices)})" : question;
+    /// <param name="form">Null if the answer is a text.</param>
+    public static string Write(string question, IReadOnlyList<string>? choices, AnswerForm? form) =>
+        choices is { Count: > 0 } ? $"{question} ({string.Join(" or ", choices)})" : form is null ? question : $"{question}\n\n{form.Instruction}";
 
     public static TaskStatus StatusOf(TaskRequest task, A2AState state, long at, string? text) => new()
     {
@@ -64,7 +66,8 @@ internal sealed class TaskView(PayloadStore payloads, InboxClient inbox)
             Id = request.Id,
             ContextId = ContextOf(request),
             Status = await FindQuestionAsync(task, cancellationToken) is { } question
-                ? StatusOf(request, A2AState.InputRequired, question.AskedAt.ToUnixTimeMilliseconds(), Write(question.Text, question.Choices))
+                ? StatusOf(
+                    request, A2AState.InputRequired, question.AskedAt.ToUnixTimeMilliseconds(), Write(question.Text, question.Choices, AnswerForm.Of(question.Schema)))
                 : StatusOf(request, StateOf(task.State), ChangedAt(task), task.Problem?.Message ?? last?.Problem?.Message ?? task.Progress?.Message),
             History = historyLength == 0 || request.Input?.Stored is { Size: > MaxPartSize } ? null : [await DescribeInputAsync(request, address, cancellationToken)],
             Artifacts = hasArtifacts && task.Result is not null ? [await DescribeResultAsync(request.Id, task.Result, address, cancellationToken)] : null,

@@ -55,8 +55,8 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         reason = !question.IsApproval ? "input_required" : question.CallId is null ? "confirmation" : "tool_call",
         message = question.Text,
         toolCallId = question.IsApproval ? question.CallId : null,
-        responseSchema = question.IsApproval
-            ? ObjectWith("approved", new { type = "boolean" })
+        responseSchema = question.IsApproval ? ObjectWith("approved", new { type = "boolean" })
+            : question is { Schema: { } schema, Choices: null } ? ObjectWith("value", schema)
             : ObjectWith("answer", new { type = "string", @enum = question.Choices is { Count: > 0 } choices ? choices : null }),
         expiresAt = question.AnswerUntil,
     };

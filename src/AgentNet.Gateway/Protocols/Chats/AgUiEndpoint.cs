@@ -76,7 +76,7 @@ internal static class AgUiEndpoint
         var payload = entry.Field("payload");
         var answer = (payload.Flag("approved") ?? payload.AsFlag()) is { } approved
             ? ChatThread.AnswerOf(approved)
-            : payload.Text("answer") ?? payload.AsText();
+            : payload.AsAnswer() ?? payload.AsText();
         return entry.Text("status") == "resolved" && answer is not null
             ? answer
             : throw new AgentNetException(

@@ -1,3 +1,5 @@
+using AgentNet.People;
+
 namespace AgentNet.Gateway.Chats;
 
 /// <summary>Reads fields of JSON from a client. A field that is missing or has another type counts as absent.</summary>
@@ -16,6 +18,10 @@ internal static class JsonFields
     /// <summary>Returns the text of a message, whose field is either a string or a list of parts.</summary>
     public static string AllText(this JsonElement message, string name = "content") =>
         message.Text(name) ?? string.Concat(message.Items(name).Where(part => part.Text("type") == "text").Select(part => part.Text("text")));
+
+    /// <summary>Returns the answer to a question: the text in "answer", or the JSON in "value".</summary>
+    public static string? AsAnswer(this JsonElement json) =>
+        json.Text("answer") ?? (json.Field("value") is { ValueKind: not (JsonValueKind.Undefined or JsonValueKind.Null) } value ? AnswerForm.TextOf(value) : null);
 
     public static bool? AsFlag(this JsonElement json) => json.ValueKind is JsonValueKind.True or JsonValueKind.False ? json.GetBoolean() : null;
 

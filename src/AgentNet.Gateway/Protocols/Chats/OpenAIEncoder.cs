@@ -1,4 +1,5 @@
 using AgentNet.Exchanges;
+using AgentNet.People;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Gateway.Chats;
@@ -77,6 +78,7 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
     private string[] Notes() => view switch
     {
         { Questions: [{ Choices: [_, ..] choices } question, ..] } => [question.Text, $"[Answer with {string.Join(" or ", choices)}.]"],
+        { Questions: [{ Schema: not null } question, ..] } => [question.Text, $"[{AnswerForm.Of(question.Schema)!.Instruction}]"],
         { Questions: [var question, ..] } => [question.Text],
         { State: ExchangeState.Paused } => [WaitNote],
         { State: ExchangeState.Stopped } => [StopNote],

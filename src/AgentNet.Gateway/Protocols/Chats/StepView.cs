@@ -39,8 +39,10 @@ internal sealed record FileView(string Url, string MediaType, string? Name);
 internal sealed record MessageView(string Id, string Text, IReadOnlyList<FileView> Files);
 
 /// <param name="CallId">The call that waits for the answer.</param>
-internal sealed record QuestionView(string Id, string Text, IReadOnlyList<string>? Choices, bool IsApproval, string? CallId, DateTimeOffset? AnswerUntil)
+/// <param name="Schema">The JSON Schema of a typed answer.</param>
+internal sealed record QuestionView(
+    string Id, string Text, IReadOnlyList<string>? Choices, bool IsApproval, string? CallId, DateTimeOffset? AnswerUntil, JsonElement? Schema)
 {
     public static QuestionView Of(OpenQuestion question, CallView? call) =>
-        new(question.Id, question.Text, question.Choices, question.IsApproval, call?.Id, question.AnswerUntil);
+        new(question.Id, question.Text, question.Choices, question.IsApproval, call?.Id, question.AnswerUntil, question.Schema);
 }

@@ -62,8 +62,8 @@ internal static class ThreadEndpoints
 
     private static async Task<IResult> AnswerAsync(ChatRequest request, ChatThread thread)
     {
-        var answer = (await request.ReadBodyAsync()).Text("answer")
-            ?? throw new AgentNetException("invalid-request", """Send the answer as { "answer": "yes" }.""");
+        var answer = (await request.ReadBodyAsync()).AsAnswer()
+            ?? throw new AgentNetException("invalid-request", """Send the answer as { "answer": "yes" }, or JSON as { "value": { "amount": 80 } }.""");
         var run = await thread.AnswerAsync([(request.PathValue("question"), answer)]);
         return GatewayJson.Answer(new { exchange = run.View.Id });
     }

@@ -21,19 +21,47 @@ internal sealed class McpQuestions(InboxClient inbox)
     /// <summary>Answers questions. A question that the person has declined stays open for others.</summary>
     public async Task AnswerAsync(string taskId, JsonObject responses, string? by, CancellationToken cancellationToken)
     {
-        var open = await GetAsync(taskId, cancellationToken);
-        foreach (var (id, response) in responses.Where(response => open.ContainsKey(response.Key) && response.Value?["action"]?.ToString() == "accept"))
-            await inbox.AnswerAsync(id, response!["content"]?[Answer]?.ToString() ?? "", by, cancellationToken);
+        foreach (var question in await inbox.GetAsync(taskId, cancellationToken))
+        {
+            if (responses[question.Id] is not JsonObject response || response["action"]?.ToString() != "accept") continue;
+
+            var content = response["content"] as JsonObject ?? [];
+            var text = AnswerForm.Of(question.Schema) is { Single: null } form
+                ? form.Join(content.Where(field => field.Value is not null).Select(field => (field.Key, $"{field.Value}"))).ToJsonString()
+                : $"{content[Answer]}";
+            await inbox.AnswerAsync(question.Id, text, by, cancellationToken);
+        }
     }
 
-    private static InputRequest ToRequest(OpenQuestion question) => InputRequest.ForElicitation(new ElicitRequestParams
+    private static InputRequest ToRequest(OpenQuestion question)
     {
-        Mode = "form",
-        Message = question.Text,
-        RequestedSchema = new()
+        var fields = AnswerForm.Of(question.Schema)?.Fields ?? [new AnswerField("", "string", "", IsRequired: true, "", question.Choices ?? [])];
+        return InputRequest.ForElicitation(new ElicitRequestParams
         {
-            Properties = { [Answer] = question.Choices is { Count: > 0 } choices ? new ElicitRequestParams.UntitledSingleSelectEnumSchema { Enum = [.. choices] } : new ElicitRequestParams.StringSchema() },
-            Required = [Answer],
-        },
-    });
+            Mode = "form",
+            Message = question.Text,
+            RequestedSchema = new()
+            {
+                Properties = fields.ToDictionary(NameOf, ToSchema),
+                Required = [.. fields.Where(field => field.IsRequired).Select(NameOf)],
+            },
+        });
+
+        static string NameOf(AnswerField field) => field.Name == "" ? Answer : field.Name;
+    }
+
+    /// <summary>The forms of MCP are flat, so a list or a record inside the answer is a text with JSON.</summary>
+    private static ElicitRequestParams.PrimitiveSchemaDefinition ToSchema(AnswerField field)
+    {
+        ElicitRequestParams.PrimitiveSchemaDefinition schema = field switch
+        {
+            { Choices: [_, ..] choices } => new ElicitRequestParams.UntitledSingleSelectEnumSchema { Enum = [.. choices] },
+            { Type: "boolean" } => new ElicitRequestParams.BooleanSchema(),
+            { Type: "number" or "integer" } => new ElicitRequestParams.NumberSchema { Type = field.Type },
+            _ => new ElicitRequestParams.StringSchema(),
+        };
+        var needsAdvice = schema is ElicitRequestParams.StringSchema && field is not { Type: "string", Format: "" };
+        schema.Description = $"{field.Description} {(needsAdvice ? $"({field.Takes})" : "")}".Trim() is { Length: > 0 } text ? text : null;
+        return schema;
+    }
 }

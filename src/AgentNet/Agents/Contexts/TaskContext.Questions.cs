@@ -48,12 +48,58 @@ public sealed partial class TaskContext
     /// <inheritdoc cref="ApproveAsync(string, string)"/>
     public Task<bool> ApproveAsync(Addressee to, string what, string key) => AskForTextAsync(Require(to), what, YesOrNo, Require(key), IsYes);
 
+    /// <summary>Asks a person to fill in a <typeparamref name="T"/>. The inbox shows a form, and accepts only an answer that fits the schema of the type.</summary>
+    /// <param name="key">Tells this question from the others of the task. An update may then reword it.</param>
+    /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
+    public Task<Answer<T>> AskPersonAsync<T>(string question, string? key = null) => AskForValueAsync<T>(to: null, question, Timeout.InfiniteTimeSpan, key)!;
+
+    /// <summary>Asks a person to fill in a <typeparamref name="T"/>. If no answer comes in time, the question leaves the inbox, and this returns null.</summary>
+    /// <param name="atMost">Counts from the first time that the question is asked, also over restarts.</param>
+    /// <param name="key">Tells this question from the others of the task. An update may then reword it.</param>
+    /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
+    public Task<Answer<T>?> AskPersonAsync<T>(string question, TimeSpan atMost, string? key = null) => AskForValueAsync<T>(to: null, question, atMost, key);
+
+    /// <inheritdoc cref="AskPersonAsync{T}(string, string)"/>
+    public Task<Answer<T>> AskPersonAsync<T>(Addressee to, string question, string? key = null) =>
+        AskForValueAsync<T>(Require(to), question, Timeout.InfiniteTimeSpan, key)!;
+
+    /// <inheritdoc cref="AskPersonAsync{T}(string, TimeSpan, string)"/>
+    public Task<Answer<T>?> AskPersonAsync<T>(Addressee to, string question, TimeSpan atMost, string? key = null) =>
+        AskForValueAsync<T>(Require(to), question, atMost, key);
+
     private static bool IsYes(Answer answer) => answer.Text == Question.Yes;
 
     private static T Require<T>(T? argument, [CallerArgumentExpression(nameof(argument))] string name = "") => argument ?? throw new ArgumentNullException(name);
 
     private Task<TResult> AskForTextAsync<TResult>(Addressee? to, string text, string[]? choices, string? key, Func<Answer, TResult> convert) =>
         AskAsync<Answer, TResult>(to, new Question(text, choices is [] ? null : choices), key, configure: null, async answer => convert(await answer));
+
+    private Task<Answer<T>?> AskForValueAsync<T>(Addressee? to, string text, TimeSpan atMost, string? key)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(text, "question");
+        var isLimited = atMost != Timeout.InfiniteTimeSpan;
+        var deadline = isLimited ? (Clock.GetUtcNow() + WaitOperation.Limit(atMost)).ToUnixTimeMilliseconds() : 0;
+        var (schema, choices) = StoredAnswer<T>.Form;
+        return AskAsync<StoredAnswer<T>, Answer<T>?>(to, new Question(text, choices), key, Configure, ReadAsync);
+
+        void Configure(TaskRequest request)
+        {
+            request.AnswerSchema = schema;
+            if (isLimited) request.Deadline = Math.Max(1, deadline);
+        }
+
+        async Task<Answer<T>?> ReadAsync(Task<StoredAnswer<T>> answer)
+        {
+            try
+            {
+                return (await answer).ToAnswer();
+            }
+            catch (SubTaskException expired) when (isLimited && expired.Outcome.State == TaskState.TimedOut)
+            {
+                return null;
+            }
+        }
+    }
 
     /// <param name="finish">Returns the task that the agent's code gets.</param>
     private Task<TResult> AskAsync<TAnswer, TResult>(

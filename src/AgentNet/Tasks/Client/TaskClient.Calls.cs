@@ -1,7 +1,6 @@
 using System.Linq.Expressions;
 using AgentNet.Agents;
 using AgentNet.Messages;
-using AgentNet.Schemas;
 using AgentNet.Storage;
 
 namespace AgentNet.Tasks;
@@ -89,8 +88,6 @@ public sealed partial class TaskClient
     {
         await AskForAsync(request, typeof(TResult), cancellationToken);
         var ended = await RunAsync(request, cancellationToken);
-        return ended.State == TaskState.Completed
-            ? TolerantJson.Default.Read<TResult>((await payloads.ReadAsync(ended.Result, cancellationToken)).Span)
-            : throw new AgentNetException(ended.Problem);
+        return ended.State == TaskState.Completed ? await ReadAsync<TResult>(ended.Result, cancellationToken) : throw new AgentNetException(ended.Problem);
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.Schemas;
 using AgentNet.Storage;
 using AgentNet.Telemetry;
 using AgentNet.Tenants;
@@ -136,8 +137,9 @@ public sealed partial class TaskClient(
         return task.EndedAt == 0 ? null : task.ToEnded();
     }
 
-    /// <summary>Reads the content of a payload, such as the result of a task.</summary>
-    public Task<T?> ReadAsync<T>(Payload? payload, CancellationToken cancellationToken = default) => payloads.ReadAsync<T>(payload, cancellationToken);
+    /// <summary>Reads the content of a payload, such as the result of a task. Fields that the type lacks are ignored.</summary>
+    public async Task<T?> ReadAsync<T>(Payload? payload, CancellationToken cancellationToken = default) =>
+        TolerantJson.Default.Read<T>((await payloads.ReadAsync(payload, cancellationToken)).Span);
 
     /// <summary>Creates a payload that is stored as long as the task.</summary>
     internal ValueTask<Payload> SaveAsync<T>(string taskId, T content, CancellationToken cancellationToken) =>

@@ -4,3 +4,5 @@ using AgentNet;
     "List the open questions with `agentnet inbox`.")]
 [assembly: ErrorCode("person-required", 401, "The request is for one person, and names none",
     "Sign in to the application, or send a short token. A client that speaks for people sends the header X-AgentNet-Person.")]
+[assembly: ErrorCode("invalid-answer", 422, "The answer does not fit the fields of its question, which stays open",
+    "The message names the field. `agentnet inbox ID` shows all fields, and GET /v1/inbox has their JSON Schema.")]

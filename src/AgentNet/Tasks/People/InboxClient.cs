@@ -69,14 +69,23 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
                 Addressee = Addressee.Read(request.Addressee),
                 Person = request.Person == "" ? null : request.Person,
                 IsApproval = question.Choices is [Question.Yes, Question.No],
+                Schema = request.AnswerSchema == "" ? null : JsonElement.Parse(request.AnswerSchema),
             };
         }));
     }
 
+    /// <summary>Answers a typed question with a value that fits its <see cref="OpenQuestion.Schema"/>, such as a record or JSON.</summary>
+    /// <param name="by">The name that the agent gets with the answer. The default for a person is their id.</param>
+    /// <exception cref="AgentNetException">The value does not fit, so the question stays open: invalid-answer.</exception>
+    public Task<Answer> AnswerAsync<T>(string questionId, T value, string? by = null, CancellationToken cancellationToken = default) =>
+        AnswerAsync(questionId, AnswerForm.TextOf(JsonSerializer.SerializeToElement(value, AgentJson.Options)), by, cancellationToken);
+
     /// <summary>Answers a question. Only the first answer counts: later ones fail with question-closed.</summary>
+    /// <param name="text">For a typed question: JSON, a line "name: value" for each field, or the value of its only required field.</param>
     /// <param name="by">The name that the agent gets with the answer. The default for a person is their id.</param>
     public async Task<Answer> AnswerAsync(string questionId, string text, string? by = null, CancellationToken cancellationToken = default)
     {
+        ArgumentNullException.ThrowIfNull(text);
         var caller = Tenant.Current;
         var named = new FindTasks { Ids = { StoredIdsOf(questionId) }, Capability = Question.Capability, Limit = 2 };
         using var scope = caller.WithoutPerson();
@@ -90,7 +99,11 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
 
         var task = await tasks.GetAsync(questionId, cancellationToken);
         if (task.Request.Capability != Question.Capability) throw new AgentNetException("invalid-request", $"Task '{questionId}' is not a question. See `agentnet inbox`.");
-        if ((await ReadAsync(task, cancellationToken)).Choices is { Count: > 0 } choices)
+        if (task.Request.AnswerSchema != "")
+        {
+            text = ReadTyped(task, text);
+        }
+        else if ((await ReadAsync(task, cancellationToken)).Choices is { Count: > 0 } choices)
         {
             text = choices.FirstOrDefault(choice => choice.Equals(text, StringComparison.OrdinalIgnoreCase))
                 ?? throw new AgentNetException("invalid-request", $"'{text}' is not one of the allowed answers. Choose {string.Join(" or ", choices)}.");
@@ -108,11 +121,26 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
             // If the request was repeated while the coordinator moved, the stored answer may be this one.
             var ended = await tasks.GetAsync(questionId, cancellationToken);
             var first = ended.State == TaskState.Completed ? await tasks.ReadAsync<Answer>(ended.Result, cancellationToken) : null;
+            if (first is null && ended.Problem is { } reason)
+                throw new AgentNetException("question-closed", $"Question '{questionId}' is no longer open. {reason.Message} See `agentnet inbox`.");
             if (first is null) throw;
             if (first != answer) throw new AgentNetException("question-closed", $"{first.By ?? "Another person"} has answered already: {first.Text}");
         }
 
         return answer;
+    }
+
+    /// <summary>For a question that has ended, it matters more that it is closed than that the answer does not fit.</summary>
+    private static string ReadTyped(TaskInfo question, string text)
+    {
+        try
+        {
+            return new AnswerForm(question.Request.AnswerSchema).Read(text);
+        }
+        catch (AgentNetException) when (question.EndedAt > 0)
+        {
+            return text;
+        }
     }
 
     /// <summary>Reads a question. If its text is missing, returns one that says so, and the inbox still shows the others.</summary>

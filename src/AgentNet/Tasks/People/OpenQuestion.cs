@@ -16,4 +16,7 @@ public sealed record OpenQuestion(
 
     /// <summary>Whether the answers are "yes" and "no".</summary>
     public bool IsApproval { get; init; }
+
+    /// <summary>The JSON Schema that the answer must fit. If this is null, the answer is a text.</summary>
+    public JsonElement? Schema { get; init; }
 }
