@@ -11,4 +11,11 @@ namespace AgentNet;
 public sealed record RemoteRetry(
     string TaskId, string RetryId, bool IsHeld, bool Existing,
     IReadOnlyList<RemoteOperation> Kept, IReadOnlyList<RemoteOperation> Again, IReadOnlyList<RemoteOperation> AfterFailure,
-    IReadOnlyList<string> FailedDependencies, bool NeedsConfirmation);
+    IReadOnlyList<string> FailedDependencies, bool NeedsConfirmation)
+{
+    /// <summary>Work that the failed task has undone, and that is done again.</summary>
+    public IReadOnlyList<RemoteOperation> Undone { get => field ?? []; init; }
+
+    /// <summary>Work that stays done because of <see cref="RemoteRetryOptions.SkipUndo"/> or <see cref="RemoteRetryOptions.GiveUp"/>.</summary>
+    public IReadOnlyList<RemoteOperation> NotUndone { get => field ?? []; init; }
+}

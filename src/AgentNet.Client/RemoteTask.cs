@@ -84,6 +84,9 @@ public sealed record RemoteTask(
     /// <summary>Whether the task waits until its code is corrected or it is retried. Its state is pending, and its problem says why.</summary>
     public bool IsHeld { get; init; }
 
+    /// <summary>Whether the task undoes its work before it ends. Its state is that of an open task.</summary>
+    public bool IsUndoing { get; init; }
+
     /// <summary>A sub-task that is held, if there is one.</summary>
     public string? HeldSubTask { get; init; }
 

@@ -55,7 +55,7 @@ public sealed class TestTask<TResult>
             return await _network.Services.GetRequiredService<HistoryExporter>().ExportAsync(Id, CancellationToken.None);
     }
 
-    private async Task<TaskInfo> FindAsync()
+    internal async Task<TaskInfo> FindAsync()
     {
         using (Tenant.UseTrusted("")) return await _network.Tasks.GetAsync(Id);
     }

@@ -20,7 +20,7 @@ public sealed partial class TaskStep
     public static string? FindWarningCode(string name) => name.StartsWith(Warning, StringComparison.Ordinal) ? name.Split(' ')[1] : null;
 
     /// <summary>Whether a step reports an undo, or a stage of undoing. Its <see cref="What"/> is a sentence.</summary>
-    internal static bool IsUndo(string name) => name.StartsWith(Undo, StringComparison.Ordinal);
+    public static bool IsUndo(string name) => name.StartsWith(Undo, StringComparison.Ordinal);
 
     internal static TaskStep OfUndo(string name, string what, long at) =>
         new() { Name = $"{Undo}{name}", What = what, StartedAt = at, EndedAt = at, Token = new Token() };

@@ -185,7 +185,7 @@ public sealed partial class TaskQueue
             GiveBack(task, new Problem("node-lost", $"{place} is gone."), crashed: !_agents.IsLeaving(node));
         else if (leaseEnd < now)
             GiveBack(task, new Problem("lease-expired", $"{place} no longer renews its lease."), crashed: attempt.StartedAt > 0 || isUnreachable);
-        else if (attempt.StartedAt > 0 && attempt.StartedAt + attempt.AwayTime + task.Info.UncountedTimeUntil(now) + timeout + TimeoutGrace < workedUntil)
+        else if (attempt.StartedAt > 0 && attempt.StartedAt + attempt.AwayTime + task.Info.UncountedTimeUntil(now) + timeout + GraceOf(task) < workedUntil)
             Fail(task, TaskState.TimedOut, new Problem("timed-out", $"The attempt took longer than {timeout} ms."), isPermanent: false);
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using AgentNet.Messages;
 
 namespace AgentNet.Tasks;
@@ -57,7 +58,11 @@ public sealed partial class TaskQueue
         EndForGood(task, ending.State, ending.Problem, ending.Result);
     }
 
-    /// <summary>Whether nobody knows what the last attempt has done. Only another one can tell.</summary>
+    /// <summary>After a timeout, a node waits for steps with an undo that are still running. The undo would otherwise have to run them again.</summary>
+    private long GraceOf(OpenTask task) =>
+        TimeoutGrace + (task.Info.Undo is { Pool: not "", HasBegun: false } ? (long)options.Timeout.TotalMilliseconds : 0);
+
+    /// <summary>Whether it is unknown what the last attempt has done. Only another one can tell.</summary>
     private static bool WasInterrupted(OpenTask task) => task.Info.Attempts is [.., { IsLost: true }];
 
     /// <summary>Records the end, unless one is decided already, and cancels the sub-tasks.</summary>
@@ -65,7 +70,7 @@ public sealed partial class TaskQueue
     {
         var (state, problem) = (undo.Ending.State, undo.Ending.Problem);
         if (task.Attempt is null) Waiting.Remove(task);
-        if (!task.IsEnding) DecideUndo(task, undo, "waits", problem?.Message ?? "The task has its result.");
+        if (!task.IsEnding) DecideUndo(task, undo, "waits", $"The task ends as {JsonNamingPolicy.KebabCaseLower.ConvertName($"{state}")} after its undos.");
         if (task.IsAsleep) Decide(task.Id, null, new TaskEvent { Woken = new TaskWoken() });
         SetAlarm(task, 0);
         LeaveCaps(task);

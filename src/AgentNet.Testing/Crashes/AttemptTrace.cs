@@ -32,7 +32,7 @@ internal sealed partial class AttemptTrace(RunTrace run, TaskRequest request, in
     public bool IsReplayed => HasCrashed || Result is { Sleeps: true, StartsOver: false };
 
     /// <summary>The framework begins these steps, so they have no line. Their names are unique, also among parallel members.</summary>
-    [GeneratedRegex(@"(^|/)(function \d+\.\d+|executor .+ \d+( \w+)?)$")]
+    [GeneratedRegex(@"(^|/)(function \d+\.\d+|executor .+ \d+( \w+)?|\.(undo|finish) \d+)$")]
     private static partial Regex StepOfFramework { get; }
 
     /// <param name="operation">Null at the end of the method.</param>
@@ -41,6 +41,7 @@ internal sealed partial class AttemptTrace(RunTrace run, TaskRequest request, in
         // A method without calls, steps, waits and requests is not durable code: it is one effect, which happens at least once.
         if (operation is null && _visits.IsEmpty && Requests.IsEmpty) return false;
 
+        if (operation?.Undo is not null) run.HasUndo = true;
         var line = operation is null ? null : StepOfFramework.IsMatch(operation.Begun.Name) ? $"the step '{operation.Begun.Name}'" : SourceLine.Find();
         if (!CrashesAt(line) && operation is not null) _operations.Enqueue(new Begun(operation, line!));
         return HasCrashed;
@@ -68,7 +69,9 @@ internal sealed partial class AttemptTrace(RunTrace run, TaskRequest request, in
             "request-repeated",
             $"The model got the same request twice, because the method of '{request.Capability}' ran again. "
             + (sent.IsStored ? "Keep the names of agents and steps the same in each run." : "Take its client from the services, or call AsDurable() on it."))));
-        if (earlier is not { IsReplayed: true }) return warned;
+
+        // The first attempt at the undos repeats nothing but the replay that finds them.
+        if (earlier is not { IsReplayed: true } || (Round == UndoLog.Round) != (earlier.Round == UndoLog.Round)) return warned;
 
         // A call with another input also looks like another way.
         var hasChangedCall = _warnings.Any(warning => warning.Code == CodeWarnings.CallChangedCode);

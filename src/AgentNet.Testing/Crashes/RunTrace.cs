@@ -15,6 +15,15 @@ internal sealed class RunTrace(CrashPoint? crashAt, bool ignoresHolds, RunTrace?
 
     public bool HasCrashed { get; private set; }
 
+    /// <summary>Whether the task is cancelled at its crash, together with its parents.</summary>
+    public bool Cancels { get; init; }
+
+    /// <summary>The task that was cancelled.</summary>
+    public string? CancelledId { get; set; }
+
+    /// <summary>Whether any task has named an undo.</summary>
+    public bool HasUndo { get; set; }
+
     /// <summary>The places that this run has passed.</summary>
     public List<CrashPoint> Points
     {

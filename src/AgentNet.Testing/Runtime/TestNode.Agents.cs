@@ -132,6 +132,8 @@ internal sealed partial class TestNode
         result.Node = _id;
         work.Trace?.Result = result;
         _hasCrashed |= work.Trace?.HasCrashed == true;
+        if (work.Trace is { HasCrashed: true, Run: { Cancels: true } trace } && _loop.Tasks.FindOpen(result.Attempt.TaskId) is { } crashed)
+            _loop.Tasks.Cancel(new CancelTasks { TaskId = trace.CancelledId = crashed.Root.Id, Reason = "The test has cancelled it here." });
         _loop.Receive(result, _ => { });
     }
 
@@ -146,6 +148,12 @@ internal sealed partial class TestNode
     private void CancelUnwanted()
     {
         foreach (var work in _work)
-            if (work.Run is { } run && _loop.Tasks.Find(run.Attempt) is null) _ = work.Cancellation.CancelAsync();
+        {
+            if (work.Run is not { } run) continue;
+
+            var task = _loop.Tasks.Find(run.Attempt);
+            if (task is null) _ = work.Cancellation.CancelAsync();
+            else if (task.IsStopping) work.History?.Undos?.Stop();
+        }
     }
 }

@@ -40,18 +40,19 @@ internal sealed class Work(RunAttempt? run, Timeline timeline, AttemptTrace? tra
 
     public bool IsWaiting()
     {
-        if (IsTimingOut || Cancellation.IsCancellationRequested) return false;
+        if ((IsTimingOut && _history?.Undos?.IsFinished != true) || Cancellation.IsCancellationRequested) return false;
         return _history is { } history ? history.IsIdle(AreAllWaiting) : AreAllWaiting(new HistoryActivity([(Running, null)], [], Threads: 0));
     }
 
     void IHistoryObserver.Opened(TaskHistory history)
     {
         _history = history;
-        trace?.Round = history.Round?.Number ?? 0;
+        trace?.Round = history.Run.Undo is { HasBegun: true } ? UndoLog.Round : history.Round?.Number ?? 0;
     }
 
     bool IHistoryObserver.CrashesBefore(Operation? operation)
     {
+        if (_history!.Finder is not null) return false;
         if (operation is StepOperation step) timeline.AddStep(run!.Task.Id, step);
         return trace?.CrashesBefore(operation) == true;
     }

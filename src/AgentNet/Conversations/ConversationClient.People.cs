@@ -59,8 +59,11 @@ public sealed partial class ConversationClient
             var found = await tasks.FindAsync(open, cancellationToken);
             if (found.Count == 0 && (await tasks.AskAsync<TasksFound>(Tenant.Current.Enter(all), cancellationToken)).Tasks.Count == 0) return;
 
-            // The oldest first: a parent that outlived its sub-task would react to that.
-            foreach (var task in found.Reverse())
+            await RefuseHeldUndoAsync(found, cancellationToken);
+
+            // The oldest first: a parent that outlived its sub-task would react to that. Sub-tasks may belong to an undo, which must finish.
+            var undoes = found.Any(task => task.IsUndoing);
+            foreach (var task in found.Reverse().Where(task => !undoes || task.Request.ParentId == ""))
                 await tasks.CancelAsync(new CancelTasks { TaskId = task.Request.Id, Reason = "The person is to be forgotten." }, cancellationToken);
             await Task.Delay(LookAgainAfter, cancellationToken);
         }

@@ -145,9 +145,24 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
     {
         while (await FindOpenAsync(conversation, cancellationToken) is { Count: > 0 } known)
         {
+            await RefuseHeldUndoAsync(known, cancellationToken);
             foreach (var open in known.Where(task => task.EndedAt == 0))
                 await tasks.CancelAsync(new CancelTasks { TaskId = open.Request.Id, Reason = "The conversation is to be forgotten." }, cancellationToken);
             await Task.Delay(LookAgainAfter, cancellationToken);
+        }
+    }
+
+    /// <summary>Forgetting waits for undos, which need the content of their tasks. One that is held would keep it waiting for ever.</summary>
+    private async Task RefuseHeldUndoAsync(IEnumerable<TaskInfo> open, CancellationToken cancellationToken)
+    {
+        foreach (var task in open.Where(task => task.IsUndoing))
+        {
+            var below = new FindTasks { BelowIds = { task.Request.Id }, Held = true, Limit = 1 };
+            if ((task.IsHeld ? task : (await tasks.FindAsync(below, cancellationToken)).FirstOrDefault(subTask => subTask.IsUndoing)) is not { } held) continue;
+
+            var id = Tenant.Current.Leave(held.Request.Id);
+            throw new AgentNetException(
+                "undo-unfinished", $"Task '{id}' is held while it undoes its work, and needs its content for that. Try again after: agentnet retry {id}");
         }
     }
 

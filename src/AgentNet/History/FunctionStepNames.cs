@@ -3,7 +3,7 @@ using AgentNet.Messages;
 
 namespace AgentNet.History;
 
-/// <summary>Keeps apart the steps inside the functions of a model and the executors of a workflow, which may be called any number of times.</summary>
+/// <summary>Keeps apart the steps inside the functions of a model, the executors of a workflow and undos, which may be called any number of times.</summary>
 internal sealed partial class FunctionStepNames
 {
     private readonly HashSet<string> _used = [];
@@ -20,7 +20,7 @@ internal sealed partial class FunctionStepNames
         }
     }
 
-    [GeneratedRegex(@"(^|/)(function \d+\.\d+|executor .+ \d+( starting| finished)?)$")]
+    [GeneratedRegex(@"(^|/)(function \d+\.\d+|executor .+ \d+( starting| finished)?|\.undo \d+)$")]
     private static partial Regex CallName { get; }
 
     /// <summary>Returns the name under which a step is stored. The first call of a function that uses a name keeps it, and later ones add their own.</summary>

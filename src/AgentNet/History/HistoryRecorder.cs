@@ -35,6 +35,9 @@ internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
     /// <inheritdoc cref="HistoryWriter.Stop"/>
     public void Stop() => _writer.Stop();
 
+    /// <inheritdoc cref="HistoryWriter.Discards"/>
+    public void Discard() => _writer.Discards = true;
+
     public bool IsSlotUsed(string slot) => _slots.Contains(slot);
 
     public bool TryUseSlot(string slot) => _slots.Add(slot);

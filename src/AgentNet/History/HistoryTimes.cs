@@ -30,6 +30,9 @@ internal sealed record HistoryTimes
     /// <summary>How often a task that is awake looks for its signals, in case it has missed the news of one.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>How long a step with an undo may go on after a cancel, before its token is cancelled.</summary>
+    public TimeSpan StopGrace { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>Measures these times in a test network, where they pass without moving the clock of the tasks. Null on a real node.</summary>
     public TimeProvider? TestClock { get; init; }
 }

@@ -24,6 +24,9 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
     /// <summary>The number of entries that are stored.</summary>
     public int Written { get; private set; }
 
+    /// <summary>Whether entries only count as stored, in a replay that must change nothing.</summary>
+    public bool Discards { get; set; }
+
     /// <summary>Returns the new <see cref="Count"/>.</summary>
     /// <param name="input">The input of a call that begins. Its fields are hashed only if the entry is ever written.</param>
     /// <param name="shared">Values of the task's conversation that the entry refers to.</param>
@@ -70,7 +73,7 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
         while (items.Count > 0)
         {
             var (row, values) = TakeRow(items);
-            if (_isStopped || !await store.AppendAsync(taskId, _nextRow++, row, values, cancellationToken)) return false;
+            if (_isStopped || !(Discards || await store.AppendAsync(taskId, _nextRow++, row, values, cancellationToken))) return false;
             Written += row.Entries.Count;
         }
 

@@ -4,4 +4,5 @@ namespace AgentNet.History;
 /// <param name="Kind">call, step, race, delay or signal.</param>
 /// <param name="State">open, completed or failed.</param>
 /// <param name="TaskId">The sub-task of a call that has ended.</param>
-internal sealed record OperationSummary(int Number, string Kind, string Name, string State, string? TaskId);
+/// <param name="Undo">How its undo has ended, or null.</param>
+internal sealed record OperationSummary(int Number, string Kind, string Name, string State, string? TaskId, string? Undo = null);

@@ -17,14 +17,16 @@ internal sealed partial class StoredHistory
         var reopened = Operations.Where(operation => operation is { End: null, CaughtFailure: null, IsDropped: false });
         var failedAfter = reopened.Min(operation => operation.FailedAfter);
         var afterFailure = kept.Where(operation => operation.Number > failedAfter && operation.Begun.Kind is OperationKind.Call or OperationKind.Step);
-        return new RetryEffects(Summarize(kept), Summarize(again), Summarize(afterFailure));
+        var undone = UndoLog.Undone.Select(work => work.Operation).Reverse().ToList();
+        var repeated = again.Except(undone.SelectMany(WithOuter)).Except(undone.SelectMany(WithInner));
+        return new RetryEffects(Summarize(kept), Summarize(repeated), Summarize(afterFailure), Summarize(undone));
     }
 
     /// <summary>Returns the history with which a retry of this task begins. It is not stored yet.</summary>
     public StoredHistory Inherit(string from)
     {
         var amendment = AmendForRetry(from);
-        var values = new Dictionary<string, byte[]?>(Values);
+        var values = Values.Where(value => !UndoLog.IsOfUndos(value.Key)).ToDictionary();
 
         // The second use of a step's name shares the slot of the first, which may be kept.
         var (kept, again) = SplitFinished(amendment);
@@ -32,8 +34,17 @@ internal sealed partial class StoredHistory
             values.Remove(NameOf(slot));
 
         // The attempts of the new task are counted from the beginning.
-        return new StoredHistory([.. _entries, new HistoryEntry { Amended = amendment }, new HistoryEntry { ClosedAttempt = 0 }], values, nextRow: 0);
+        var redone = UndoLog.Undone.Select(work => new UndoEntry { Redo = new Redo { Operation = work.Operation.Number, TaskId = work.Result!.TaskId } });
+        return new StoredHistory(
+            [.. _entries, .. redone.Select(entry => new HistoryEntry { Undo = entry }), new HistoryEntry { Amended = amendment }, new HistoryEntry { ClosedAttempt = 0 }],
+            values,
+            nextRow: 0);
     }
+
+    private static IEnumerable<RecordedOperation> WithOuter(RecordedOperation operation) =>
+        operation.Parent is { } outer ? WithOuter(outer).Append(operation) : [operation];
+
+    private IEnumerable<RecordedOperation> WithInner(RecordedOperation step) => Operations.Skip(step.Number - 1).Where(inner => WithOuter(inner).Contains(step));
 
     private Amendment AmendForRetry(string from)
     {
@@ -42,6 +53,14 @@ internal sealed partial class StoredHistory
         // An attempt that timed out or was cancelled has not said which failure ended it. One that nothing has followed is tried again.
         var last = Operations.FindLast(operation => operation.Begun.Kind != OperationKind.Value)?.Number ?? 0;
         amendment.Reopened.Add(NumbersOf(operation => operation.End?.Failure is not null && operation.FailedAfter >= last));
+
+        // What a step has done through its own calls and steps is undone with it.
+        foreach (var work in UndoLog.Undone)
+        {
+            amendment.Reopened.Add(WithOuter(work.Operation).Select(operation => operation.Number));
+            amendment.Dropped.Add(WithInner(work.Operation).Skip(1).Select(operation => operation.Number));
+        }
+
         if (from == "") return amendment;
 
         var first = Find(from);
@@ -73,7 +92,7 @@ internal sealed partial class StoredHistory
             : $"The task has no step or call '{nameOrNumber}'{NearestName.Suggest(nameOrNumber, names)}");
     }
 
-    private static List<OperationSummary> Summarize(IEnumerable<RecordedOperation> operations) =>
+    private List<OperationSummary> Summarize(IEnumerable<RecordedOperation> operations) =>
     [
         .. from operation in operations
            where !operation.IsDropped && operation.Begun.Kind != OperationKind.Value
@@ -83,6 +102,7 @@ internal sealed partial class StoredHistory
                begun.Kind == OperationKind.Saved ? "step" : begun.Kind.ToString().ToLowerInvariant(),
                begun is { Kind: OperationKind.Delay, Name: "" } ? begun.Identity : begun.Name,
                operation.End is { HasThrown: true } ? "failed" : operation.IsCompleted ? "completed" : operation.FailedAfter is null ? "open" : "failed",
-               operation.End?.TaskId is { Length: > 0 } id ? id : null),
+               operation.End?.TaskId is { Length: > 0 } id ? id : null,
+               UndoLog.Find(operation.Number)?.Result?.Note),
     ];
 }

@@ -15,6 +15,12 @@ internal sealed partial class StoredHistory
     {
         (_entries, Values, NextRow) = ([.. entries], values, nextRow);
         _entries.RemoveRange(0, Math.Max(0, _entries.FindLastIndex(entry => entry.Round is not null)));
+        if (_entries.FindIndex(entry => entry.Undo is { HasBegunAt: true }) is >= 0 and var undos)
+        {
+            UndoEntries = _entries[(undos + 1)..];
+            _entries.RemoveRange(undos, _entries.Count - undos);
+        }
+
         foreach (var entry in _entries) Apply(entry);
         foreach (var operation in Operations)
             operation.HasResult = operation.Begun.Kind is OperationKind.Step or OperationKind.Race && values.ContainsKey(NameOf(operation.Begun.Slot));
@@ -25,6 +31,12 @@ internal sealed partial class StoredHistory
 
     /// <summary>The entries of the current round.</summary>
     public IReadOnlyList<HistoryEntry> Entries => _entries;
+
+    /// <summary>The entries of the undos, which are a history of their own. Null unless the task has begun to undo its work.</summary>
+    public IReadOnlyList<HistoryEntry>? UndoEntries { get; }
+
+    /// <summary>The work with an undo, as it was when this was first read.</summary>
+    public UndoLog UndoLog => field ??= new UndoLog(this);
 
     public Dictionary<string, byte[]?> Values { get; }
 

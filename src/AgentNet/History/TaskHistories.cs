@@ -1,4 +1,5 @@
 using AgentNet.History.Matching;
+using System.Collections.Concurrent;
 using AgentNet.Messages;
 using AgentNet.Signals;
 using AgentNet.Storage;
@@ -49,6 +50,9 @@ internal sealed class TaskHistories(
     public IServiceProvider Provider => services;
 
     public ILogger Logger => logger;
+
+    /// <summary>The running attempts of tasks with an undo, by the ids of their tasks.</summary>
+    public ConcurrentDictionary<string, UndoRecorder> Stoppable { get; } = [];
 
     /// <summary>Cancelled when this node takes no more work.</summary>
     public CancellationToken Leaving => _leaving.Token;

@@ -27,6 +27,7 @@ internal sealed partial class TaskHistory
                 var branches = busy.OfType<StepOperation>().Where(step => step.Begun.Kind == OperationKind.Step).SelectMany(step => step.Branches);
                 if (End.IsFinishingSteps)
                     strands.AddRange(branches.Where(branch => branch.OpenCount == 0).Select(branch => (branch.Running, (CodeScope?)branch)));
+                strands.AddRange((Undos?.AwaitedCode ?? []).Select(branch => (branch.Running, (CodeScope?)branch)));
                 return strands.Count > 0 && areAllWaiting(new HistoryActivity(strands, [], Activity.Threads.Count));
             }
 
@@ -34,7 +35,7 @@ internal sealed partial class TaskHistory
             foreach (var operation in busy)
             {
                 if (operation is StepOperation { IsRunning: true } step) strands.AddRange(step.Branches.Select(branch => (branch.Running, (CodeScope?)branch)));
-                else strands.Add((operation.Running, null));
+                else if (Finder is null || !operation.Running.IsCompleted) strands.Add((operation.Running, null));
             }
 
             return areAllWaiting(new HistoryActivity(strands, _open, Activity.Threads.Count));

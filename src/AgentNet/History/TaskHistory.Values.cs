@@ -12,7 +12,7 @@ internal sealed partial class TaskHistory
         {
             var scope = CurrentScope;
             var begun = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = scope.StepNumber, Value = fresh, IsUnordered = true };
-            if (Replay.TakeValue(begun) is { } known) return known;
+            if ((Undoer?.TakeValue(name, scope.Step) ?? Replay.TakeValue(begun)) is { } known) return known;
 
             if (!End.IsRunning || scope.IsWithdrawn) return fresh;
 

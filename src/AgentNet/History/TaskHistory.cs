@@ -115,6 +115,7 @@ internal sealed partial class TaskHistory
         {
             Activity.EndEntering();
             End.Watch();
+            CheckUndo(operation);
             operation.Scope = CurrentScope;
             if (operation.Scope.IsWithdrawn) return operation.Done.Task;
             CrashIfWanted(operation);
@@ -209,7 +210,7 @@ internal sealed partial class TaskHistory
         Debug.Assert(operation.Record is null && record.Live is null, "An operation and a record are matched only once.");
         (operation.Record, record.Live) = (record, operation);
         Replay.NotePassed(new Mark(record));
-        if (record.End is null)
+        if (record.End is null && Finder is null)
         {
             operation.NeedsEntries = Recorder.DecisiveEntries;
             HasSkippedUnrecordedStep |= operation is StepOperation && HasValue(record.Begun.Slot);
@@ -249,7 +250,7 @@ internal sealed partial class TaskHistory
     private async Task DriveAsync(Operation operation)
     {
         if (operation.Unparked is { } unparked) await unparked.Task;
-        if (operation.Record is not { } record) return;
+        if (operation.Record is not { } record || !await MayGoOnAsync(operation)) return;
 
         var end = record.End;
         Outcome? outcome;
@@ -263,6 +264,7 @@ internal sealed partial class TaskHistory
         }
 
         if (outcome is not null) await ArriveAsync(operation, outcome, isRecalled: end is not null);
+        if (operation.Undo is not null && Undos is { } undos) await undos.EndAsync(operation, outcome);
     }
 
     /// <summary>What has led the code here is stored before the effect begins.</summary>

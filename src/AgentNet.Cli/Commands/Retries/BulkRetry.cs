@@ -189,6 +189,8 @@ internal sealed class BulkRetry(CommandContext context, RetryBody body)
         string[] lines =
         [
             .. body.DryRun ? List("Finished, and kept", plan => plan.Kept) : [],
+            .. body.DryRun ? List("Undone, and done again", plan => plan.Undone) : [],
+            .. List(RetryOutput.StaysDone, plan => plan.NotUndone),
             .. List(RetryOutput.Repeats, plan => plan.Again),
             .. List(RetryOutput.Remains, plan => plan.AfterFailure),
             .. plans.Exists(plan => plan.AfterFailure.Count > 0) ? [RetryOutput.FromAdvice] : Array.Empty<string>(),

@@ -12,6 +12,8 @@ internal static class RetryCommand
         var from = new Option<string?>("--from") { HelpName = "STEP", Description = "Do this step, call or stage again, and all after it: its name or number" };
         var reuse = new Option<bool>("--reuse") { Description = "For a held task: the call whose input has changed gets the earlier result" };
         var again = new Option<bool>("--again") { Description = "For a held task: the call whose input has changed runs again" };
+        var skipUndo = new Option<bool>("--skip-undo") { Description = "For a task that is held at an undo: go on without that one" };
+        var giveUp = new Option<bool>("--give-up") { Description = "For a task that is undoing its work: end it without any more undos" };
         var budget = BudgetOption.Create("A new budget instead of what is left");
         var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be kept and repeated, and change nothing" };
         var yes = new Option<bool>("--yes") { Description = "Do not ask before finished work is done again" };
@@ -19,7 +21,7 @@ internal static class RetryCommand
         var filters = new TaskFilters("failed,timed-out (the default) or cancelled");
         var command = new CliCommand("retry", "Continues failed or held tasks, and keeps their finished work", "agentnet retry --state failed --dry-run")
         {
-            id, from, reuse, again, budget, dryRun, yes, wait, filters.All,
+            id, from, reuse, again, skipUndo, giveUp, budget, dryRun, yes, wait, filters.All,
         };
         command.Validators.Add(typed =>
         {
@@ -32,6 +34,10 @@ internal static class RetryCommand
                 typed.AddError("A call either gets its earlier result or runs again. Use --reuse or --again.");
             else if (hasFilter && !IsGiven(filters.Held) && (IsGiven(reuse) || IsGiven(again)))
                 typed.AddError("--reuse and --again are for held tasks. Add --held.");
+            else if ((IsGiven(skipUndo) || IsGiven(giveUp)) && ((Option[])[skipUndo, giveUp, from, reuse, again, budget]).Count(IsGiven) > 1)
+                typed.AddError("Use either --skip-undo or --give-up, without --from, --reuse, --again and --budget.");
+            else if (hasFilter && !IsGiven(filters.Held) && (IsGiven(skipUndo) || IsGiven(giveUp)))
+                typed.AddError("--skip-undo and --give-up are for one task, or for held ones. Add --held.");
             else if (IsGiven(filters.Held) && (IsGiven(from) || IsGiven(budget)))
                 typed.AddError("--from and --budget are for failed tasks. Leave them out with --held.");
             else if (IsGiven(filters.Run) && !IsGiven(filters.Held))
@@ -49,7 +55,11 @@ internal static class RetryCommand
                 throw new AgentNetException("invalid-request", $"--{empty} is empty. Give it a value, or leave it out.");
 
             var body = new RetryBody(
-                context.Get(from), context.Get(reuse), context.Get(again), context.Get(yes), context.Get(dryRun), BudgetOption.Read(context.Get(budget)));
+                context.Get(from), context.Get(reuse), context.Get(again), context.Get(yes), context.Get(dryRun), BudgetOption.Read(context.Get(budget)))
+            {
+                SkipUndo = context.Get(skipUndo),
+                GiveUp = context.Get(giveUp),
+            };
             return context.Get(id) is null
                 ? await new BulkRetry(context, body).RunAsync(filters, context.Get(wait))
                 : await RetryOneAsync(context, context.GetId(id!), body, context.Get(wait));

@@ -9,6 +9,7 @@ internal static class RetryOutput
 {
     public const string Repeats = "Finished, and done again";
     public const string Remains = "Finished after the failure, and not undone";
+    public const string StaysDone = "Stays done, without its undo";
     public const string FromAdvice = "If that work has undone an earlier step, as a refund does, repeat that step with --from.";
 
     private const int MaxListed = 20;
@@ -48,6 +49,8 @@ internal static class RetryOutput
     public static List<string> ListOperations(RetryPlan plan, bool withKept) =>
     [
         .. List("Finished, and kept", withKept ? [.. plan.Kept.Select(LineOf)] : []),
+        .. List("Undone, and done again", withKept ? [.. plan.Undone.Select(LineOf)] : []),
+        .. List(StaysDone, [.. plan.NotUndone.Select(LineOf)]),
         .. List(Repeats, [.. plan.Again.Select(LineOf)]),
         .. List(Remains, [.. plan.AfterFailure.Select(LineOf)]),
         .. plan.AfterFailure.Count > 0 ? [FromAdvice] : Array.Empty<string>(),

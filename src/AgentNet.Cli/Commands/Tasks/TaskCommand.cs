@@ -49,7 +49,8 @@ internal static class TaskCommand
             if (context.Get(cancel))
             {
                 var cancelled = await context.PostAsync<CancelledResource>($"{path}/cancel", new CancelBody(context.Get(reason)));
-                context.Print(cancelled, cancelled.Cancelled == 0 ? "The task had already ended." : "Cancelled.");
+                var undoes = !context.WantsJson && (await context.GetAsync<TaskResource>(path)).IsUndoing == true;
+                context.Print(cancelled, undoes ? "The task undoes its work, and then ends." : cancelled.Cancelled == 0 ? "The task had already ended." : "Cancelled.");
                 return ExitCode.Done;
             }
 
@@ -100,6 +101,7 @@ internal static class TaskCommand
         ("name", task.Name),
         ("capability", task.Capability),
         ("state", waits is null ? TaskOutput.StateOf(task) : $"{TaskOutput.StateOf(task)}: {waits}"),
+        ("undo", task.IsUndoing == true ? "the task undoes its work, and then ends" : null),
         ("input", InputOf(task)),
         ("progress", task is { FinishedAt: null, Progress: { } progress } ? $"{progress.Fraction:P0} {progress.Message}" : null),
         ("question", task.AsksPersonSince is { } asked ? $"waits for an answer since {Format.Time(asked)}: agentnet inbox" : null),
@@ -128,6 +130,7 @@ internal static class TaskCommand
         ("", Authorship.Of(task) is { } author ? $"({author})" : null),
         ("next", task switch
         {
+            { IsHeld: true, IsUndoing: true } => $"agentnet retry {task.Id}, with --skip-undo or --give-up if the undo cannot succeed",
             { IsHeld: true } => $"update the program, or: agentnet retry {task.Id}, with --reuse or --again if a call has changed",
             { Capability: ".message", State: TaskState.Failed or TaskState.TimedOut } => $"agentnet deadletters resend {task.Id}",
             { Capability: ['.', ..] } => null,
@@ -166,6 +169,7 @@ internal static class TaskCommand
     private static string OutcomeOf(AttemptResource attempt) => attempt switch
     {
         { Problem.Code: TaskDeclinedException.Code or TaskPostponedException.Code or "held" } => attempt.Problem.Code,
+        { Outcome: null, Problem.Code: "cancelled" or "parent-ended" } => "stopped",
         { IsLate: not true, Outcome: { } outcome } => Format.Word(outcome),
 
         // All others have a reason.
@@ -193,6 +197,7 @@ internal static class TaskCommand
             var member = step.Member is null ? "" : $"{step.Member}: ";
             if (TaskStep.IsRefusal(step.Name)) events.Add((step.StartedAt!.Value, step.Name, attempt, "the task may not use this"));
             else if (TaskStep.FindWarningCode(step.Name) is { } warning) events.Add((step.StartedAt!.Value, "warning", attempt, $"{step.What} ({warning})"));
+            else if (TaskStep.IsUndo(step.Name)) events.Add((step.StartedAt!.Value, step.Name, attempt, step.What));
             else if (step.IsFailed == true) events.Add((step.StartedAt!.Value, $"{member}{step.What} failed", attempt, $"{took}, see --steps"));
             else if (step.Usage is null) events.Add((step.StartedAt!.Value, $"{member}used {step.What}", attempt, took));
             else events.Add((step.StartedAt!.Value, $"{member}asked {step.What}", attempt, $"{took}, {UsageOf(step.Usage)}"));

@@ -9,4 +9,11 @@ namespace AgentNet.Gateway.Tasks;
 /// <param name="Budget">A new budget. By default the retry gets what the failed task has left.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RetryBody(
-    string? From = null, bool Reuse = false, bool Again = false, bool Confirm = false, bool DryRun = false, BudgetBody? Budget = null);
+    string? From = null, bool Reuse = false, bool Again = false, bool Confirm = false, bool DryRun = false, BudgetBody? Budget = null)
+{
+    /// <summary>For a task that is held at an undo: it goes on without that one.</summary>
+    public bool SkipUndo { get; init; }
+
+    /// <summary>For a task that is undoing its work: it ends without any more undos.</summary>
+    public bool GiveUp { get; init; }
+}

@@ -48,6 +48,8 @@ internal static class RetryEndpoints
             Budget = body.Budget?.ToMessage(),
             Reuse = body.Reuse,
             Again = body.Again,
+            SkipUndo = body.SkipUndo,
+            GiveUp = body.GiveUp,
             Confirm = body.Confirm,
             Authorize = request => request.SubmittedBy(http.User),
         };

@@ -52,6 +52,9 @@ public sealed record TaskResource(
     /// <summary>True while the task waits until its code is corrected or it is retried. Its state is pending, and its problem says why.</summary>
     public bool? IsHeld { get; init; }
 
+    /// <summary>True while the task undoes its work before it ends. Its state is that of an open task.</summary>
+    public bool? IsUndoing { get; init; }
+
     /// <summary>A sub-task that is held, if there is one. Only GET /v1/tasks/{id} has it.</summary>
     public string? HeldSubTask { get; init; }
 
@@ -96,6 +99,7 @@ public sealed record TaskResource(
             AwaitsSubTask = task.AwaitsQuestion ? true : null,
             WaitsFor = task.WaitsFor.OrNull(),
             IsHeld = task.IsHeld ? true : null,
+            IsUndoing = task.IsUndoing ? true : null,
             RetryOf = request.RetryOf.Count == 0 ? null : request.RetryOf,
             RetryFrom = request.RetryFrom.OrNull(),
         };

@@ -47,13 +47,14 @@ public sealed partial class TaskContext
         Expression<Action<TAgent>> call, TaskCallOptions? options = null, string? key = null) =>
         RunTypedCallAsync<object>(call, options, key);
 
-    private async Task<TResult> RunTypedCallAsync<TResult>(LambdaExpression call, TaskCallOptions? options, string? key)
+    private async Task<TResult> RunTypedCallAsync<TResult>(LambdaExpression call, TaskCallOptions? options, string? key, Func<object?, Task>? undo = null)
     {
         // Both mistakes are in the program, so another attempt would end in the same way.
         try
         {
             var typed = TypedCall.Of(call);
-            return await RunCallAsync<TResult>(typed.Capability, typed.Input, key, options is null ? null : options.ApplyTo, typed.InputType);
+            return await RunCallAsync<TResult>(
+                typed.Capability, typed.Input, key, options is null ? null : options.ApplyTo, typed.InputType, created: one => one.Undo = undo);
         }
         catch (ArgumentException wrong) when (wrong.ParamName == nameof(call))
         {

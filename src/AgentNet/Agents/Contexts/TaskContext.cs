@@ -74,7 +74,7 @@ public sealed partial class TaskContext : AgentContext
     public JsonElement? Session { get; set; }
 
     /// <summary>Steps that run once, although the task may have several attempts.</summary>
-    public TaskSteps Steps => field ??= new TaskSteps(TaskId, _payloads, CancellationToken) { History = TaskHistory };
+    public TaskSteps Steps => field ??= new TaskSteps(TaskId, _payloads, CancellationToken) { History = TaskHistory?.Undoer?.Finder.History ?? TaskHistory };
 
     /// <summary>The budget of the task, for agents that call language models directly.</summary>
     public TaskBudget Budget => field ?? Interlocked.CompareExchange(ref field, new TaskBudget(_run, _tasks, this), null) ?? field;
@@ -82,7 +82,7 @@ public sealed partial class TaskContext : AgentContext
     internal TaskRequest Request => _run.Task;
 
     /// <summary>Null if the method of the task does not take this context, and so has no calls, steps or waits.</summary>
-    internal TaskHistory TaskHistory { get; init; } = null!;
+    internal TaskHistory TaskHistory { get => field?.ForCurrentCode!; init; } = null!;
 
     /// <summary>Null unless the input consists of messages, or an agent with a language model takes a turn in a conversation.</summary>
     internal ExchangeWriter? Exchange { get; set; }

@@ -13,33 +13,13 @@ public sealed partial class TaskSteps(string taskId, PayloadStore payloads, Canc
     private readonly ConcurrentDictionary<string, int> _uses = [];
 
     /// <summary>Null outside of a running task. Only results are stored then.</summary>
-    internal TaskHistory? History { get; init; }
+    internal TaskHistory? History { get => field?.ForCurrentCode; init; }
 
     /// <summary>
     /// Does work once for its name, and stores its result. A failure that the code catches is stored too. If the process dies during the work, it runs
     /// again: pass on the name of the step, so that the other side can tell.
     /// </summary>
-    public async Task<T> OnceAsync<T>(string step, Func<Task<T>> work)
-    {
-        if (History is null) return await FindOrRunAsync(step, work);
-
-        step = History.NameStep(step);
-
-        // It would wait for itself.
-        if (History.IsInStep(step)) return await work();
-
-        var earlier = _running.GetValueOrDefault(step) is { IsCompleted: false } running ? running : null;
-        var result = History.RunAsync(new NamedStep<T>(step, work, isOnce: true) { Earlier = earlier });
-        if (earlier is null) _running[step] = result;
-        try
-        {
-            return (T)(await result)!;
-        }
-        finally
-        {
-            _running.TryRemove(KeyValuePair.Create(step, (Task)result));
-        }
-    }
+    public Task<T> OnceAsync<T>(string step, Func<Task<T>> work) => RunOnceAsync(step, work, undo: null);
 
     /// <summary>Does work that has no result once for its name, such as sending a mail.</summary>
     public Task OnceAsync(string step, Func<Task> work) => OnceAsync(step, WithNullResult(work));
@@ -92,10 +72,32 @@ public sealed partial class TaskSteps(string taskId, PayloadStore payloads, Canc
         return result;
     }
 
-    private async Task<T> RunEachAsync<T>(string step, Func<Task<T>> work, string? key)
+    private async Task<T> RunOnceAsync<T>(string step, Func<Task<T>> work, Func<object?, Task>? undo)
+    {
+        if (History is null) return await FindOrRunAsync(step, work);
+
+        step = History.NameStep(step);
+
+        // It would wait for itself.
+        if (undo is null && History.IsInStep(step)) return await work();
+
+        var earlier = _running.GetValueOrDefault(step) is { IsCompleted: false } running ? running : null;
+        var result = History.RunAsync(new NamedStep<T>(step, work, isOnce: true) { Earlier = earlier, Undo = undo });
+        if (earlier is null) _running[step] = result;
+        try
+        {
+            return (T)(await result)!;
+        }
+        finally
+        {
+            _running.TryRemove(KeyValuePair.Create(step, (Task)result));
+        }
+    }
+
+    private async Task<T> RunEachAsync<T>(string step, Func<Task<T>> work, string? key, Func<object?, Task>? undo = null)
     {
         if (key is not null) ArgumentException.ThrowIfNullOrEmpty(key);
-        if (History is not null) return (T)(await History.RunAsync(new NamedStep<T>(History.NameStep(step), work, isOnce: false, key)))!;
+        if (History is not null) return (T)(await History.RunAsync(new NamedStep<T>(History.NameStep(step), work, isOnce: false, key) { Undo = undo }))!;
 
         var name = key is null ? step : $"{step} key {key}";
         return await FindOrRunAsync($"{name} {_uses.AddOrUpdate(name, 1, (_, count) => count + 1)}", work);

@@ -59,6 +59,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             try
             {
                 await BeginAsync();
+                if (Known is null) await _context.TaskHistory.HaltIfFindingUndosAsync();
                 if (Known is null) await _context.TaskHistory.CrashIfWantedAsync(Step, work);
                 var updates = Run.Host?.AnswerAsync(this, cancellationToken) ?? AnswerAsync(cancellationToken);
                 await using var answer = updates.GetAsyncEnumerator(cancellationToken);

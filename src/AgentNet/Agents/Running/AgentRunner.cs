@@ -20,7 +20,7 @@ namespace AgentNet.Agents;
 
 /// <summary>Runs one attempt at a task, and adds its result to the memory of a conversation.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AgentRunner(
+public sealed partial class AgentRunner(
     AgentCatalog catalog,
     AgentRegions regions,
     TaskClient tasks,
@@ -72,7 +72,8 @@ public sealed class AgentRunner(
     {
         using var tenant = Tenant.UseFor(run.Task);
         var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now(), Version = Version, Route = run.Route };
-        var timeout = run.Task.Timeout > 0 ? TimeSpan.FromMilliseconds(run.Task.Timeout) : options.Tasks.Timeout;
+        result.IsOfUndo = run.Undo is { HasBegun: true };
+        var timeout = TimeSpan.FromMilliseconds(TaskRequestRules.TimeoutOf(run.Task, options.Tasks, result.IsOfUndo));
         using var time = new AttemptTimeout(run.Task.Id, timeout, tasks, clock, cancellationToken);
         TaskHistory? taskHistory = null;
         var span = Tracing.StartAttempt(run.Task, run.AgentId, options.Name, run.Number);
@@ -83,7 +84,7 @@ public sealed class AgentRunner(
         {
             var capability = DurableMessage.IsForHandler(run.Task) ? null : catalog.Find(run.AgentId)?.Find(run.Task.Capability)
                 ?? throw new PermanentTaskException("unknown-capability", $"{run.AgentId} does not offer '{run.Task.Capability}'.");
-            if (capability is { TakesContext: true }) taskHistory = await Histories.OpenAsync(run, capability.BuildHash, time.End);
+            taskHistory = await OpenHistoryAsync(run, capability, time);
 
             // An agent that ignores the token goes on, but its attempt ends in time.
             var output = capability is null
@@ -97,6 +98,11 @@ public sealed class AgentRunner(
             result.MergeFrom(pause.Result);
             result.MayLeaveMemory = result.Sleeps && tasks.Format.IsInUse(Feature.SleepingTrees);
             result.RetryAfter = Math.Max(1, (long)(pause.Until - clock.GetUtcNow()).TotalMilliseconds);
+        }
+        catch (Exception) when (taskHistory is { Undos.IsStopped: true })
+        {
+            result.Outcome = TaskState.Cancelled;
+            result.Problem = new Problem("cancelled", "The attempt has stopped, since its task is undone.");
         }
         catch (Exception error)
         {
@@ -118,6 +124,7 @@ public sealed class AgentRunner(
             }
         }
 
+        if (taskHistory is not null) await FinishUndosAsync(taskHistory, result, cancellationToken);
         result.EndedAt = Now();
         var outcome = result.Sleeps ? result.Problem?.Code ?? "sleeps"
             : result.Declined || result.RetryAfter > 0 ? result.Problem.Code
@@ -138,6 +145,10 @@ public sealed class AgentRunner(
         TaskHistory? taskHistory,
         CancellationToken cancellationToken)
     {
+        // A method whose work is undone is replayed with the history and the conversation that it had.
+        var undos = taskHistory?.Undoer;
+        if (undos is not null) (taskHistory, history) = (undos.Finder.History, [.. history.TakeWhile(turn => turn.TaskId != run.Task.Id)]);
+
         // An earlier attempt has answered this turn, and its node died before it could report the result.
         if (history.FirstOrDefault(turn => turn.TaskId == run.Task.Id) is { } answered) return answered.Output;
 
@@ -158,6 +169,8 @@ public sealed class AgentRunner(
         if (sent is not null) input = sent.ToInput(capability.InputSchema.Text);
         await using var exchange = context.Exchange = await OpenExchangeAsync(context, run.Attempt.Token, sent, input, reports);
         if (taskHistory is { MayHaveRunBefore: true } && capability.FindInputProblem(input) is { } problem) await taskHistory.HoldIfBegunAsync(problem);
+
+        if (undos is not null) return await UndoAsync(undos, context, () => TaskModels.WatchAsync(context, RunMethodAsync));
 
         byte[] output;
         try

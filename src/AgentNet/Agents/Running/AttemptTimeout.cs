@@ -30,6 +30,19 @@ internal sealed class AttemptTimeout : IDisposable
 
     public CancellationToken End => _end.Token;
 
+    /// <summary>Cancels the attempt now, unless it has ended.</summary>
+    public void Cancel()
+    {
+        try
+        {
+            _ = _end.CancelAsync();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The attempt has ended meanwhile.
+        }
+    }
+
     public void Dispose()
     {
         _timer.Dispose();

@@ -61,7 +61,11 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         {
             foreach (var recorded in several.Results) Forget(recorded.Attempt);
         });
-        Receive<LeasesRenewed>(renewed => CancelAttempts(renewed.Unwanted, "the coordinator no longer wants it"));
+        Receive<LeasesRenewed>(renewed =>
+        {
+            CancelAttempts(renewed.Unwanted, "the coordinator no longer wants it");
+            foreach (var stopping in renewed.Stopping) _runner.Stop(stopping.TaskId);
+        });
         Receive<Confirmation>(StartConfirmed);
         Receive<Status.Failure>(failure => _log.Debug(failure.Cause, "The coordinator has not confirmed attempts. The next renewal asks again."));
         Receive<StopAttempts>(stop =>
@@ -135,6 +139,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
             // Sent again, perhaps with a newer token. The running attempt goes on under that one.
             if (running.Id.Token.IsNewerThan(id.Token)) return;
             (running.Id, running.AgentId) = (id, start.Run.AgentId);
+            if (start.Run.Undo is { HasBegun: true }) _runner.Stop(id.TaskId);
             if (running.Result is not null) Report(running, new AttemptResult(running.Result));
             else if (running.Unstarted is not null) StartIfFresh(start, running);
             return;
@@ -186,7 +191,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
 
     /// <summary>Whether an attempt follows a result of which this node does not know yet that it is stored: the last agent has declined or postponed the task.</summary>
     private static bool IsNext(Attempt running, RunAttempt next) => running.Result is { } last
-        && ((last.Declined && last.AgentId != next.AgentId) || (last.RetryAfter > 0 && next.Attempt.Token.IsNewerThan(running.Id.Token)));
+        && ((last.Declined && last.AgentId != next.AgentId) || ((last.RetryAfter > 0 || next.Undo is { HasBegun: true }) && next.Attempt.Token.IsNewerThan(running.Id.Token)));
 
     private void Note(string taskId, Action<Attempt> change)
     {

@@ -109,7 +109,7 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
     public async Task HaltIfEndedAsync()
     {
         var task = await Retry.WhileUnavailableAsync(() => Services.Tasks.GetAsync(Info.Request.Id, _stop), _stop);
-        if (task.EndedAt > 0) await Task.Delay(Timeout.InfiniteTimeSpan, _stop);
+        if (task is { EndedAt: > 0 } or { IsUndoing: true, Undo.HasBegun: false }) await Task.Delay(Timeout.InfiniteTimeSpan, _stop);
     }
 
     /// <summary>Completes the exchange. The result of an agent that has written no messages becomes its answer.</summary>
@@ -257,7 +257,8 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
         try
         {
             // An attempt is also cancelled when another one takes over, which then writes the transcript.
-            if ((await Services.Tasks.GetAsync(Info.Request.Id, time.Token)).State == TaskState.Cancelled) await write(time.Token);
+            var task = await Services.Tasks.GetAsync(Info.Request.Id, time.Token);
+            if (task is { State: TaskState.Cancelled } or { Undo: { Ending.State: TaskState.Cancelled, HasBegun: false } }) await write(time.Token);
         }
         catch (Exception error) when (error is AgentNetException or OperationCanceledException)
         {

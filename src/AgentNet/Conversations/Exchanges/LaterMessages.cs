@@ -31,7 +31,7 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
     public async Task<List<Steering>> FindAsync(IReadOnlySet<string> taken)
     {
         List<Steering> found = [];
-        if (_request.ParentId != "") return found;
+        if (_request.ParentId != "" || own.Info.IsUndoing) return found;
 
         foreach (var task in (await FindWaitingAsync()).Where(task => !taken.Contains(task.Request.Id)))
         {

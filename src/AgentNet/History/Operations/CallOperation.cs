@@ -7,7 +7,7 @@ using AgentNet.Tenants;
 namespace AgentNet.History.Operations;
 
 /// <summary>A sub-task. Its id follows from the call, so an attempt that lacks the entry finds the same sub-task.</summary>
-internal sealed class CallOperation : Operation
+internal sealed partial class CallOperation : Operation
 {
     private const string What = "result of the call";
 
@@ -56,7 +56,10 @@ internal sealed class CallOperation : Operation
         _request.Id = IdOf(History.TaskId, History.Run.Task.RetryOf.Count);
         if (_request.IsQuestion && !await History.DeadQuestions.TryReplaceAsync(this, _request.Id)) return null;
 
-        var existing = await FindInFailedTasksAsync() ?? await History.Unrecorded.FindTwinAsync(this, _request.Id) ?? await SubmitAsync();
+        _request.HasUndo = Undo is not null;
+        var existing = History.Undoer is not null
+            ? await SubmitForUndoAsync()
+            : await FindInFailedTasksAsync() ?? await History.Unrecorded.FindTwinAsync(this, _request.Id) ?? await SubmitAsync();
         SubTaskId = Tenant.Current.Enter(existing?.Request.Id ?? _request.Id);
         if (existing is { EndedAt: > 0 })
         {
@@ -127,7 +130,7 @@ internal sealed class CallOperation : Operation
         var ids = failed.Select((parentId, index) => Tenant.Current.Enter(IdOf(parentId, failed.Count - 1 - index))).ToList();
         var found = await Services.FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, History.CancellationToken);
         if (ids.Select(found.GetValueOrDefault).FirstOrDefault(task => task is not null) is not { } earlier) return null;
-        if (earlier.State == TaskState.Completed) return earlier;
+        if (earlier.State == TaskState.Completed) return History.WasUndone(Tenant.Current.Enter(earlier.Request.Id)) ? null : earlier;
 
         _request.RetryOf.Add([earlier.Request.Id, .. earlier.Request.RetryOf]);
         return null;

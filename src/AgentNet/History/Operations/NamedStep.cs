@@ -27,6 +27,8 @@ internal sealed class NamedStep<T> : StepOperation
     public override string SlotOf(int count) =>
         Begun.HasKey ? $"key {Begun.Identity} {count} {Begun.Name}" : count == 1 ? Slots.OfStep(Begun.Name) : $"each {count} {Begun.Name}";
 
+    public override StepOperation Repeat(string newName) => new NamedStep<T>(newName, _work, isOnce: true);
+
     protected override Task<object?> RunAsync()
     {
         Branches = [new CodeScope(History, this, Scope.Stop)];

@@ -61,6 +61,9 @@ internal abstract class Operation(OperationKind kind, string name, string identi
     /// <summary>Whether it is a typed call, which holds its task when it changes, whatever the settings say.</summary>
     public bool IsTyped { get; init; }
 
+    /// <summary>Gets its result, and undoes its work. Null if the code has named no undo.</summary>
+    public Func<object?, Task>? Undo { get; set; }
+
     /// <summary>Whether it keeps the task awake.</summary>
     public virtual bool IsWorking => true;
 

@@ -11,8 +11,10 @@ internal sealed class RaceOperation<T>(string name, Func<Task<T>>[] branches) : 
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Scope.Stop);
         Branches = Array.ConvertAll(branches, _ => new CodeScope(History, this, stop.Token));
-        var winner = await Task.WhenAny([.. Branches.Zip(branches, RunAsync)]);
+        Task<object?>[] running = [.. Branches.Zip(branches, RunAsync)];
+        var winner = await Task.WhenAny(running);
         var losers = History.Withdraw(this);
+        History.Undos?.NoteLosers(this, Branches[Array.IndexOf(running, winner)]);
         await stop.CancelAsync();
 
         // A failure may end the attempt, and the next one then needs the other calls.

@@ -17,6 +17,9 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     /// <summary>An exception that its code has turned into a result, as the function of a model does.</summary>
     public Exception? Reported { get; set; }
 
+    /// <summary>Whether its code has no effects but its own operations. Only such a step may contain an undo, since it must run again to find that.</summary>
+    public bool MayRunAgain { get => field || Begun.Kind == OperationKind.Race; init; }
+
     /// <summary>Whether its code has begun and not ended.</summary>
     public bool IsRunning => Branches.Length > 0 && Outcome is null;
 
@@ -58,6 +61,9 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
         if (end.Difference != "") History.WarnOfChangedValue(CodeWarnings.ResultDiffers(Begun.Name, end.Difference));
         return end.IsLossy ? outcome with { Warning = Check(end, outcome.Value, content).Warning } : outcome;
     }
+
+    /// <summary>Returns a new step with the same work.</summary>
+    public virtual StepOperation Repeat(string newName) => throw new NotSupportedException();
 
     protected abstract Task<object?> RunAsync();
 

@@ -11,7 +11,7 @@ namespace AgentNet.Retries;
 /// Continues tasks that have failed or are held, without repeating their finished work. A failed task stays failed: its retry is a new task.
 /// Refused requests throw an <see cref="AgentNetException"/>. See docs/durable/retrying.md.
 /// </summary>
-public sealed class RetryClient
+public sealed partial class RetryClient
 {
     private const string NotRetryable = "not-retryable";
     private const int NamesInMessage = 5;
@@ -46,6 +46,12 @@ public sealed class RetryClient
         if (plan.FailedDependencies is [var first, ..])
             throw new AgentNetException("dependency-not-retried", $"Task '{taskId}' depends on a failed task. Retry that first: agentnet retry {first}");
         if (plan.NeedsConfirmation && !options.Confirm) throw new AgentNetException("confirmation-needed", ExplainConfirmation(plan));
+
+        if (options.SkipUndo || options.GiveUp)
+        {
+            await GoOnWithoutUndoAsync(plan, options, cancellationToken);
+            return plan;
+        }
 
         if (plan.IsHeld)
         {
@@ -87,7 +93,8 @@ public sealed class RetryClient
     {
         var again = plan.Again.Count == 0 ? "" : $" It would repeat {NamesOf(plan.Again)}.";
         var after = plan.AfterFailure.Count == 0 ? "" : $" It would not undo {NamesOf(plan.AfterFailure)}, which finished after the failure.";
-        return $"The retry of '{plan.TaskId}' must be confirmed.{again}{after} See the details with: agentnet retry {plan.TaskId} --dry-run";
+        var left = plan.NotUndone.Count == 0 ? "" : $" It would never undo {NamesOf(plan.NotUndone)}.";
+        return $"The retry of '{plan.TaskId}' must be confirmed.{again}{after}{left} See the details with: agentnet retry {plan.TaskId} --dry-run";
 
         static string NamesOf(IEnumerable<TaskOperation> operations)
         {
@@ -102,6 +109,8 @@ public sealed class RetryClient
         if (!string.IsNullOrEmpty(options.From) || options.Budget is not null)
             throw new AgentNetException("invalid-request", $"Task '{id}' is held. Leave out 'from' and 'budget', which are for failed tasks.");
 
+        if ((options.Reuse || options.Again) && ((string[])[Problem.UndoFailed, Problem.UndoCrashed]).Any(code => CodeWarnings.IsHeldFor(task.Problem, code)))
+            throw new AgentNetException("invalid-request", $"Task '{id}' is held at an undo. Leave out 'reuse' and 'again', or use 'skipUndo'.");
         if ((options.Reuse || options.Again) && CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.MismatchCode))
             throw new AgentNetException("invalid-request", $"Task '{id}' cannot go on with this version of its code. {task.Problem.Message}");
         if (options.Again && !CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.CallChangedCode))
@@ -120,12 +129,15 @@ public sealed class RetryClient
 
         _format.Require(Feature.History);
         var task = await _tasks.GetAsync(taskId, cancellationToken);
-        if (!task.IsHeld) await CheckFailedAsync(task, options, cancellationToken);
+        var leavesUndo = options.SkipUndo || options.GiveUp;
+        if (leavesUndo) CheckUndoOptions(task, options);
+        else if (!task.IsHeld) await CheckFailedAsync(task, options, cancellationToken);
 
         var input = task.Request.Input is { } stored ? PayloadStore.ToInline(await _payloads.ReadAsync(stored, cancellationToken), stored.ContentType) : null;
         var request = RetryRequests.Create(task, input, _clock.GetUtcNow());
         options.Authorize?.Invoke(request);
         request.May = CapabilityList.Intersect(task.Request.May, request.May);
+        if (leavesUndo) return (await PlanWithoutUndoAsync(task, options, cancellationToken), request);
         if (task.IsHeld) return (PlanHeld(task, options), request);
 
         var plan = new RetryPlan(task.Request.Id, request.Id);
@@ -139,7 +151,8 @@ public sealed class RetryClient
         request.RetryFrom = effects.From;
         request.Budget = options.Budget ?? RetryRequests.GetBudgetLeft(task);
         var blocking = await UpdateDependenciesAsync(task, request, cancellationToken);
-        return (plan with { Kept = effects.Kept, Again = effects.Again, AfterFailure = effects.AfterFailure, FailedDependencies = blocking }, request);
+        plan = plan with { Kept = effects.Kept, Again = effects.Again, AfterFailure = effects.AfterFailure, Undone = effects.Undone };
+        return (plan with { FailedDependencies = blocking }, request);
     }
 
     private async Task CheckFailedAsync(TaskInfo task, RetryOptions options, CancellationToken cancellationToken)

@@ -17,7 +17,13 @@ public sealed record RetryOptions
     /// <summary>Makes the changed call of a held task again.</summary>
     public bool Again { get; init; }
 
-    /// <summary>Allows what <see cref="RetryPlan.Again"/> and <see cref="RetryPlan.AfterFailure"/> list.</summary>
+    /// <summary>Lets a task that is held at an undo go on without that one.</summary>
+    public bool SkipUndo { get; init; }
+
+    /// <summary>Ends a task that is undoing its work, and its sub-tasks, without any more undos.</summary>
+    public bool GiveUp { get; init; }
+
+    /// <summary>Allows what <see cref="RetryPlan.Again"/>, <see cref="RetryPlan.AfterFailure"/> and <see cref="RetryPlan.NotUndone"/> list.</summary>
     public bool Confirm { get; init; }
 
     /// <summary>

@@ -19,9 +19,15 @@ public sealed record RetryPlan(string TaskId, string RetryId)
     /// <summary>Work that finished after the failure, such as a refund. The retry does not undo it.</summary>
     public IReadOnlyList<TaskOperation> AfterFailure { get; init; } = [];
 
+    /// <summary>Work that the failed task has undone, and that is done again.</summary>
+    public IReadOnlyList<TaskOperation> Undone { get; init; } = [];
+
+    /// <summary>Work that stays done because of <see cref="RetryOptions.SkipUndo"/> or <see cref="RetryOptions.GiveUp"/>.</summary>
+    public IReadOnlyList<TaskOperation> NotUndone { get; init; } = [];
+
     /// <summary>The failed tasks on which this one depends. They must be retried first.</summary>
     public IReadOnlyList<string> FailedDependencies { get; init; } = [];
 
     /// <summary>Whether the retry is refused without <see cref="RetryOptions.Confirm"/>.</summary>
-    public bool NeedsConfirmation => Again.Count > 0 || AfterFailure.Count > 0;
+    public bool NeedsConfirmation => Again.Count > 0 || AfterFailure.Count > 0 || NotUndone.Count > 0;
 }

@@ -34,6 +34,7 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
             {
                 var inner = await PlanAsync(subTask, from: "", cancellationToken);
                 effects.Again.AddRange(inner.Again.Select(OfSubTask));
+                effects.Undone.AddRange(inner.Undone.Select(OfSubTask));
                 if (effects.Restarted.Contains(subTask.Request.Id)) effects.Again.AddRange(inner.Kept.Concat(inner.AfterFailure).Select(OfSubTask));
                 else effects.AfterFailure.AddRange(inner.AfterFailure.Select(OfSubTask));
 
@@ -46,7 +47,7 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
     }
 
     private static TaskOperation Describe(OperationSummary operation) =>
-        new(operation.Number, operation.Kind, operation.Name, operation.State, operation.TaskId is { } id ? Tenant.Current.Leave(id) : null);
+        new(operation.Number, operation.Kind, operation.Name, operation.State, operation.TaskId is { } id ? Tenant.Current.Leave(id) : null, operation.Undo);
 
     private async Task<Effects> PlanMethodAsync(TaskInfo failed, string from, CancellationToken cancellationToken)
     {
@@ -54,6 +55,7 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
         var plan = history.PlanRetry(from);
         var effects = new Effects(from);
         effects.Again.AddRange(plan.Again.Select(Describe));
+        effects.Undone.AddRange(plan.Undone.Select(operation => Describe(operation with { Undo = null })));
         effects.AfterFailure.AddRange(plan.AfterFailure.Select(Describe));
         effects.Kept.AddRange(plan.Kept.Except(plan.AfterFailure).Select(Describe));
 
@@ -93,7 +95,7 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
         {
             foreach (var subTask in await tasks.FindAsync(new FindTasks { ParentId = parentId, Limit = int.MaxValue }, cancellationToken))
             {
-                if (RetryRequests.HasFailed(subTask) && !continued.Contains(subTask.Request.Id)) failed.Add(subTask);
+                if (RetryRequests.HasFailed(subTask) && !subTask.Request.IsOfUndo && !continued.Contains(subTask.Request.Id)) failed.Add(subTask);
                 continued.UnionWith(subTask.Request.RetryOf);
             }
 
@@ -127,6 +129,8 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
         public List<TaskOperation> Again { get; } = [];
 
         public List<TaskOperation> AfterFailure { get; } = [];
+
+        public List<TaskOperation> Undone { get; } = [];
 
         /// <summary>The ids of failed sub-tasks that the retry continues.</summary>
         public HashSet<string> Continued { get; } = [];

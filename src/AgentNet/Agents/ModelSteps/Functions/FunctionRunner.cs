@@ -81,16 +81,21 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         if (function.GetService<NetworkFunction>() is not null || IsOfBackgroundAgents(function) || !call.Run.IsStored)
             return await RunUnstoredAsync(cancellationToken);
 
-        var stored = await History.RunAsync(new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true));
+        var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true) { MayRunAgain = MayRunAgain(function) };
+        var stored = await History.RunAsync(step);
         var outcome = FunctionOutcome.Read((JsonElement)stored!);
         if (outcome.Result.ValueKind == JsonValueKind.String && outcome.Result.GetString()!.StartsWith(StepReader.FunctionFailed, StringComparison.Ordinal))
             call.Run.NoteFailedCall(call);
         if (_step.StartedAt == 0) return await RecallAsync(outcome, cancellationToken);
 
         _step.EndedAt = Now();
-        await _context.Budget.RecordAsync(_step);
+        if (History.Finder is null) await _context.Budget.RecordAsync(_step);
         return call.IsOwn ? FunctionResult.Read(outcome, call) : _result;
     }
+
+    /// <summary>Whether all effects of a function are steps inside it: it has an undo, or is an agent.</summary>
+    private static bool MayRunAgain(AIFunction function) => function.GetService<UndoableFunction>() is not null
+        || function.UnderlyingMethod?.DeclaringType?.FullName?.StartsWith("Microsoft.Agents.AI.AIAgentExtensions", StringComparison.Ordinal) == true;
 
     private static bool IsOfBackgroundAgents(AIFunction function) =>
         function.Name.StartsWith("background_agents_", StringComparison.Ordinal)

@@ -1,0 +1,10 @@
+using AgentNet;
+
+[assembly: ErrorCode("undo-failed", 200, "An undo keeps failing, so its task is held and the earlier undos wait",
+    "Correct the cause, and run `agentnet retry ID`. With --skip-undo the task goes on without this undo, and with --give-up it ends without any more.")]
+[assembly: ErrorCode("undo-crashed", 200, "The process has crashed several times while it ran an undo, so its task is held",
+    "Look for the cause in the log. Then run `agentnet retry ID`, with --skip-undo or --give-up if the undo must not run again.")]
+[assembly: ErrorCode("undo-uncertain", 200, "A step with an undo was stopped before it had a result, and is not undone",
+    "Check whether it has had its effect. Give each effect a step of its own, and pass no cancellation token to a request that must be undone.")]
+[assembly: ErrorCode("undo-unfinished", 409, "A task that is to be forgotten is held while it undoes its work",
+    "Let it finish with `agentnet retry ID`, or end it with --give-up. Then send the request again.")]

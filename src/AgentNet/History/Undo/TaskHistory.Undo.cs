@@ -1,0 +1,67 @@
+using AgentNet.History.Operations;
+
+namespace AgentNet.History;
+
+/// <summary>
+/// What undos need. An attempt either does work and has an <see cref="UndoRecorder"/>, or undoes it with two histories: one replays the method for the
+/// <see cref="Finder"/>, and one is that of the <see cref="Undoer"/>. See docs/durable/sagas.md.
+/// </summary>
+internal sealed partial class TaskHistory
+{
+    /// <summary>Null until the task has named an undo.</summary>
+    public UndoRecorder? Undos { get; private set; }
+
+    public UndoFinder? Finder { get; init; }
+
+    public UndoRunner? Undoer { get; init; }
+
+    /// <summary>The name of the agents that run this code.</summary>
+    public string Pool { get; private set; } = "";
+
+    /// <summary>Cancels the <see cref="CancellationToken"/>.</summary>
+    public Action CancelAttempt { get; private set; } = () => { };
+
+    /// <summary>The history for the code on this thread. An undo uses the context of the replay that has found it.</summary>
+    public TaskHistory ForCurrentCode => Finder?.Undos is { } undos && CodeScope.Current?.History == undos ? undos : this;
+
+    /// <inheritdoc cref="UndoLog.WasUndone"/>
+    public bool WasUndone(string taskId)
+    {
+        lock (Lock) return _stored.UndoLog.WasUndone(taskId);
+    }
+
+    /// <summary>Prepares an attempt that does work. It can be stopped from the beginning if an earlier one has named an undo.</summary>
+    public void AllowUndos(string pool, Action cancelAttempt)
+    {
+        Pool = pool;
+        CancelAttempt = cancelAttempt;
+
+        // A later attempt has begun to undo the task.
+        if (_stored.UndoEntries is not null) Abandon();
+        else if (Run.Undo is { Pool: not "" }) Undos = new UndoRecorder(this, _stored.UndoLog);
+    }
+
+    /// <summary>Does not return in a replay that only looks for undos.</summary>
+    public Task HaltIfFindingUndosAsync() => Finder is null ? Task.CompletedTask : new TaskCompletionSource().Task;
+
+    /// <summary>Refuses an undo that no replay could find, since the step around it is skipped once it has ended.</summary>
+    private void CheckUndo(Operation operation)
+    {
+        if (operation.Undo is null) return;
+
+        for (var step = CurrentScope.Step; step is not null; step = step.Scope.Step)
+        {
+            if (step.MayRunAgain) continue;
+
+            throw new PermanentTaskException(
+                "invalid-request",
+                $"'{operation.Begun.Name}' names an undo inside the step '{step.Begun.Name}', and has not run. Give the undo to the outer step, "
+                + "or move the work into a sub-task. For the function of a model, use WithUndo.");
+        }
+
+        if (Finder is null) Undos ??= new UndoRecorder(this, _stored.UndoLog);
+    }
+
+    private ValueTask<bool> MayGoOnAsync(Operation operation) =>
+        Undos is { } undos ? new(undos.BeginAsync(operation)) : new(Finder?.Meet(operation) ?? true);
+}

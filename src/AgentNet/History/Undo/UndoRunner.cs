@@ -1,0 +1,130 @@
+using AgentNet.History.Operations;
+using AgentNet.Messages;
+
+namespace AgentNet.History;
+
+/// <summary>
+/// Runs the undos of a task, the last one first. Each is a step in a history of their own, so it runs once and may use calls, steps and waits.
+/// </summary>
+internal sealed class UndoRunner
+{
+    private readonly List<Undoable> _plan;
+    private (StepOperation Again, int Operation)? _finishing;
+
+    private UndoRunner(TaskHistories services, RunAttempt run, StoredHistory stored, uint version, CancellationToken cancellationToken)
+    {
+        _plan = stored.UndoLog.Plan(run.Undo.Ending.State);
+        var round = new HistoryEntry { Round = new RoundBegun { Number = UndoLog.Round } };
+        History = new TaskHistory(services, run, new StoredHistory([round, .. stored.UndoEntries!], stored.Values, stored.NextRow), version, cancellationToken)
+        {
+            Undoer = this,
+        };
+        Finder = new UndoFinder(History, stored, _plan.FindAll(work => work.NeedsCode), version);
+    }
+
+    public TaskHistory History { get; }
+
+    public UndoFinder Finder { get; }
+
+    /// <summary>Whether an undo has ended in this attempt.</summary>
+    public bool HasUndone { get; private set; }
+
+    /// <summary>Opens the history of the undos. Its first row keeps earlier attempts from storing more, and so from beginning work with an undo.</summary>
+    public static async Task<TaskHistory> OpenAsync(TaskHistories services, RunAttempt run, uint version, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var stored = await services.ReadOrInheritAsync(run.Task, cancellationToken);
+            if (stored.UndoEntries is not null) return new UndoRunner(services, run, stored, version, cancellationToken).History;
+
+            var begun = new HistoryEntry { Undo = new UndoEntry { BegunAt = services.Clock.GetUtcNow().ToUnixTimeMilliseconds() } };
+            await services.Store.AppendAsync(run.Task.Id, stored.NextRow, new HistoryRow { Entries = { begun } }, [], cancellationToken);
+        }
+    }
+
+    /// <summary>Runs the undos that the <see cref="Finder"/> has found.</summary>
+    /// <exception cref="TaskSleepsException">An undo sleeps.</exception>
+    public Task RunAsync()
+    {
+        History.Observer?.Opened(History);
+        return History.RunMethodAsync(async () =>
+        {
+            foreach (var work in _plan) await RunStepAsync(work);
+            return true;
+        });
+    }
+
+    /// <summary>Returns the time or id that an interrupted step got at this point. The other side may know it as an idempotency key.</summary>
+    public string? TakeValue(string name, StepOperation? step)
+    {
+        if (_finishing is not var (again, operation) || step != again) return null;
+
+        var value = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = operation };
+        lock (Finder.History.Lock) return Finder.History.Replay.TakeValue(value);
+    }
+
+    private async Task RunStepAsync(Undoable work)
+    {
+        UndoResult result;
+        try
+        {
+            result = (UndoResult)(await History.RunAsync(new NamedStep<UndoResult>(work.Step, () => UndoAsync(work), isOnce: true)))!;
+        }
+        catch (Exception error) when (error is not (TaskSleepsException or TaskPostponedException) && !History.CancellationToken.IsCancellationRequested)
+        {
+            var message = $"The undo of '{work.Name}' has failed: {Problem.Of(error).Message}";
+            throw error is PermanentTaskException
+                ? new PermanentTaskException(Problem.UndoFailed, message, error)
+                : new AgentNetException(Problem.UndoFailed, message, error);
+        }
+
+        if (work.Result is not null) return;
+
+        HasUndone = true;
+        if (result.Note == UndoResult.Unfinished) History.Advise(Unfinished(work.Name));
+        if (result.Note != UndoResult.Undone) return;
+
+        var step = TaskStep.OfUndo($"{work.Operation.Number}", $"'{work.Name}' is undone.", History.Now);
+        await History.Services.Tasks.RecordAsync(History.Run.Attempt, step, History.CancellationToken);
+    }
+
+    private async Task<UndoResult> UndoAsync(Undoable work)
+    {
+        if (work.State == Undoable.Work.Unfinished) return new UndoResult(UndoResult.Unfinished);
+
+        var operation = Finder.Get(work);
+        var outcome = operation switch
+        {
+            CallOperation call => await call.FindCompletedAsync(),
+            StepOperation step when work.State == Undoable.Work.Interrupted => await FinishAsync(step),
+            _ => await operation.RecallAsync(work.Operation.End is { Failure: null } end ? end : new OperationEnded()),
+        };
+        if (outcome is null) return new UndoResult(UndoResult.NotNeeded);
+        if (outcome.IsMismatch) throw new PermanentTaskException(Problem.UndoFailed, outcome.Warning!.Message);
+        if (outcome.Error is { } unreadable) throw new PermanentTaskException(Problem.UndoFailed, unreadable.Message, unreadable);
+
+        await operation.Undo!(outcome.Value);
+        return new UndoResult(UndoResult.Undone, (operation as CallOperation)?.SubTaskId ?? "");
+    }
+
+    /// <summary>Runs a step again whose process has died, as any later attempt would. Returns null if it is refused for good.</summary>
+    private async Task<Outcome?> FinishAsync(StepOperation step)
+    {
+        try
+        {
+            var again = step.Repeat($".finish {step.Record!.Number}");
+            _finishing = (again, step.Record.Number);
+            return Outcome.Of(await History.RunAsync(again));
+        }
+        catch (PermanentTaskException)
+        {
+            return null;
+        }
+    }
+
+    private static CodeWarning Unfinished(string step) => new(
+        "undo-uncertain",
+        step,
+        $"The step '{step}' was stopped before it had a result, so it is not undone. Check whether it has had its effect. "
+        + "Give each effect a step of its own, and pass no cancellation token to a request that must be undone.");
+}
