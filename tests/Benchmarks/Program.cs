@@ -14,8 +14,9 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks -- durable|rounds [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- streams ANSWERS TOKENS_PER_SECOND
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
+//   dotnet run -c Release --project tests/Benchmarks -- orders NUMBER --awake
 //   dotnet run -c Release --project tests/Benchmarks -- nodes NUMBER --load
-//   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER
+//   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants|reports|orders NUMBER
 //   dotnet run -c Release --project tests/Benchmarks -- start PROGRAM... | idle PROGRAM
 // The program also starts itself again, as an HTTP client, as a node whose restart is measured, and for more nodes than fit into a process.
 return args switch
@@ -28,6 +29,9 @@ return args switch
     ["tasks", var count] => await GrowAsync(Growth.MeasureTasksAsync, count),
     ["sleepers", var count] => await GrowAsync(SleepingTasks.MeasureAsync, count),
     ["sleepers", var count, "--signals"] => await GrowAsync(SleepingTasks.MeasureSignalsAsync, count),
+    ["orders", var count] => await GrowAsync((folder, orders) => WaitingOrders.MeasureAsync(folder, orders, sleeps: true), count),
+    ["orders", var count, "--awake"] => await GrowAsync((folder, orders) => WaitingOrders.MeasureAsync(folder, orders, sleeps: false), count),
+    ["shop", var folder] => await WaitingOrders.HostAsync(folder),
     ["reports", var count] => await GrowAsync(CostReports.MeasureAsync, count),
     ["streams", var count, var rate] =>
         await GrowAsync((folder, answers) => TokenStreams.MeasureAsync(folder, answers, int.Parse(rate, CultureInfo.InvariantCulture)), count),
@@ -187,6 +191,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | orders NUMBER --awake | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports|orders NUMBER");
     return 2;
 }
