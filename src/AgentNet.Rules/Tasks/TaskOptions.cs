@@ -18,8 +18,15 @@ public sealed class TaskOptions
     /// <summary>The timeout of each attempt.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(30);
 
-    /// <summary>The number of attempts after the first one has failed. Attempts that are lost with their node do not count.</summary>
+    /// <summary>The number of retries in a row without progress. Attempts that are lost with their node do not count.</summary>
     public int MaxRetries { get; set; } = 3;
+
+    /// <summary>The total number of retries of a task that finishes further calls or steps between its failures. With 0, only MaxRetries applies.</summary>
+    [Range(0, int.MaxValue)]
+    public int MaxRetriesWithProgress { get; set; } = 100;
+
+    /// <summary>Whether a task is held instead of retried when a step has failed and a catch or finally block has run another step or call.</summary>
+    public bool HoldRetryAfterCleanup { get; set; }
 
     /// <summary>The delay before the first retry. It doubles with each retry, up to <see cref="MaxRetryDelay"/>.</summary>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(1);

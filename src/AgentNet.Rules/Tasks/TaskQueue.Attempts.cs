@@ -69,7 +69,7 @@ public sealed partial class TaskQueue
         else if (result.Problem is { } problem) problem.Permanent = true;
         if (result.Route is { Rollout: not 0 } route && task.Info.Failures == 0) Versions.Rollouts.Count(task, route, hasFailed: !isCompleted);
         if (isCompleted) End(task, TaskState.Completed, problem: null, result.Output, result.HasLosers);
-        else Fail(task, result.Outcome, result.Problem, result.Permanent);
+        else Fail(task, result.Outcome, result.Problem, result.Permanent, result.FinishedWork);
         ServeAgent(attempt.AgentId);
         return true;
     }
@@ -207,19 +207,44 @@ public sealed partial class TaskQueue
         return (attempt.AwaySince + worker.AwayFor, attempt.AwaySince);
     }
 
-    private void Fail(OpenTask task, TaskState outcome, Problem problem, bool isPermanent)
+    /// <param name="finishedWork">How far the attempt has come. After progress, the retries and their delays begin again.</param>
+    private void Fail(OpenTask task, TaskState outcome, Problem problem, bool isPermanent, int finishedWork = 0)
     {
+        var info = task.Info;
+        var finishedBefore = info.Failures == 0 ? 0 : info.FinishedWork;
+        var hasProgress = finishedWork > finishedBefore && options.MaxRetriesWithProgress > 0;
+        var forgiven = hasProgress ? info.Failures : Math.Min(info.FailuresBeforeProgress, info.Failures);
+        var inRow = info.Failures - forgiven;
+
         // The delay is reduced by up to half at random, so that tasks that failed together are not retried together.
         var request = task.Request;
         var first = request.RetryDelay > 0 ? request.RetryDelay : options.RetryDelay.TotalMilliseconds;
         var max = request.MaxRetryDelay > 0 ? request.MaxRetryDelay : Math.Max(first, options.MaxRetryDelay.TotalMilliseconds);
-        var delay = Math.Min(first * Math.Pow(2, task.Info.Failures), max) * (1 - random.NextDouble() / 2);
+        var delay = Math.Min(first * Math.Pow(2, inRow), max) * (1 - random.NextDouble() / 2);
         var retryAt = Now + (long)delay;
 
         var maxRetries = Math.Max(request.HasMaxRetries ? request.MaxRetries : options.MaxRetries, task.IsUndoing ? options.MaxRetries : 0);
         var isTooLate = task.Deadline > 0 && task.Deadline <= retryAt;
-        if (isPermanent || isTooLate || task.Info.Failures >= maxRetries) End(task, outcome, problem);
-        else EndAttempt(task, new AttemptEnded { Outcome = outcome, Problem = problem, RetryAt = retryAt });
+        if (isPermanent || isTooLate || inRow >= maxRetries)
+        {
+            End(task, outcome, problem);
+        }
+        else if (info.Failures >= Math.Max(maxRetries, options.MaxRetriesWithProgress))
+        {
+            var reason = $"The task has failed {info.Failures + 1} times, with progress in between. Raise AgentNet:Tasks:MaxRetriesWithProgress to allow more.";
+            End(task, outcome, new Problem(problem) { Message = $"{problem.Message} ({reason})" });
+        }
+        else
+        {
+            EndAttempt(task, new AttemptEnded
+            {
+                Outcome = outcome,
+                Problem = problem,
+                RetryAt = retryAt,
+                FinishedWork = Math.Max(finishedWork, finishedBefore),
+                FailuresBeforeProgress = forgiven,
+            });
+        }
     }
 
     private void GiveBack(OpenTask task, Problem reason, bool crashed)

@@ -198,8 +198,16 @@ public sealed partial class TaskQueue
         SetVersion(task, ended.Version);
         CloseAttempt(task, ended.Node, ended.StartedAt, ended.Outcome, ended.Problem, now);
         (info.State, info.Problem, info.RetryAt) = (TaskState.Pending, ended.Problem, ended.RetryAt);
-        if (ended.Declined) info.DeclinedBy.Add(info.Attempts[^1].AgentId);
-        else if (ended.Outcome != TaskState.Pending) info.Failures++;
+        if (ended.Declined)
+        {
+            info.DeclinedBy.Add(info.Attempts[^1].AgentId);
+        }
+        else if (ended.Outcome != TaskState.Pending)
+        {
+            info.Failures++;
+            (info.FinishedWork, info.FailuresBeforeProgress) = (ended.FinishedWork, ended.FailuresBeforeProgress);
+        }
+
         if (ended.Crashed) info.Crashes++;
         if (!ended.Declined) _byVersion.Count(info, info.Attempts[^1]);
     }
