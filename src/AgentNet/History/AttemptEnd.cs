@@ -15,11 +15,15 @@ internal sealed class AttemptEnd(TaskHistory history)
     private (CancellationTokenRegistration Attempt, CancellationTokenRegistration Node)? _watch;
     private Phase _phase;
     private int _throws;
+    private long _unwindingSince;
 
     private enum Phase
     {
         /// <summary>The code begins operations and gets outcomes.</summary>
         Running,
+
+        /// <summary>The method has failed, or its node is stopping. Steps that are running go on to their end, with the steps inside them.</summary>
+        Draining,
 
         /// <summary>The code gets nothing more. Steps that are running are still stored.</summary>
         FinishingSteps,
@@ -32,7 +36,15 @@ internal sealed class AttemptEnd(TaskHistory history)
 
     public bool IsRunning => _phase == Phase.Running;
 
-    public bool IsFinishingSteps => _phase == Phase.FinishingSteps;
+    public bool IsDraining => _phase == Phase.Draining;
+
+    /// <summary>Whether the attempt has ended, and waits for its steps.</summary>
+    public bool IsFinishingSteps => _phase is Phase.Draining or Phase.FinishingSteps;
+
+    public bool DeliversOutcomes => IsRunning || IsDraining;
+
+    /// <summary>Whether the code was left where it is, so that an operation that it has begun must not start its work.</summary>
+    public bool StopsWork => Pause is not null && !IsDraining;
 
     public bool IsUnwinding => _phase == Phase.Unwinding;
 
@@ -42,14 +54,20 @@ internal sealed class AttemptEnd(TaskHistory history)
     /// <summary>Whether the result of the attempt is final.</summary>
     public bool IsDisposed { get; private set; }
 
-    /// <summary>A hold ends a running attempt or replaces its sleep. It replaces no other end.</summary>
-    public bool CanHold => !IsDisposed && (IsRunning || Pause is { Result.Problem: null });
+    /// <summary>A hold ends an attempt whose code still runs, or replaces its sleep. It replaces no other end.</summary>
+    public bool CanHold => !IsDisposed && (DeliversOutcomes || Pause is { Result.Problem: null });
 
     /// <summary>Set when the attempt has ended and the task goes on with another one.</summary>
     public AttemptPause? Pause { get; private set; }
 
     /// <summary>Set when the history itself has failed, or the attempt was cancelled.</summary>
     public Exception? Error { get; private set; }
+
+    /// <summary>The exception with which the code has ended the attempt.</summary>
+    public Exception? Failure { get; private set; }
+
+    /// <summary>Whether another attempt would not help.</summary>
+    public bool IsFailureFinal { get; private set; }
 
     /// <summary>Cancelled when the code gets no more outcomes.</summary>
     public CancellationToken Closing => _closing.Token;
@@ -59,6 +77,12 @@ internal sealed class AttemptEnd(TaskHistory history)
 
     /// <summary>Whether the outcome of this operation still enters the history.</summary>
     public bool Accepts(Operation operation) => IsRunning || (IsFinishingSteps && operation is StepOperation);
+
+    /// <summary>Whether what this code does still enters the history.</summary>
+    public bool Admits(CodeScope scope) => IsRunning || (IsDraining && RunningSteps.Contain(scope));
+
+    /// <summary>Whether this operation may begin. While the attempt drains, a delay is only recorded, since it counts a retry of its step.</summary>
+    public bool Admits(Operation operation) => IsRunning || (operation is StepOperation or DelayOperation && Admits(operation.Scope));
 
     /// <summary>Begins to watch for the end of the attempt and of the node. Most tasks have no operations, and save this.</summary>
     public void Watch()
@@ -89,16 +113,45 @@ internal sealed class AttemptEnd(TaskHistory history)
     public void PauseAfterSteps(AttemptPause pause)
     {
         Pause = pause;
-        if (IsRunning) MoveTo(Phase.FinishingSteps);
+        if (DeliversOutcomes) MoveTo(Phase.FinishingSteps);
         else _left.TrySetResult();
         history.Pump.Kick();
     }
 
-    /// <summary>Ends the attempt because its method has returned or thrown.</summary>
+    /// <summary>Ends the attempt because its method has returned.</summary>
     public void CloseAfterMethod()
     {
         Close();
-        CancelOperations();
+        CancelOperations(_ => true);
+    }
+
+    /// <summary>Ends the attempt with an exception of its code, once its running steps have ended.</summary>
+    public void Fail(Exception error, bool isFinal)
+    {
+        Debug.Assert(IsRunning);
+        (Failure, IsFailureFinal) = (error, isFinal);
+        history.Failures.Reopen(error);
+        MoveTo(Phase.Draining);
+        if (history.Steps.FindBusy() is not { } step)
+        {
+            EndDraining();
+            return;
+        }
+
+        history.Services.Logger.LogInformation(
+            "Task {TaskId} has thrown {Exception}, and waits for its step '{Step}' to end.", history.TaskId, error.GetType().Name, step.Begun.Name);
+
+        // A step may await a call or wait of the method.
+        CancelOperations(operation => operation is not StepOperation && operation.Scope.Step is null);
+        _ = history.WriteAsync();
+    }
+
+    /// <summary>Leaves the method where it is, once its running steps have ended.</summary>
+    public void HandOver(AttemptPause pause)
+    {
+        Pause = pause;
+        MoveTo(Phase.Draining);
+        history.Pump.Kick();
     }
 
     /// <summary>Leaves the code where it is, and stores nothing more.</summary>
@@ -118,12 +171,12 @@ internal sealed class AttemptEnd(TaskHistory history)
         if (IsDisposed) return;
 
         // Code that was not left unwinds by itself, and needs its services until then.
-        if (Pause is not null) _left.TrySetResult();
+        if (Pause is not null || IsDraining) _left.TrySetResult();
         Error ??= error;
         Pause = null;
         history.Recorder.Stop();
         Close();
-        CancelOperations();
+        CancelOperations(_ => true);
     }
 
     /// <summary>Answers an operation that the code begins after the attempt has ended.</summary>
@@ -132,7 +185,10 @@ internal sealed class AttemptEnd(TaskHistory history)
     {
         Debug.Assert(!IsRunning);
         scope.OpenCount++;
-        if (Pause is null) return Task.FromException<object?>(new OperationCanceledException("The attempt has ended.", history.CancellationToken));
+
+        // A step that is still stored must not catch a cancellation and make up a result.
+        if (Pause is null && !(IsDraining && scope.Step is not null))
+            return Task.FromException<object?>(new OperationCanceledException("The attempt has ended.", history.CancellationToken));
         if (IsUnwinding && ++_throws <= MaxThrows) return Task.FromException<object?>(new TaskSleepsException());
 
         if (IsUnwinding)
@@ -145,10 +201,25 @@ internal sealed class AttemptEnd(TaskHistory history)
         return never;
     }
 
-    public void LeaveIfStepsHaveEnded()
+    /// <summary>Stops waiting for the code if its steps have ended, or if its method has not ended in time after a wait has thrown.</summary>
+    public void LeaveIfDue()
     {
-        if (IsFinishingSteps && !history.Open.Any(operation => operation is StepOperation { Begun.Kind: OperationKind.Step, IsRunning: true, IsWorking: true }))
-            _left.TrySetResult();
+        switch (_phase)
+        {
+            case Phase.Draining when history.Steps.FindBusy() is null:
+                EndDraining();
+                break;
+            case Phase.FinishingSteps when !history.Open.Any(IsWorkingStep):
+                _left.TrySetResult();
+                break;
+            case Phase.Unwinding:
+                var left = history.Services.Times.UnwindTimeout - history.Services.Stopwatch.GetElapsedTime(_unwindingSince);
+                if (left > TimeSpan.Zero) history.Pump.WakeIn(left);
+                else _left.TrySetResult();
+                break;
+        }
+
+        static bool IsWorkingStep(Operation operation) => operation is StepOperation { Begun.Kind: OperationKind.Step, IsRunning: true, IsWorking: true };
     }
 
     public void Dispose()
@@ -160,6 +231,15 @@ internal sealed class AttemptEnd(TaskHistory history)
         _watch?.Node.Unregister();
     }
 
+    private void EndDraining()
+    {
+        if (Failure is not null) history.Failures.ReopenLate();
+        if (history.Recorder.OperationCount > 0) history.Recorder.Append(new HistoryEntry { ClosedAttempt = history.Run.Number });
+        MoveTo(Phase.Closed);
+        if (Failure is not null) CancelOperations(_ => true);
+        _left.TrySetResult();
+    }
+
     private void Close()
     {
         if (StoresOutcomes) MoveTo(Phase.Closed);
@@ -169,17 +249,20 @@ internal sealed class AttemptEnd(TaskHistory history)
     {
         Debug.Assert(history.Lock.IsHeldByCurrentThread);
         Debug.Assert(
-            (_phase, next) is (Phase.Running, not Phase.Running) or (Phase.FinishingSteps, Phase.Closed), $"An attempt cannot go from {_phase} to {next}.");
+            (_phase, next) is (Phase.Running, not Phase.Running) or (Phase.Draining, Phase.FinishingSteps or Phase.Closed)
+                or (Phase.FinishingSteps, Phase.Closed),
+            $"An attempt cannot go from {_phase} to {next}.");
         _phase = next;
+        if (IsUnwinding) _unwindingSince = history.Services.Stopwatch.GetTimestamp();
         if (_watch is not null) _ = _closing.CancelAsync();
     }
 
     /// <summary>Ends the operations of code that goes on after its attempt, so that no thread stays blocked. Running steps end by themselves.</summary>
-    private void CancelOperations()
+    private void CancelOperations(Func<Operation, bool> isChosen)
     {
         if (history.Open.Count == 0) return;
 
-        var open = history.Open.ToList();
+        var open = history.Open.Where(isChosen).ToList();
         var waiting = open.FindAll(operation => operation is not StepOperation { IsRunning: true });
         ThreadPool.UnsafeQueueUserWorkItem(_ => waiting.ForEach(operation => operation.Done.TrySetCanceled(history.CancellationToken)), null);
         open.ForEach(history.RemoveOpen);

@@ -39,6 +39,12 @@ internal sealed class CodeScope(TaskHistory history, StepOperation? step, Cancel
     /// <summary>The number of operations that this code has begun and that have not ended.</summary>
     public int OpenCount { get; set; }
 
+    /// <summary>The number of operations that this code has begun.</summary>
+    public int BegunCount { get; set; }
+
+    /// <summary>Set if this is the code of a step with retries of its own.</summary>
+    public StepTries? Tries { get; set; }
+
     /// <summary>Whether this code has opened a sealed value, which its prompts may then contain.</summary>
     public bool HasOpenedSealedValue { get; set; }
 

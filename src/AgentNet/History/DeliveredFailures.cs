@@ -8,7 +8,20 @@ internal sealed class DeliveredFailures(TaskHistory history)
 {
     private readonly List<(Operation Operation, long DeliveredAt)> _failures = [];
 
+    // The number of failures that the code had got when its method failed.
+    private int _countAtFailure;
+
     public void Add(Operation operation) => _failures.Add((operation, history.Activity.LastEventAt));
+
+    /// <summary>Returns the operations whose failures have led to this exception, the innermost first.</summary>
+    public List<Operation> FindCauses(Exception error)
+    {
+        var errors = TaskHistory.CausesOf(error).ToHashSet();
+        return [.. _failures.Select(failure => failure.Operation).Where(operation => errors.Contains(operation.Outcome!.Error!))];
+    }
+
+    /// <summary>Whether this exception comes from a step that has used up its own retries.</summary>
+    public bool HasFinalCause(Exception error) => FindCauses(error).Exists(cause => cause.Outcome!.End.IsFinal);
 
     /// <summary>Finds a failure that an earlier run has caught, and whose incomplete copy now ends the method. The next attempt would run its step again.</summary>
     public CodeWarning? FindEscapedCopy(Exception error) =>
@@ -26,8 +39,8 @@ internal sealed class DeliveredFailures(TaskHistory history)
     /// </summary>
     public void Reopen(Exception error)
     {
-        var errors = TaskHistory.CausesOf(error).ToHashSet();
-        var causes = _failures.Select(failure => failure.Operation).Where(operation => errors.Contains(operation.Outcome!.Error!)).ToList();
+        _countAtFailure = _failures.Count;
+        var causes = FindCauses(error);
         var causeBegunAt = causes.Count == 0 ? long.MaxValue : causes.Min(cause => cause.BegunAt);
 
         // The code that has thrown an exception of its own may have replaced a failure by it.
@@ -35,7 +48,7 @@ internal sealed class DeliveredFailures(TaskHistory history)
         var isOwn = thrower is null or StepOperation && error is not (PermanentTaskException or TaskPostponedException or TaskDeclinedException);
 
         var amendment = new Amendment();
-        foreach (var (operation, deliveredAt) in _failures)
+        foreach (var (operation, deliveredAt) in _failures.Where(failure => MayRunAgain(failure.Operation)))
         {
             // Task.WhenAll throws only one of the failures of its branches.
             var isParallel = deliveredAt > causeBegunAt && !operation.HasReaction && !causes.Contains(operation.Scope.Step!);
@@ -47,4 +60,20 @@ internal sealed class DeliveredFailures(TaskHistory history)
 
         if (_failures.Count > 0) history.Recorder.Append(new HistoryEntry { Amended = amendment });
     }
+
+    /// <summary>
+    /// Steps that have failed while the attempt waited for them are tried again too, since the method could no longer react. A failure stays if the step
+    /// around it has caught it and begun other work, or has succeeded.
+    /// </summary>
+    public void ReopenLate()
+    {
+        var late = _failures.Skip(_countAtFailure).Select(failure => failure.Operation).Where(operation => operation.HasEndedNow).ToList();
+        var escaped = late.Where(operation => operation.Scope.Step is null).SelectMany(operation => FindCauses(operation.Outcome!.Error!));
+        var unanswered = late.Where(operation => !operation.HasReaction && operation.Scope.Step?.Outcome is { Error: not null });
+        var reopened = escaped.Union(unanswered).Where(MayRunAgain).Select(operation => operation.Record!.Number).ToList();
+        if (reopened.Count > 0) history.Recorder.Append(new HistoryEntry { Amended = new Amendment { Reopened = { reopened } } });
+    }
+
+    /// <summary>A step that has used up its own retries runs again only if the failed task is retried.</summary>
+    private bool MayRunAgain(Operation operation) => !operation.Outcome!.End.IsFinal || history.End.IsFailureFinal;
 }

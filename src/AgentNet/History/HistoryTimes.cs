@@ -18,6 +18,9 @@ internal sealed record HistoryTimes
     /// <summary>How long a thread in the code keeps the next outcome waiting. Code that computes for longer must not stop its parallel branches.</summary>
     public TimeSpan MaxExclusiveTime { get; init; } = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>How long a method may take to end after a wait has thrown. The exception may never reach it, if a listener has begun the wait.</summary>
+    public TimeSpan UnwindTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>How long a replay waits for an operation that the code had begun before, in addition to twice the time that it took then.</summary>
     public TimeSpan ReplayTimeout { get; init; } = TimeSpan.FromSeconds(1);
 

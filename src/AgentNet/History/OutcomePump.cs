@@ -101,8 +101,8 @@ internal sealed class OutcomePump(TaskHistory history)
             else EndJob();
             try
             {
-                history.End.LeaveIfStepsHaveEnded();
-                if (!history.End.IsRunning || threads.HasCurrent) return null;
+                history.End.LeaveIfDue();
+                if (!history.End.DeliversOutcomes || threads.HasCurrent) return null;
 
                 history.Recorder.WriteWhenDue();
                 if (!HasPendingWork) return null;

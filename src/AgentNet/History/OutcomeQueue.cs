@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
+using AgentNet.People;
 
 namespace AgentNet.History;
 
@@ -16,6 +17,9 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
 
     /// <summary>The number of outcomes that the code has received.</summary>
     public int Deliveries { get; private set; }
+
+    /// <summary>The <see cref="Deliveries"/> after the last delay, signal or answer of a person.</summary>
+    public int DeliveriesUntilLastWait { get; private set; }
 
     public bool HasPendingWork => _outOfOrder.Count + _ended.Count > 0;
 
@@ -80,9 +84,9 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
     public Operation? TakeNext()
     {
         Debug.Assert(history.Lock.IsHeldByCurrentThread);
-        var next = FindNext();
+        var next = history.End.IsDraining ? history.Steps.FindEnded() : FindNext();
         Debug.Assert(next is null or { Outcome: not null }, "The code gets only outcomes that are known.");
-        if (next is not null && history.End.IsRunning) NoteDelivery(next);
+        if (next is not null && history.End.DeliversOutcomes) NoteDelivery(next);
         return next;
     }
 
@@ -122,6 +126,7 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
         history.RemoveOpen(operation);
         operation.Scope.OpenCount--;
         Deliveries++;
+        if (operation is WaitOperation or { Begun.Name: Question.Capability }) DeliveriesUntilLastWait = Deliveries;
         history.Replay.NotePassed(new Mark(operation.Record!, operation.Outcome!.End));
         history.Activity.NoteEvent();
         if (operation.Outcome.Error is not null) history.Failures.Add(operation);
@@ -138,6 +143,7 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
         if ((outcome.Error ?? step.Reported) is not { } error) return;
 
         outcome.End.HasThrown = outcome.Error is null;
+        outcome.End.IsFinal = step.Branches is [{ Tries.HasGivenUp: true }];
         if (history.Services.Options.RecordSteps) outcome.End.Stack = StackText.Of(error);
     }
 }

@@ -23,6 +23,7 @@ internal sealed class TaskHistories(
     ILogger<TaskHistory> logger)
 {
     private readonly CancellationTokenSource _leaving = new();
+    private long _leavingSince;
     private readonly Lazy<uint> _build = new(() => ProgramBuild.Identify(options.Version));
 
     /// <inheritdoc cref="ProgramBuild"/>
@@ -57,10 +58,17 @@ internal sealed class TaskHistories(
     /// <summary>Cancelled when this node takes no more work.</summary>
     public CancellationToken Leaving => _leaving.Token;
 
+    /// <summary>Whether this node has used half of its time to finish. A step that began now might be interrupted, and then run again.</summary>
+    public bool IsAboutToStop => _leaving.IsCancellationRequested && clock.GetElapsedTime(_leavingSince) >= options.TimeToFinish / 2;
+
     /// <summary>An attempt that is sent again keeps its number, and may have begun on another node.</summary>
     public static bool IsFirstRun(RunAttempt run) => run is { IsFirstSend: true, Number: 1, Task.RetryOf.Count: 0 };
 
-    public void BeginLeaving() => _ = _leaving.CancelAsync();
+    public void BeginLeaving()
+    {
+        if (!_leaving.IsCancellationRequested) _leavingSince = clock.GetTimestamp();
+        _ = _leaving.CancelAsync();
+    }
 
     /// <param name="version">Changes with the code of the task.</param>
     public async ValueTask<TaskHistory> OpenAsync(RunAttempt run, uint version, CancellationToken cancellationToken)

@@ -15,7 +15,7 @@ internal sealed partial class TaskHistory
     public void AddDetails(HistoryEntry entry, IReadOnlyList<NamedValue>? shared = null)
     {
         lock (Lock)
-            if (End.IsRunning) Recorder.Append(entry, shared: shared);
+            if (End.Admits(CurrentScope)) Recorder.Append(entry, shared: shared);
     }
 
     /// <summary>Marks the step that runs on this thread as failed, although it returns a result.</summary>

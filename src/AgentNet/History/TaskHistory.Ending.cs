@@ -8,6 +8,8 @@ namespace AgentNet.History;
 /// <summary>Runs the method of the task, and ends the attempt: with its result, or because the task sleeps, is held or starts over.</summary>
 internal sealed partial class TaskHistory
 {
+    private const string NodeStops = "Its node is stopping. The task continues on another node.";
+
     /// <inheritdoc cref="AttemptEnd.Pause"/>
     public AttemptPause? Pause => End.Pause;
 
@@ -37,12 +39,13 @@ internal sealed partial class TaskHistory
 
         if (End.IsFinishingSteps) await End.Left;
         if (_hasCrashed) await WaitForRequestsAsync();
-        if (mustWrite) await WriteAsync();
+        if (mustWrite && End.Error is null) await WriteAsync();
         Dispose();
         if (Pause is { Result.Sleeps: true }) await RaiseFormatAsync();
         await Warnings.Reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         if (End.Error is { } broken) ExceptionDispatchInfo.Throw(broken);
+        if (Pause is null && End.Failure is { } failure) ExceptionDispatchInfo.Throw(failure);
         return Pause is null ? await running : throw new TaskSleepsException();
     }
 
@@ -89,21 +92,19 @@ internal sealed partial class TaskHistory
         if (End.IsRunning && error is not null && Failures.FindEscapedCopy(error) is { } changed) WarnOfChangedValue(changed);
         if (!End.IsRunning) return End.Error is null;
 
-        if (error is not null && _stored.Operations.Count > 0)
+        if (error is not null)
         {
-            Failures.Reopen(error);
-            Recorder.Append(new HistoryEntry { ClosedAttempt = Run.Number });
-        }
-        else if (error is null)
-        {
-            Replay.ReportLeftOut();
-
-            // Nothing needs the last entries, but people who read the history would take these calls for open ones.
-            if (Recorder.HasRows) _ = WriteAsync();
+            Fail(error);
+            return true;
         }
 
+        Replay.ReportLeftOut();
+        ReportUnawaited();
+
+        // Nothing needs the last entries, but people who read the history would take these calls for open ones.
+        if (Recorder.HasRows) _ = WriteAsync();
         End.CloseAfterMethod();
-        return error is not null;
+        return false;
     }
 
     /// <param name="error">What the code has thrown after the task fell asleep; null if it has returned.</param>
@@ -157,7 +158,7 @@ internal sealed partial class TaskHistory
             if (!OnlyWaits() || await Services.FindAsync(TaskId, CancellationToken) is not ({ PausedSince: > 0 } or { AsksPersonSince: > 0 })) continue;
 
             lock (Lock)
-                if (OnlyWaits()) End.PauseTask(Postpone("Its node is stopping. The task continues on another node."), throws: false);
+                if (OnlyWaits()) End.PauseTask(Postpone(NodeStops), throws: false);
         }
 
         bool OnlyWaits()
@@ -166,6 +167,13 @@ internal sealed partial class TaskHistory
                 return Activity.Threads.IsEmpty && !Outcomes.HasNewOutcome && !Waits.IsTaking && !Activity.HasWork
                     && !_open.Any(operation => operation is StepOperation { IsWorking: true });
         }
+    }
+
+    /// <summary>A node that is about to stop begins no further step. It would not wait for a request to a model, so that keeps the task here.</summary>
+    private void HandOverBefore(Operation operation)
+    {
+        if (!Services.IsAboutToStop || !End.IsRunning || Finder is not null || Activity.HasWork) return;
+        if (operation.Begun.Kind == OperationKind.Step && !RunningSteps.Contain(operation.Scope)) End.HandOver(Postpone(NodeStops));
     }
 
     private void Dispose()

@@ -30,7 +30,7 @@ internal sealed partial class TaskHistory
     /// <summary>Stops the code as an operation does that begins after the end of the attempt.</summary>
     public Task HaltIfEndedAsync()
     {
-        lock (Lock) return End.IsRunning ? Task.CompletedTask : End.Refuse(CurrentScope, new TaskCompletionSource<object?>().Task);
+        lock (Lock) return End.Admits(CurrentScope) ? Task.CompletedTask : End.Refuse(CurrentScope, new TaskCompletionSource<object?>().Task);
     }
 
     /// <inheritdoc cref="ReplayCursor.IsBehind"/>
@@ -62,7 +62,8 @@ internal sealed partial class TaskHistory
     public void AddNote(string name, string text)
     {
         lock (Lock)
-            if (End.IsRunning) Recorder.Record(new OperationBegun { Kind = OperationKind.Value, Name = name, Value = text, IsUnordered = true }, _method);
+            if (End.Admits(CurrentScope))
+                Recorder.Record(new OperationBegun { Kind = OperationKind.Value, Name = name, Value = text, IsUnordered = true }, _method);
     }
 
     /// <summary>Returns the notes of earlier attempts, oldest first.</summary>

@@ -24,7 +24,10 @@ internal sealed partial class TaskHistory
             if (!End.IsRunning)
             {
                 // The attempt ends by itself, unless it waits for its steps.
-                var branches = busy.OfType<StepOperation>().Where(step => step.Begun.Kind == OperationKind.Step).SelectMany(step => step.Branches);
+                var steps = busy.OfType<StepOperation>().Concat(Steps.Losers).Where(step => step.Begun.Kind == OperationKind.Step).ToList();
+                if (End.IsDraining && steps.Exists(step => step is { IsRunning: false, Earlier: null })) return false;
+
+                var branches = steps.SelectMany(step => step.Branches);
                 if (End.IsFinishingSteps)
                     strands.AddRange(branches.Where(branch => branch.OpenCount == 0).Select(branch => (branch.Running, (CodeScope?)branch)));
                 strands.AddRange((Undos?.AwaitedCode ?? []).Select(branch => (branch.Running, (CodeScope?)branch)));
@@ -55,19 +58,6 @@ internal sealed partial class TaskHistory
         {
             foreach (var wait in Waits.All.OfType<SignalWait>()) wait.LookedAt = 0;
             if (Waits.All.Count > 0) Pump.Kick();
-        }
-    }
-
-    /// <summary>Whether a step that has just been begun may run. A crashed attempt waits only for those that were running.</summary>
-    public bool MayRunStep(StepOperation step)
-    {
-        if (Observer is null) return true;
-        lock (Lock)
-        {
-            if (!_hasCrashed) return true;
-            _open.Remove(step);
-            Pump.Kick();
-            return false;
         }
     }
 

@@ -8,13 +8,15 @@ internal sealed partial class TaskHistory
     /// <summary>Returns the value that an earlier attempt got at this point. A new one is stored before anything begins that can depend on it.</summary>
     public string GetValue(string name, string fresh)
     {
-        lock (Lock)
+        var scope = CurrentScope;
+        lock (Lock) return scope.Tries is { } tries ? tries.GetValue(name, FindOrRecord) : FindOrRecord();
+
+        string FindOrRecord()
         {
-            var scope = CurrentScope;
             var begun = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = scope.StepNumber, Value = fresh, IsUnordered = true };
             if ((Undoer?.TakeValue(name, scope.Step) ?? Replay.TakeValue(begun)) is { } known) return known;
 
-            if (!End.IsRunning || scope.IsWithdrawn) return fresh;
+            if (!End.Admits(scope) || scope.IsWithdrawn) return fresh;
 
             Replay.NoteNewValue(Recorder.Record(begun, scope));
             Recorder.MarkAllDecisive();
@@ -62,7 +64,7 @@ internal sealed partial class TaskHistory
             // The code may have caught the exception that ended its sleep, and made up a result.
             if (End.IsUnwinding) throw new TaskSleepsException();
 
-            (isNew, isLate) = (!HasValue(slot), !End.IsRunning);
+            (isNew, isLate) = (!HasValue(slot), !End.StoresOutcomes);
             var begun = new OperationBegun { Kind = OperationKind.Saved, Name = step, Slot = slot, Parent = CurrentScope.StepNumber, IsUnordered = true };
             if (isNew && !isLate) Recorder.Record(begun, CurrentScope, Recorder.KeepValue(slot, content, mustBeNew: true));
         }

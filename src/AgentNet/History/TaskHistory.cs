@@ -117,9 +117,20 @@ internal sealed partial class TaskHistory
             End.Watch();
             CheckUndo(operation);
             operation.Scope = CurrentScope;
-            if (operation.Scope.IsWithdrawn) return operation.Done.Task;
+            if (operation.Scope.IsWithdrawn)
+            {
+                Steps.EndLoser(operation.Scope.Step, outcome: null);
+                return operation.Done.Task;
+            }
+
             CrashIfWanted(operation);
-            if (!End.IsRunning) return End.Refuse(operation.Scope, operation.Done.Task);
+            HandOverBefore(operation);
+            if (!End.Admits(operation))
+            {
+                // It is cancelled with the others when the steps have ended.
+                if (End.IsDraining && operation.Scope.Step is not null) _open.Add(operation);
+                return End.Refuse(operation.Scope, operation.Done.Task);
+            }
 
             Begin(operation);
         }
@@ -136,8 +147,22 @@ internal sealed partial class TaskHistory
         return false;
     }
 
+    /// <summary>Whether a step that has just been begun may run. An attempt that has left its code waits only for the steps that were running.</summary>
+    public bool MayRunStep(StepOperation step)
+    {
+        lock (Lock)
+        {
+            if (!End.StopsWork && !step.Scope.IsWithdrawn) return true;
+
+            _open.Remove(step);
+            Steps.EndLoser(step, outcome: null);
+            Pump.KickIfPending();
+            return false;
+        }
+    }
+
     /// <summary>Ends a race. Returns the operations of its branches that are still open, which will get no outcome.</summary>
-    public List<Operation> Withdraw(StepOperation race)
+    public List<Operation> Withdraw(StepOperation race, bool hasFailed)
     {
         lock (Lock)
         {
@@ -145,6 +170,7 @@ internal sealed partial class TaskHistory
             foreach (var branch in race.Branches) branch.OpenCount = 0;
             var losers = _open.Where(operation => operation.Scope.IsWithdrawn).ToList();
             _open.ExceptWith(losers);
+            if (hasFailed) Steps.AddLosers(losers);
             Replay.RemoveWithdrawn();
             Waits.RemoveWithdrawn();
             foreach (var call in losers.OfType<CallOperation>()) Waits.EndLooking(call, isNew: false);
@@ -237,6 +263,8 @@ internal sealed partial class TaskHistory
         if (CodeScope.Current?.History == this) Activity.Threads.NoteBegin(operation);
         Activity.NoteBegin(operation.BegunAt);
         operation.Scope.OpenCount++;
+        operation.Scope.BegunCount++;
+        Cleanups.NoteBegin(operation);
         _open.Add(operation);
         BegunCount++;
         CurrentWork.Value?.Operation = operation;
@@ -250,7 +278,12 @@ internal sealed partial class TaskHistory
     private async Task DriveAsync(Operation operation)
     {
         if (operation.Unparked is { } unparked) await unparked.Task;
-        if (operation.Record is not { } record || !await MayGoOnAsync(operation)) return;
+        if (operation.Record is not { } record) return;
+        if (!await MayGoOnAsync(operation))
+        {
+            lock (Lock) Steps.NoteRefused(operation);
+            return;
+        }
 
         var end = record.End;
         Outcome? outcome;
@@ -273,7 +306,7 @@ internal sealed partial class TaskHistory
         if (operation is WaitOperation) return null;
         if (!Recorder.HasWritten(operation.NeedsEntries) && !await WriteAsync()) return null;
 
-        return operation.Scope.IsWithdrawn || Pause is not null || CancellationToken.IsCancellationRequested ? null : await operation.WorkAsync();
+        return operation.Scope.IsWithdrawn || End.StopsWork || CancellationToken.IsCancellationRequested ? null : await operation.WorkAsync();
     }
 
     private async ValueTask ArriveAsync(Operation operation, Outcome outcome, bool isRecalled)
@@ -282,6 +315,7 @@ internal sealed partial class TaskHistory
         lock (Lock)
         {
             if (operation is CallOperation call) Waits.EndLooking(call, isNew: false);
+            if (operation.Scope.IsWithdrawn) Steps.EndLoser(operation as StepOperation, outcome);
 
             isLate = !End.Accepts(operation);
             isAccepted = !isLate && !operation.Scope.IsWithdrawn;

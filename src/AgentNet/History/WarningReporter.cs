@@ -16,11 +16,12 @@ internal sealed class WarningReporter(TaskHistory history)
     private TaskHistories Services => history.Services;
 
     /// <summary>Writes a warning to the log and the timeline, once in each attempt.</summary>
-    public void Report(CodeWarning warning)
+    /// <param name="isCertain">False if correct code may get it too. The crash test then ignores it.</param>
+    public void Report(CodeWarning warning, bool isCertain = true)
     {
         Debug.Assert(history.Lock.IsHeldByCurrentThread);
         if (!(_reported ??= []).Add((warning.Code, warning.Subject))) return;
-        history.Observer?.Warned(warning);
+        if (isCertain) history.Observer?.Warned(warning);
 
         Services.Logger.LogWarning("Task {TaskId} ({Code}): {Message}", history.TaskId, warning.Code, warning.Message);
         var (before, step) = (Reporting, TaskStep.OfWarning(new Problem(warning.Code, warning.Message), warning.Subject, history.Now));

@@ -41,7 +41,7 @@ public sealed class FailureTests(HistoryNode node) : IClassFixture<HistoryNode>
     }
 
     [Fact]
-    public async Task A_failure_that_passes_through_finally_is_tried_again()
+    public async Task A_failure_that_passes_through_finally_is_tried_again_with_a_warning()
     {
         var task = await node.StartAsync(async (context, task) =>
         {
@@ -55,7 +55,9 @@ public sealed class FailureTests(HistoryNode node) : IClassFixture<HistoryNode>
             }
         });
 
-        await task.ShouldCompleteAsync("unlock", "pay");
+        await task.ResultAsync();
+        task.Effects.ShouldBe(["unlock", "pay"]);
+        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldStartWith("retry-after-cleanup: 'work' has run after the failure of 'pay'");
     }
 
     [Fact]
@@ -75,7 +77,10 @@ public sealed class FailureTests(HistoryNode node) : IClassFixture<HistoryNode>
         });
 
         await task.ResultAsync();
-        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldStartWith("failure-retried: 'ship' has succeeded in a new attempt, but 'refund'");
+        var warnings = await task.GetWarningsAsync();
+        warnings.Count.ShouldBe(2);
+        warnings[0].ShouldStartWith("retry-after-cleanup: 'refund' has run after the failure of 'ship'");
+        warnings[1].ShouldStartWith("failure-retried: 'ship' has succeeded in a new attempt, but 'refund'");
     }
 
     [Fact]

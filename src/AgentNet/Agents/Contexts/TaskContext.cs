@@ -90,6 +90,9 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>The services of the program, which outlive the scope of the attempt.</summary>
     internal IServiceProvider Services { get; init; } = null!;
 
+    /// <summary>The log of the node, which code that outlives its task may need after the services are gone.</summary>
+    internal ILogger? Logger { get; init; }
+
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>The name and version of this program, by which costs are summed.</summary>

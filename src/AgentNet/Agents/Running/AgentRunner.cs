@@ -104,12 +104,16 @@ public sealed partial class AgentRunner(
             result.Outcome = TaskState.Cancelled;
             result.Problem = new Problem("cancelled", "The attempt has stopped, since its task is undone.");
         }
-        catch (Exception error)
+        catch (Exception caught)
         {
+            // A method that has failed may have waited for its steps until the timeout.
+            var error = taskHistory?.End.Failure ?? caught;
             var isTimeout = error is OperationCanceledException && time.End.IsCancellationRequested && !cancellationToken.IsCancellationRequested;
             result.Outcome = isTimeout ? TaskState.TimedOut : TaskState.Failed;
             result.Problem = isTimeout ? new Problem("timed-out", $"The attempt took longer than {timeout}.") : Problem.Of(error);
             result.Permanent = error is PermanentTaskException || result.Problem.Code is Problem.TooDeep or Problem.NotAllowed or Problem.CapReached;
+            result.Permanent |= taskHistory?.End.IsFailureFinal == true;
+            if (!isTimeout) result.FinishedWork = taskHistory?.CountFinishedWork() ?? 0;
             result.Declined = error is TaskDeclinedException;
             if (error is TaskPostponedException postponed) result.RetryAfter = Math.Max(1, (long)postponed.Delay.TotalMilliseconds);
             if (!cancellationToken.IsCancellationRequested && !result.Declined && result.RetryAfter == 0)
@@ -159,8 +163,10 @@ public sealed partial class AgentRunner(
         var context = new TaskContext(run, history, reports, tasks, _payloads, memory, messages, state, audit, cancellationToken)
         {
             Signals = signals, TaskHistory = taskHistory!, Method = capability, Clock = clock, Version = _version, Services = Histories.Provider,
+            Logger = logger,
         };
         TaskContext.Current = context;
+        StrayExceptions.Catch();
         if (history.LastOrDefault()?.Session is { } session) context.Session = JsonElement.Parse((await _payloads.ReadAsync(session, cancellationToken)).Span);
 
         await using var scope = scopes.CreateAsyncScope();

@@ -20,6 +20,7 @@ internal static class DefaultSettings
             ["AgentNet:Tasks:ChangedCalls"] = "hold",
             ["AgentNet:Tasks:HoldChangedValues"] = "true",
             ["AgentNet:Tasks:WithdrawLostQuestions"] = "true",
+            ["AgentNet:Tasks:HoldRetryAfterCleanup"] = "true",
             ["AgentNet:Tasks:SleepOnQuestions"] = "true",
             ["AgentNet:Tasks:SleepOnCalls"] = "true",
         }),

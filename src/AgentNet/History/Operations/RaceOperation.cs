@@ -13,7 +13,7 @@ internal sealed class RaceOperation<T>(string name, Func<Task<T>>[] branches) : 
         Branches = Array.ConvertAll(branches, _ => new CodeScope(History, this, stop.Token));
         Task<object?>[] running = [.. Branches.Zip(branches, RunAsync)];
         var winner = await Task.WhenAny(running);
-        var losers = History.Withdraw(this);
+        var losers = History.Withdraw(this, hasFailed: !winner.IsCompletedSuccessfully);
         History.Undos?.NoteLosers(this, Branches[Array.IndexOf(running, winner)]);
         await stop.CancelAsync();
 

@@ -1,0 +1,90 @@
+using AgentNet.History.Operations;
+using AgentNet.Messages;
+using AgentNet.People;
+
+namespace AgentNet.History;
+
+/// <summary>What the end of the method shows: how far a failing task has come, cleanup that a retry would pass, and work that nothing has awaited.</summary>
+internal sealed partial class TaskHistory
+{
+    public RunningSteps Steps => field ??= new RunningSteps(this);
+
+    private CleanupFinder Cleanups { get; } = new();
+
+    /// <summary>
+    /// Counts the finished calls, steps and signals that this attempt has passed. If that is more than at the last failure, the task has made progress.
+    /// Work that has followed the failure of a step does not count while that step keeps failing.
+    /// </summary>
+    public int CountFinishedWork()
+    {
+        lock (Lock)
+        {
+            var stuckAfter = _stored.Operations.Where(record => record is { IsCompleted: false, Live: { } live } && (record.End is null || live.HasEndedNow))
+                .Min(record => record.FailedAfter);
+            return _stored.Operations.Take(stuckAfter ?? int.MaxValue).Count(record =>
+                record is { IsCompleted: true, Begun.Kind: not (OperationKind.Delay or OperationKind.Value or OperationKind.Saved) } && IsPassed(record));
+        }
+
+        static bool IsPassed(RecordedOperation record) => record.Live is not null || (record.IsInEndedStep && IsPassed(record.Parent!));
+    }
+
+    /// <summary>Fails the attempt with an exception that cannot reach its method, as that of an async void method. Returns false if it has ended before.</summary>
+    public bool TryFail(Exception error)
+    {
+        lock (Lock)
+        {
+            if (!End.IsRunning) return false;
+
+            Fail(error);
+            return true;
+        }
+    }
+
+    private void Fail(Exception error)
+    {
+        var isFinal = error is PermanentTaskException || Failures.HasFinalCause(error);
+        if (!isFinal && Finder is null) CheckCleanup(error);
+        if (End.IsRunning) End.Fail(error, isFinal);
+    }
+
+    private void CheckCleanup(Exception error)
+    {
+        var maxRetries = Run.Task.HasMaxRetries ? Run.Task.MaxRetries : Services.Options.MaxRetries;
+        if (maxRetries == 0 && error is not (TaskPostponedException or TaskDeclinedException)) return;
+        if (Cleanups.Find(CausesOf(error).ToHashSet()) is not { } cleanup) return;
+
+        // A sub-task that has failed stays failed, so a retry does no more work.
+        var cause = Failures.FindCauses(error).FirstOrDefault();
+        if (cause is CallOperation) return;
+
+        var warning = FailureWarnings.RetryAfterCleanup(
+            cleanup.Begun.Name, cause is null ? $"an exception ({error.GetType().Name})" : $"the failure of '{cause.Begun.Name}'");
+
+        // Code that throws another exception may have collected the failures of independent items, for which a retry is right.
+        var holds = Services.Options.HoldRetryAfterCleanup && cause?.Outcome!.Error == error
+            && Observer?.IgnoresHolds != true && _stored.FindDecision(warning.Code, warning.Subject) is null;
+        if (holds) Warnings.Hold(warning);
+        else Warnings.Report(warning);
+    }
+
+    /// <summary>Reports the calls and steps that are open when the method returns, unless they look like the losers of a Task.WhenAny.</summary>
+    private void ReportUnawaited()
+    {
+        if (_open.Count == 0 || Finder is not null) return;
+
+        // A time limit has ended since its beginning, or an equal request that was begun with it.
+        var winners = _stored.Operations.Select(record => record.Live).OfType<Operation>().Where(operation => !_open.Contains(operation))
+            .Select(operation => (operation.Group, operation.Begun.Name)).ToHashSet();
+        var unawaited = _open.Where(operation => IsUnfinishedWork(operation) && operation.Group >= Outcomes.DeliveriesUntilLastWait
+            && !winners.Contains((operation.Group, operation.Begun.Name)));
+        if (unawaited.MinBy(operation => operation.BegunAt) is not { } first) return;
+
+        // After any other outcome it may have lost a race all the same, which must not fail a user's test.
+        var warning = FailureWarnings.WorkUnawaited(Run.Task.Capability, first.Begun.Name, isStep: first is StepOperation);
+        Warnings.Report(warning, isCertain: first.Group == Outcomes.Deliveries);
+
+        static bool IsUnfinishedWork(Operation operation) =>
+            operation is { Begun.IsUnordered: false, Outcome: null or { Error: not null }, Record: null or { IsCompleted: false } }
+            && operation is { Begun: { Kind: OperationKind.Call, Name: not Question.Capability } } or { Begun.Kind: OperationKind.Step, IsWorking: true };
+    }
+}
