@@ -1,3 +1,4 @@
+using System.Text.Json;
 using AgentNet.History.Matching;
 
 namespace AgentNet.Tests.History;
@@ -139,6 +140,25 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode) : IClass
 
         (await task.UntilHeldAsync()).ShouldEndWith(Ambiguous);
         task.Effects.ShouldBe(["ann"]);
+    }
+
+    [Fact]
+    public async Task Nor_if_the_step_has_ended_after_its_attempt_and_stored_only_its_result()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            if (task.Runs == 1)
+            {
+                await context.Steps.SaveAsync("pay", JsonElement.Parse("\"ann done\""));
+                await Scenario.CrashAsync(context);
+            }
+
+            await InOrderAsync(["ben", "ann"], person => context.Steps.EachAsync("pay", () => task.DoAsync(person)));
+            return null;
+        });
+
+        (await task.UntilHeldAsync()).ShouldEndWith(Ambiguous);
+        task.Effects.ShouldBeEmpty();
     }
 
     [Fact]

@@ -71,7 +71,9 @@ internal sealed class EqualUses(TaskHistory history, StoredHistory stored)
     private void Add(UseSeries series, OperationBegun begun, RecordedOperation record, CodePosition position)
     {
         var isNew = ReferenceEquals(record.Begun, begun);
-        var result = isNew ? UseResult.None : ResultOf(record);
+
+        // A step that has ended after its attempt has a result, but maybe no entry.
+        var result = isNew && begun.Kind == OperationKind.Value ? UseResult.None : ResultOf(record);
         var isInDoubt = series.Add(position, record, result);
         series.HasResultOfOtherBuild |= !result.IsNone && record.Begun.Build != begun.Build;
         if (isNew) begun.Rival = series.Rival;
