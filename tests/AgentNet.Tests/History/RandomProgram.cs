@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
+using AgentNet.History;
+using AgentNet.Tenants;
 
 namespace AgentNet.Tests.History;
 
@@ -8,7 +10,7 @@ namespace AgentNet.Tests.History;
 /// A program of calls, steps, failures, waits and races, nested at random, whose attempts crash at random moments. Each part sees values, and each
 /// effect depends on all that its branch has seen. Once an effect has happened, these values must never change.
 /// </summary>
-internal sealed class RandomProgram
+internal sealed partial class RandomProgram
 {
     private const int MaxCrashes = 4;
 
@@ -18,48 +20,111 @@ internal sealed class RandomProgram
     private readonly ConcurrentDictionary<string, Seen> _reasons = [];
     private readonly ConcurrentDictionary<string, string> _subTasks = [];
     private readonly ConcurrentDictionary<string, bool> _sent = [];
+    private readonly ConcurrentDictionary<string, Run> _newestRuns = [];
+    private readonly ConcurrentDictionary<string, Run> _doneSteps = [];
+    private readonly ConcurrentDictionary<string, Func<TaskContext, Scenario, Task>> _workers = [];
     private int _crashes;
     private int _results;
+    private volatile bool _isCancelled;
 
     /// <param name="seed">Decides the shape of the program. The timing of threads and crashes differs from run to run.</param>
-    public RandomProgram(int seed)
+    /// <param name="breaksRules">Whether it may have mistakes for which a task is held.</param>
+    public RandomProgram(int seed, bool breaksRules = false)
     {
         _shape = new Random(seed);
-        _main = InSequence([.. Enumerable.Range(0, 3).SelectMany(_ => (Part[])[Create(depth: 3), _shape.Next(4) == 0 ? FailAttemptAsync : Delay(isLong: true)]), CallAsync]);
+        BreaksRules = breaksRules;
+        Interruption = _shape.Next(8) switch { 0 => Interruptions.Cancel, 1 => Interruptions.Timeout, _ => Interruptions.None };
+        Part[] mistakes = breaksRules ? [CreateMistake()] : [];
+        _main = InSequence([.. mistakes, .. Enumerable.Range(0, 3).SelectMany(_ => (Part[])[CreateStage(), CreateEndOfAttempt()]), CallAsync]);
     }
 
     private delegate Task<Seen> Part(Run run, string place, Seen seen);
 
+    public enum Interruptions
+    {
+        None,
+
+        /// <summary>The task is cancelled at a random moment, and then retried.</summary>
+        Cancel,
+
+        /// <summary>The task has steps with an undo, and is cancelled at a random moment.</summary>
+        Undo,
+
+        /// <summary>Its attempts have a time limit, which a step exceeds once.</summary>
+        Timeout,
+    }
+
     public ConcurrentQueue<string> Faults { get; } = [];
+
+    /// <summary>The faults that even a task which is held must not have.</summary>
+    public ConcurrentQueue<string> RepeatedEffects { get; } = [];
+
+    public bool BreaksRules { get; }
+
+    public Interruptions Interruption { get; }
 
     public int Crashes => Math.Min(_crashes, MaxCrashes);
 
     public async Task<object?> RunAsync(TaskContext context, Scenario task)
     {
-        var run = new Run(context, task);
-        task.Worker = WorkAsync;
-        _ = Task.Delay(Random.Shared.Next(300)).ContinueWith(_ => MayCrash(run, chance: 0.2), TaskScheduler.Default);
-        await _main(run, "main", new Seen([]));
+        task.Worker = (place, subTask) => WorkAsync(place, subTask, task);
+        await _main(Begin(context, task, "main"), "main", new Seen([]));
         return null;
     }
 
-    private Part Create(int depth) => _shape.Next(depth == 0 ? 11 : 22) switch
+    /// <summary>Waits until the code of the cancelled task has stopped. A step that still ran would be repeated by the retry, as after a crash.</summary>
+    public Task WaitUntilCancelledAsync()
+    {
+        _isCancelled = true;
+        return Wait.UntilAsync(() => _newestRuns.Values.Count(run => run.IsCurrent && run.Context.TaskHistory.End.IsRunning), running => running == 0);
+    }
+
+    private Run Begin(TaskContext context, Scenario task, string place)
+    {
+        if (_isCancelled && !context.TaskId.Contains(".retry-", StringComparison.Ordinal)) throw new OperationCanceledException();
+
+        var run = _newestRuns[place] = new Run(context, task, own => _newestRuns[place] == own);
+        _ = Task.Delay(Random.Shared.Next(300)).ContinueWith(_ => MayCrash(run, chance: 0.2), TaskScheduler.Default);
+        return run;
+    }
+
+    private Part Create(int depth) => _shape.Next(depth == 0 ? 16 : 31) switch
     {
         0 => CallAsync,
-        1 => (run, place, seen) => SeeResultAsync(run, place, seen, BeginStep(run, place, seen, failureRate: 0)),
+        1 => StepAsync,
         2 => CatchFailureAsync,
-        3 => TryUntilDoneAsync,
+        3 => _shape.Next(2) == 0 ? TryUntilDoneAsync : RetryStepAsync,
         4 => UseValuesAsync,
         5 => (run, place, seen) => SeeResultAsync(run, place, seen, BeginWaitAsync(run, place)),
         6 => Delay(isLong: _shape.Next(3) == 0),
         7 => AwaitOtherAsync,
         8 or 9 or 10 => WhenAny(),
-        11 or 12 or 13 => InSequence(CreateSeveral(depth)),
-        14 or 15 or 16 => WhenAll(CreateSeveral(depth)),
-        17 => InLanes(CreateSeveral(depth)),
-        18 => OnOtherThread(Create(depth - 1)),
-        19 => InStep(Create(depth - 1)),
+        11 or 12 => CorrectLoop(),
+        13 => _shape.Next(2) == 0 ? CatchCancellationAsync : CatchTimeoutAsync,
+        14 => UsePolymorphicValueAsync,
+        15 => WhenAnyAfterBlock(),
+        16 or 17 or 18 => InSequence(CreateSeveral(depth)),
+        19 or 20 or 21 => WhenAll(CreateSeveral(depth)),
+        22 => InLanes(CreateSeveral(depth)),
+        23 => Throttled(CreateSeveral(depth)),
+        24 => OnOtherThread(Create(depth - 1)),
+        25 => InStep(Create(depth - 1)),
+        26 => WithFinally(Create(depth - 1)),
+        27 or 28 => InSubTask(InSequence([Create(depth - 1), Delay(isLong: true), Create(depth: 0)])),
         _ => First(CreateSeveral(depth)),
+    };
+
+    /// <summary>Only the method itself can name an undo.</summary>
+    private Part CreateStage() => Interruption == Interruptions.Undo
+        ? WhenAll([Loop(Choose([.. OrderedStyles, .. RacingStyles]), EachWithUndoAsync, hasKeys: true), Create(depth: 2)])
+        : Create(depth: 3);
+
+    private Part CreateEndOfAttempt() => _shape.Next(8) switch
+    {
+        0 or 1 => FailAttemptAsync,
+        2 => FailBesideSiblings(),
+        3 or 4 when Interruption == Interruptions.Timeout => HangOnceAsync,
+        _ => Delay(isLong: true),
     };
 
     private Part[] CreateSeveral(int depth) => [.. Enumerable.Range(0, _shape.Next(2, 4)).Select(_ => Create(depth - 1))];
@@ -136,6 +201,8 @@ internal sealed class RandomProgram
 
     private Task<Seen> CallAsync(Run run, string place, Seen seen) => SeeResultAsync(run, place, seen, BeginCall(run, place, seen));
 
+    private Task<Seen> StepAsync(Run run, string place, Seen seen) => SeeResultAsync(run, place, seen, BeginStep(run, place, seen, failureRate: 0));
+
     private Task<Seen> FailAttemptAsync(Run run, string place, Seen seen) => SeeResultAsync(run, place, seen, BeginStep(run, place, seen, failureRate: 0.5));
 
     private async Task<Seen> CatchFailureAsync(Run run, string place, Seen seen)
@@ -182,24 +249,38 @@ internal sealed class RandomProgram
         return call;
     }
 
-    private async Task<string> WorkAsync(string place, TaskContext context)
+    private async Task<string> WorkAsync(string place, TaskContext context, Scenario task)
     {
-        if (_subTasks.GetOrAdd(place, context.TaskId) != context.TaskId) Faults.Enqueue($"the call {place} was made twice");
+        // The retry of a cancelled task continues its cancelled sub-tasks under new ids.
+        var ids = context.TaskHistory.Run.Task.RetryOf.Append(context.TaskId).Select(Tenant.Current.Enter).ToList();
+        if (!ids.Contains(_subTasks.GetOrAdd(place, ids[^1]))) Repeat($"the call {place} was made twice");
         Commit(_reasons.GetValueOrDefault(place));
-        await Task.Delay(Random.Shared.Next(25));
+        await (_workers.TryGetValue(place, out var worker) ? worker(context, task) : Task.Delay(Random.Shared.Next(25)));
         return $"{Interlocked.Increment(ref _results)}";
     }
 
-    private Task<int> BeginStep(Run run, string place, Seen seen, double failureRate) => run.Context.Steps.OnceAsync(place, async () =>
+    private Task<int> BeginStep(Run run, string place, Seen seen, double failureRate) =>
+        run.Context.Steps.OnceAsync(place, () => DoStepAsync(run, place, seen, failureRate));
+
+    private async Task<int> DoStepAsync(Run run, string place, Seen seen, double failureRate, int longestMs = 20)
     {
-        if (run.IsCurrent && _final.ContainsKey($"result of {place}")) Faults.Enqueue($"the step {place} ran again");
-        if (run.IsCurrent) Commit(seen);
+        if (run.IsCurrent)
+        {
+            if (_final.ContainsKey($"result of {place}")) Repeat($"the step {place} ran again");
+            Commit(seen);
+        }
+
         MayCrash(run, chance: 0.02);
-        if (Random.Shared.Next(2) == 0) await Task.Delay(Random.Shared.Next(20));
-        return Random.Shared.NextDouble() < failureRate
-            ? throw new HttpRequestException("Refused", null, (HttpStatusCode)Random.Shared.Next(400, 404))
-            : Interlocked.Increment(ref _results);
-    });
+        if (Random.Shared.Next(2) == 0) await Task.Delay(Random.Shared.Next(longestMs));
+        if (Random.Shared.NextDouble() < failureRate) throw new HttpRequestException("Refused", null, (HttpStatusCode)Random.Shared.Next(400, 404));
+
+        // The result of a step that has lost its race is not stored.
+        Run? earlier;
+        lock (_doneSteps) (earlier, _doneSteps[place]) = (_doneSteps.GetValueOrDefault(place), run);
+        if (earlier is { HasCrashed: false } && !run.HasCrashed && Interruption == Interruptions.None && CodeScope.Current?.IsInRace != true)
+            Repeat($"the step {place} ran again without a crash");
+        return Interlocked.Increment(ref _results);
+    }
 
     private Task<int?> BeginWaitAsync(Run run, string place)
     {
@@ -229,17 +310,31 @@ internal sealed class RandomProgram
             if (_final.GetOrAdd(what, value) is var first && first != value) Faults.Enqueue($"the {what} was {first}, and is now {value}");
     }
 
-    private void MayCrash(Run run, double chance)
+    private void Repeat(string fault)
     {
-        if (run.IsCurrent && Random.Shared.NextDouble() < chance && Interlocked.Increment(ref _crashes) <= MaxCrashes) run.Context.TaskHistory.Abandon();
+        Faults.Enqueue(fault);
+        RepeatedEffects.Enqueue(fault);
     }
 
-    private sealed record Run(TaskContext Context, Scenario Task)
+    private void MayCrash(Run run, double chance)
     {
-        private readonly int _number = Task.Runs;
+        if (!run.IsCurrent || Random.Shared.NextDouble() >= chance || Interlocked.Increment(ref _crashes) > MaxCrashes) return;
+
+        run.HasCrashed = true;
+        run.Context.TaskHistory.Abandon();
+    }
+
+    /// <summary>One attempt of the task or of a sub-task.</summary>
+    private sealed class Run(TaskContext context, Scenario task, Func<Run, bool> isNewest)
+    {
+        public TaskContext Context => context;
+
+        public Scenario Task => task;
+
+        public bool HasCrashed { get; set; }
 
         /// <summary>Code of an attempt that has crashed may run on for a moment, as it does on a node that is cut off.</summary>
-        public bool IsCurrent => _number == Task.Runs && Context.TaskHistory.Pause is null;
+        public bool IsCurrent => isNewest(this) && context.TaskHistory.Pause is null && !context.CancellationToken.IsCancellationRequested;
     }
 
     private sealed record Seen(ImmutableHashSet<(string What, string Value)> Values)
