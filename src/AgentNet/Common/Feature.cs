@@ -39,6 +39,7 @@ public static class Feature
     internal const int Regions = 10;     // earlier versions would run a bound task anywhere, so they must not open the store
     internal const int DeclaredTools = 11;   // earlier versions would not show them to the model
     internal const int ExecutorSteps = 11;   // earlier versions would find no checkpoint, and run the whole workflow again
+    internal const int WorkerSteps = 11;     // with keys or retries, whose results earlier versions would refuse
     internal const int TypedQuestions = 11;  // earlier versions would accept any answer
     internal const int SealedTexts = 11;     // earlier versions show a placeholder for the messages of progress and errors
     internal const int Undo = 12;        // earlier versions would end a task without undoing its work

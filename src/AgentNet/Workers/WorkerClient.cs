@@ -143,9 +143,7 @@ public sealed partial class WorkerClient(
             var left = wait - Stopwatch.GetElapsedTime(started);
             var time = left < TimeSpan.Zero ? TimeSpan.Zero : left < LongestRequest ? left : LongestRequest;
             var fetched = await FetchOnceAsync(agentId, time, cancellationToken);
-
-            // This lease makes the worker responsible for the task, unless the task was cancelled.
-            if (fetched is not null && await IsWantedAsync(fetched.Attempt, cancellationToken) && await PrepareAsync(fetched, cancellationToken) is { } work) return work;
+            if (fetched is not null && await TakeAsync(fetched, cancellationToken) is { } work) return work;
             if (fetched is null && left <= time) return null;
         }
     }
@@ -216,6 +214,24 @@ public sealed partial class WorkerClient(
         var recorded = await coordinator.ActorRef.AskSingletonAsync<ResultRecorded>(result, cancellationToken);
         _instance?.End(work.Attempt);
         return recorded;
+    }
+
+    /// <summary>Begins the lease that makes the worker responsible for a task. Returns null if the task was cancelled, or cannot run now.</summary>
+    private async Task<RunAttempt?> TakeAsync(RunAttempt run, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var work = await IsWantedAsync(run.Attempt, cancellationToken) ? await PrepareAsync(run, cancellationToken) : null;
+            cancellationToken.ThrowIfCancellationRequested();
+            return work;
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The worker or this node is stopping. The task would wait for the end of its lease, which counts as a crash.
+            var problem = new Problem("worker-silent", $"{run.AgentId} has ended its request before it got the task.");
+            coordinator.ActorRef.Tell(new AttemptRejected { Attempt = run.Attempt, IsStopped = true, Problem = problem });
+            throw;
+        }
     }
 
     private async Task<RunAttempt?> FetchOnceAsync(string agentId, TimeSpan wait, CancellationToken cancellationToken)

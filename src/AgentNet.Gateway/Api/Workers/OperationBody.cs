@@ -12,17 +12,19 @@ namespace AgentNet.Gateway.Workers;
 /// <param name="Delay">A time to wait, such as 90s or 3d.</param>
 /// <param name="First">The name of a race, which ends with the first of the contenders in Of.</param>
 /// <param name="Of">The calls and waits of a race.</param>
-/// <param name="Key">Identifies a call instead of its input, or names a delay.</param>
+/// <param name="Key">Identifies a call instead of its input, tells apart steps with the same name, or names a delay.</param>
 /// <param name="For">The longest wait for a signal, such as 3d. The result is null after that.</param>
 /// <param name="Count">1 for the first of several equal operations in a run of the code, 2 for the second, and so on.</param>
 /// <param name="Missing">After the state compare: the numbers of the earlier calls that this run has not repeated.</param>
 /// <param name="Result">The result of a step that has just run.</param>
 /// <param name="Failure">The failure of a step that has just run.</param>
 /// <param name="Wait">Whether the answer waits for the outcome, for up to 10 s.</param>
+/// <param name="Retries">The retries of a step.</param>
+/// <param name="Try">With the failure of a step that has retries: the number of the try, as it came with the state run.</param>
 internal sealed record OperationBody(
     string? Step = null, TaskBody? Call = null, string? Signal = null, string? Delay = null, string? First = null, IReadOnlyList<ContenderBody>? Of = null,
     string? Key = null, string? For = null, int Count = 1, IReadOnlyList<int>? Missing = null, RawJson? Result = null, OperationFailure? Failure = null,
-    bool Wait = false)
+    bool Wait = false, RetriesBody? Retries = null, int? Try = null)
 {
     public WorkerOperation ToOperation(ClaimsPrincipal client)
     {
@@ -30,16 +32,35 @@ internal sealed record OperationBody(
             throw Invalid("An operation has exactly one of 'step', 'call', 'signal', 'delay' and 'first'. For example: {\"step\":\"charge\"}");
         if (Step is null && (Result is not null || Failure is not null)) throw Invalid("Only a step has a 'result' or 'failure'. Leave it out.");
         if (Result is not null && Failure is not null) throw Invalid("A step has either a 'result' or a 'failure'. Leave one out.");
-        if (Key is not null && Call is null && Delay is null) throw Invalid("Only a call or a delay has a 'key'. Leave it out.");
+        if (Step is null && (Retries is not null || Try is not null)) throw Invalid("Only a step has 'retries' or a 'try'. Leave it out.");
+        if (Key is not null && (Signal is not null || First is not null)) throw Invalid("Only a step, a call or a delay has a 'key'. Leave it out.");
         if (For is not null && Signal is null) throw Invalid("Only a wait for a signal has 'for'. Leave it out.");
         if (Of is not null && First is null) throw Invalid("Only a race has 'of'. Give it a name in 'first'.");
 
-        var operation = Step is not null ? new WorkerOperation(OperationKind.Step, Step) { Result = Result?.Utf8.ToArray(), Failure = Failure?.ToProblem() }
+        var operation = Step is not null ? ToStep(Step)
             : Call is not null ? ToCall(Call.ToRequest(id: ""), client)
             : Signal is not null ? new WorkerOperation(OperationKind.Signal, ReadTopic(Signal)) { Time = ReadTime("for", For) }
             : Delay is not null ? new WorkerOperation(OperationKind.Delay, Key ?? "") { Time = ReadTime("delay", Delay) }
             : new WorkerOperation(OperationKind.Race, First!) { Contenders = [.. (Of ?? []).Select(contender => ToContender(contender, client))] };
         return operation with { Count = Count };
+    }
+
+    private WorkerOperation ToStep(string name) => new(OperationKind.Step, name)
+    {
+        Key = Key, Result = Result?.Utf8.ToArray(), Failure = Failure?.ToProblem(), Retries = Retries is null ? null : ToOptions(Retries), Try = Try,
+    };
+
+    private static StepOptions ToOptions(RetriesBody retries)
+    {
+        if (retries.Max < 0) throw Invalid($"The step has {retries.Max} retries. Use 0 for a single try.");
+
+        var defaults = new StepOptions();
+        return new StepOptions
+        {
+            MaxRetries = retries.Max ?? defaults.MaxRetries,
+            RetryDelay = retries.Delay is null ? defaults.RetryDelay : ReadTime("delay", retries.Delay),
+            MaxRetryDelay = retries.MaxDelay is null ? defaults.MaxRetryDelay : ReadTime("maxDelay", retries.MaxDelay),
+        };
     }
 
     private WorkerOperation ToCall(TaskRequest call, ClaimsPrincipal client)
@@ -63,6 +84,12 @@ internal sealed record OperationBody(
 
     private static AgentNetException Invalid(string message) => new("invalid-request", message);
 }
+
+/// <summary>The retries of a step. They take the place of the task's retries, so the last failure is permanent.</summary>
+/// <param name="Max">The number of tries after the first one has failed, 3 by default.</param>
+/// <param name="Delay">The delay before the first retry, 1s by default. It doubles with each retry.</param>
+/// <param name="MaxDelay">The longest delay, 1m by default.</param>
+internal sealed record RetriesBody(int? Max = null, string? Delay = null, string? MaxDelay = null);
 
 /// <summary>A contender of a race: a sub-task, a signal such as payment/17, or a delay such as 3d.</summary>
 internal sealed record ContenderBody(TaskBody? Call = null, string? Signal = null, string? Delay = null);

@@ -12,6 +12,8 @@ namespace AgentNet.Gateway.Workers;
 /// <summary>The protocol of workers, which run outside of the nodes and fetch their tasks by HTTP: see docs/agents/workers.md.</summary>
 internal static class WorkEndpoints
 {
+    private const string StoppingHeader = "AgentNet-Stopping";
+
     private static readonly TimeSpan TimeToAnswer = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LongestOperationWait = TimeSpan.FromSeconds(10);
 
@@ -49,6 +51,7 @@ internal static class WorkEndpoints
         Map(WorkerReport.Sleep, "Lets the task sleep for a time, or until signals arrive, at no cost in retries. Then a worker of the same name gets it again, with what this one wants to remember.").Accepts<SleepBody>("application/json");
         Map(WorkerReport.Progress, "Reports the progress of a task and parts of its result. It also renews the lease.").Accepts<ReportBody>("application/json");
         Map(WorkerReport.Renew, "Renews the lease of a task. Without that for 20 s, the task is given to another agent.").Accepts<object>(isOptional: true, "application/json", "*/*");
+        Map(WorkerReport.Warn, "Reports a mistake in the code of a task. The task gets a warning, or is held.").Accepts<WarningBody>("application/json");
 
         RouteHandlerBuilder Map(string verb, string summary) => api
             .MapPost($"/work/{{token}}/{verb}", async (string token, HttpContext http, WorkerClient workers, WorkerOperations operations, WorkTokens tokens) =>
@@ -113,6 +116,9 @@ internal static class WorkEndpoints
                 run = await workers.FetchAsync(id, wait, stop);
             }
         });
+
+        // A hosted worker begins no further step, so that it has all the time for those that are running.
+        if (run is null && FindInstance(http) is { IsNodeStopping: true }) http.Response.Headers[StoppingHeader] = "true";
         return run is null
             ? Results.NoContent()
             : GatewayJson.Answer(tokens.Describe(run, await payloads.ReadAsync(run.Task.Input, http.RequestAborted), client));

@@ -12,6 +12,7 @@ internal static class WorkerReport
     public const string Sleep = "sleep";
     public const string Progress = "progress";
     public const string Renew = "renew";
+    public const string Warn = "warn";
 
     public const int MaxTextLength = 10_000;
 
@@ -26,15 +27,16 @@ internal static class WorkerReport
         Sleep => SleepAsync(work, Read<SleepBody>(body), workers, operations, cancellationToken),
         Progress => ReportAsync(work, Read<ReportBody>(body), workers, cancellationToken),
         Renew => workers.RenewAsync(work, cancellationToken),
-        _ => throw new AgentNetException("invalid-request", $"A worker cannot '{verb}' a task. Use {Complete}, {Fail}, {Decline}, {Sleep}, {Progress} or {Renew}."),
+        Warn => operations.ReportAsync(workers, work, Read<WarningBody>(body).ToMistake(), cancellationToken),
+        _ => throw new AgentNetException(
+            "invalid-request", $"A worker cannot '{verb}' a task. Use {Complete}, {Fail}, {Decline}, {Sleep}, {Progress}, {Renew} or {Warn}."),
     };
 
     private static async Task FailAsync(
         WorkToken work, FailureBody failure, WorkerClient workers, WorkerOperations operations, CancellationToken cancellationToken)
     {
         var problem = new Problem(CheckText(failure.Code ?? "agent-error"), CheckText(failure.Message));
-        if (failure.Operations is { Count: > 0 } causes) await operations.ReopenAsync(workers, work, causes, cancellationToken);
-        await workers.FailAsync(work, problem, failure.Permanent, cancellationToken);
+        await operations.FailAsync(workers, work, problem, failure.Permanent, failure.Operations ?? [], cancellationToken);
     }
 
     private static Task DeclineAsync(WorkToken work, string? reason, WorkerClient workers, CancellationToken cancellationToken) => string.IsNullOrWhiteSpace(reason)
@@ -106,6 +108,16 @@ internal sealed record DeclineBody(string Reason);
 internal sealed record SleepBody(
     string? For = null, DateTimeOffset? Until = null, RawJson? Memory = null, IReadOnlyList<string>? Signals = null, bool All = false, string? Reason = null,
     IReadOnlyList<int>? Operations = null);
+
+/// <summary>A mistake that a worker has seen in the code of its task.</summary>
+/// <param name="Code">One of uses-ambiguous, work-unawaited, work-abandoned and result-unreadable.</param>
+/// <param name="Kind">The kind of the operation, such as step or call.</param>
+/// <param name="Name">Its name, or its capability.</param>
+/// <param name="Detail">For result-unreadable: the kind of value that JSON cannot keep.</param>
+internal sealed record WarningBody(string Code, string Kind, string Name, string? Detail = null)
+{
+    public WorkerMistake ToMistake() => new(Code, Kind, Name, Detail);
+}
 
 /// <summary>The progress of a task from 0 to 1, and the next part of its result, numbered from 0.</summary>
 internal sealed record ReportBody(double? Fraction = null, string? Message = null, RawJson? Part = null, int? PartNumber = null);

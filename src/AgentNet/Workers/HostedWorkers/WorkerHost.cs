@@ -43,6 +43,8 @@ public sealed class WorkerHost(
     /// <summary>Whether this node has started, and can run instances.</summary>
     internal bool IsReady => host.ApplicationStarted.IsCancellationRequested;
 
+    internal bool IsLeaving => _isLeaving;
+
     /// <summary>The node whose resources the programs use.</summary>
     internal string Node { get; private set; } = "";
 

@@ -51,6 +51,8 @@ public sealed class WorkerInstance
 
     internal string Node => _host.Node;
 
+    internal bool IsNodeStopping => _host.IsLeaving;
+
     private bool IsStopping => _stop.IsCancellationRequested;
 
     private bool IsBusy
@@ -242,7 +244,8 @@ public sealed class WorkerInstance
         lock (_lock)
         {
             // Later attempts count as crashes. Otherwise a task could end its program again and again.
-            foreach (var (attempt, fetched) in _attempts) _host.GiveBack(attempt, Worker, cause, isCrash: fetched.Number > FetchedAttempt.MaxFreeRetries);
+            foreach (var (attempt, fetched) in _attempts)
+                _host.GiveBack(attempt, Worker, cause, isCrash: !IsStopping && fetched.Number > FetchedAttempt.MaxFreeRetries);
             _attempts.Clear();
             foreach (var agent in _agents) _host.SetStatus(agent, AgentStatus.Disconnected);
             _formerAgents = [.. _formerAgents, .. _agents];

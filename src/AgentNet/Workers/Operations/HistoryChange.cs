@@ -23,12 +23,13 @@ internal sealed class HistoryChange(StoredHistory stored, string attempt)
     /// <summary>Returns the operation that has begun in the same way. The length of a delay does not count, since it may be random.</summary>
     public RecordedOperation? Find(OperationBegun begun) => stored.Operations.Find(known =>
         known.Begun.Count == begun.Count && known.Begun.Kind == begun.Kind && known.Begun.Parent == begun.Parent && known.Begun.Name == begun.Name
-        && (begun.Kind != OperationKind.Call || known.Begun.Identity == begun.Identity) && !known.IsDropped);
+        && (begun.Kind is not (OperationKind.Call or OperationKind.Step) || known.Begun.Identity == begun.Identity) && !known.IsDropped);
 
     /// <exception cref="AgentNetException">There is no such operation.</exception>
     public RecordedOperation Get(int number) => stored.Operations.ElementAtOrDefault(number - 1)
         ?? throw new AgentNetException("invalid-request", $"The task has no operation {number}. Send the numbers that came with its operations.");
 
+    /// <summary>Returns the contenders of a race, or the delays between the tries of a step.</summary>
     public List<RecordedOperation> GetContenders(RecordedOperation race) => stored.Operations.FindAll(known => known.Parent == race && !known.IsDropped);
 
     /// <summary>Returns the calls of earlier attempts that may come again with another input. A call that has failed may be corrected.</summary>
@@ -37,6 +38,21 @@ internal sealed class HistoryChange(StoredHistory stored, string attempt)
         .. Expected.Where(known => known is { Begun: { Kind: OperationKind.Call, HasKey: false }, Parent: null, FailedAfter: null }
             && known.Begun.Name == capability && known.Begun.Attempt != attempt),
     ];
+
+    /// <summary>Returns the place of an outcome among those that the code gets. The delays within a step are not among them.</summary>
+    public OutcomePlace FindPlace(RecordedOperation ended)
+    {
+        var earlier = stored.Operations.FindAll(known =>
+            known is { End: not null, IsDropped: false, Parent: not { Begun.Kind: OperationKind.Step } } && known.EndPosition < ended.EndPosition);
+        var previous = earlier.MaxBy(known => known.EndPosition);
+        var isFollowed = ended.End?.Failure is not null && stored.Entries.Reverse()
+            .TakeWhile(entry => entry.Ended?.Operation != ended.Number).Any(entry => entry.Begun is { } begun && begun.Attempt != attempt);
+        return new OutcomePlace(earlier.Count + 1, (previous?.Parent ?? previous)?.Number, isFollowed);
+    }
+
+    /// <summary>Returns the subject of the warning for which the task was last held, if it has this code and no operator has decided about it.</summary>
+    public string? FindUndecidedHold(string code) =>
+        stored.Entries.LastOrDefault(entry => entry.HasHeld || entry.HasReuse)?.Held.Split(' ', 2) is [var held, var subject] && held == code ? subject : null;
 
     public RecordedOperation Begin(OperationBegun begun)
     {
@@ -75,6 +91,7 @@ internal sealed class HistoryChange(StoredHistory stored, string attempt)
     private static string SlotOf(OperationBegun begun, int count) => begun.Kind switch
     {
         OperationKind.Call => CallOperation.SlotOf(begun.Identity, count),
+        OperationKind.Step when begun.HasKey => $"keyed {count} {begun.Identity} {begun.Name}",
         OperationKind.Step => count == 1 ? Slots.OfStep(begun.Name) : $"each {count} {begun.Name}",
         OperationKind.Race => $"first {count} {begun.Name}",
         OperationKind.Signal => $"wait {begun.Name} {count}",

@@ -10,6 +10,11 @@ internal sealed record OperationAnswer(OperationState State, int Number = 0)
 
     public Problem? Failure { get; init; }
 
+    public OutcomePlace? Place { get; init; }
+
+    /// <summary>The number of the try that is to run, for a step with retries.</summary>
+    public int? Try { get; init; }
+
     /// <summary>The sub-task of a call that has ended.</summary>
     public string? TaskId { get; init; }
 

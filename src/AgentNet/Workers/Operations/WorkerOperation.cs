@@ -17,7 +17,7 @@ internal sealed record WorkerOperation(OperationKind Kind, string Name)
     /// <summary>The sub-task of a call, without an id. Its list May is that of the worker's client.</summary>
     public TaskRequest? Call { get; init; }
 
-    /// <summary>Identifies a call instead of its input.</summary>
+    /// <summary>Identifies a call instead of its input, or a step together with its name.</summary>
     public string? Key { get; init; }
 
     /// <summary>The length of a delay, or the longest wait for a signal.</summary>
@@ -35,6 +35,12 @@ internal sealed record WorkerOperation(OperationKind Kind, string Name)
     /// <summary>The failure of a step that has just run.</summary>
     public Problem? Failure { get; init; }
 
+    /// <summary>The retries of a step. Without them, its failure ends it.</summary>
+    public StepOptions? Retries { get; init; }
+
+    /// <summary>The number of the try that has failed, so that a report which is repeated counts once.</summary>
+    public int? Try { get; init; }
+
     public ReadOnlyMemory<byte> Input => Call?.Input?.Inline.Memory ?? "null"u8.ToArray();
 
     /// <exception cref="AgentNetException">A name, count or time is out of range.</exception>
@@ -44,7 +50,9 @@ internal sealed record WorkerOperation(OperationKind Kind, string Name)
         if (Kind != OperationKind.Signal && (Name.Length > MaxNameLength || Name.Any(char.IsControl)))
             throw Invalid($"The name of a step, race, delay or capability may have up to {MaxNameLength} characters, and no control characters.");
         if (Count < 1) throw Invalid($"'count' is {Count}. Use 1 for the first of several equal operations, 2 for the second, and so on.");
-        if (Key == "") throw Invalid($"The key of the call of '{Name}' is empty. Name what the call concerns, or leave the key out.");
+        if (Key == "") throw Invalid($"The key of '{Name}' is empty. Name what the step or call concerns, or leave the key out.");
+        if (Try < 1 || (Try is null && Failure is not null && Retries is not null))
+            throw Invalid($"The failure of the step '{Name}' needs the number in 'try' that came with the state run.");
         if (Call is { Person: not "" }) throw Invalid($"The call of '{Name}' names a person, but a sub-task has the person of its parent. Leave it out.");
         if (Call is { Id: not "" }) throw Invalid($"The call of '{Name}' has an id, but the network chooses the ids of sub-tasks. Give it a key instead.");
         if (Kind == OperationKind.Race && Contenders.Count is 0 or > MaxContenders)
@@ -59,6 +67,7 @@ internal sealed record WorkerOperation(OperationKind Kind, string Name)
         var time = Time < SignalRules.LongestWait ? Time : SignalRules.LongestWait;
         if (Kind is OperationKind.Delay or OperationKind.Signal) begun.Until = (now + time).ToUnixTimeMilliseconds();
         if (Kind == OperationKind.Delay) begun.Identity = time.ToString("c");
+        if (Kind == OperationKind.Step && Key is not null) begun.Identity = TaskIds.Hash(Encoding.UTF8.GetBytes(Key));
         if (Call is null) return begun;
 
         // No JSON begins with "key", so a key never stands for an input.

@@ -44,9 +44,32 @@ internal sealed partial class WorkerOperations
         }
     }
 
-    /// <summary>Forgets the failures that end an attempt, so that the next attempt tries these operations again.</summary>
-    public Task ReopenAsync(WorkerClient workers, WorkToken work, IReadOnlyList<int> numbers, CancellationToken cancellationToken) =>
-        ChangeLastAsync(workers, work, history => history.UpdateAsync(workers, change => Reopen(change, numbers), cancellationToken), cancellationToken);
+    /// <summary>Ends the attempt with a failure, and tells the coordinator how far the task has come.</summary>
+    /// <param name="causes">The numbers of the failed operations that the next attempt tries again.</param>
+    public async Task FailAsync(
+        WorkerClient workers, WorkToken work, Problem problem, bool isPermanent, IReadOnlyList<int> causes, CancellationToken cancellationToken)
+    {
+        if (causes.Count > 0) await ChangeLastAsync(workers, work, ReopenAsync, cancellationToken);
+
+        var failure = new AttemptResult { Outcome = TaskState.Failed, Problem = problem, Permanent = isPermanent };
+        if (!isPermanent)
+        {
+            var stored = await Retry.WhileUnavailableAsync(() => services.Store.ReadAsync(work.Attempt.TaskId, cancellationToken), cancellationToken);
+            failure.FinishedWork = CountFinishedWork(stored.Operations);
+        }
+
+        await workers.EndAsync(work, failure, cancellationToken);
+
+        Task ReopenAsync(WorkerHistory history) => history.UpdateAsync(workers, change => Reopen(change, causes), cancellationToken);
+    }
+
+    /// <summary>Work that has followed the failure of a step, such as a cleanup, is no progress while that step keeps failing.</summary>
+    private static int CountFinishedWork(List<RecordedOperation> operations)
+    {
+        var stuckAfter = operations.Where(operation => operation is { End: null, IsDropped: false }).Min(operation => operation.FailedAfter);
+        return operations.Take(stuckAfter ?? int.MaxValue)
+            .Count(operation => operation is { IsCompleted: true, IsDropped: false, Begun.Kind: not (OperationKind.Delay or OperationKind.Race) });
+    }
 
     private static bool Reopen(HistoryChange change, IReadOnlyList<int> numbers)
     {

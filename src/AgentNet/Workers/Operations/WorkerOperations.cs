@@ -27,13 +27,10 @@ internal sealed partial class WorkerOperations(TaskHistories services, AuditLog 
         request.Check();
         var history = await OpenAsync(workers, work, cancellationToken);
         using var tenant = Tenant.UseFor(history.Request);
-        var begun = request.Describe(services.Clock.GetUtcNow());
-        if (request.Kind == OperationKind.Step)
-        {
-            var step = await history.UpdateAsync(workers, change => FindOrEndStep(change, begun, request), cancellationToken);
-            return step is null ? new OperationAnswer(OperationState.Run) : await DescribeAsync(history, step, cancellationToken);
-        }
+        await HoldIfStillAmbiguousAsync(workers, history, cancellationToken);
+        if (request.Kind == OperationKind.Step) return await RunStepAsync(workers, history, request, stopWaiting, cancellationToken);
 
+        var begun = request.Describe(services.Clock.GetUtcNow());
         var found = await history.UpdateAsync(workers, change => Recognize(change, begun, request), cancellationToken);
         if (found.Warning is { } warning) throw await HoldAsync(workers, history, warning, cancellationToken);
         if (found.Operation is not { } operation) return new OperationAnswer(OperationState.Compare) { Earlier = found.Earlier };
@@ -43,7 +40,7 @@ internal sealed partial class WorkerOperations(TaskHistories services, AuditLog 
         while (true)
         {
             if (await wait.TryEndAsync(cancellationToken) is { } ended)
-                return await DescribeAsync(history, ended, cancellationToken) with { Winner = isRace ? wait.Winner : null };
+                return await AnswerAsync(workers, history, ended, cancellationToken) with { Winner = isRace ? wait.Winner : null };
             if (wait.CanSleep || stopWaiting.IsCancellationRequested)
                 return new OperationAnswer(OperationState.Open, operation.Number) { CanSleep = wait.CanSleep };
 
@@ -69,15 +66,25 @@ internal sealed partial class WorkerOperations(TaskHistories services, AuditLog 
         _histories.TryRemove(work, out _);
     }
 
-    /// <summary>Returns the step with its outcome, or null if it must run. It is stored when it has ended, so it costs one write.</summary>
-    private static StoredOperation? FindOrEndStep(HistoryChange change, OperationBegun begun, WorkerOperation request)
+    private async Task<OperationAnswer> RunStepAsync(
+        WorkerClient workers, WorkerHistory history, WorkerOperation request, CancellationToken stopWaiting, CancellationToken cancellationToken)
     {
-        var known = change.Find(begun);
-        if (known?.End is not null) return StoredOperation.Of(known);
-        if (request is { Result: null, Failure: null }) return null;
+        // The worker may send the result to another node, which must not refuse it after the work is done.
+        if (request.Key is not null || request.Retries is not null) services.Format.Require(Feature.WorkerSteps);
 
-        var end = request.Failure is { } failure ? StoredOperation.EndWith(failure) : new OperationEnded();
-        return change.End(known ?? change.Begin(begun), end, request.Result);
+        while (true)
+        {
+            var now = services.Clock.GetUtcNow();
+            var step = await history.UpdateAsync(workers, change => WorkerStep.Advance(change, request.Describe(now), request, now), cancellationToken);
+            if (step.Ended is { } ended) return await AnswerAsync(workers, history, ended, cancellationToken);
+            if (step.Backoff is not { } backoff) return new OperationAnswer(OperationState.Run) { Try = request.Retries is null ? null : step.Try };
+
+            var wait = new WorkerWait(history, workers, audit, backoff, [backoff], [request]);
+            if (wait.CanSleep || stopWaiting.IsCancellationRequested)
+                return new OperationAnswer(OperationState.Open, backoff.Number) { CanSleep = wait.CanSleep };
+
+            await wait.WaitAsync(stopWaiting);
+        }
     }
 
     private Recognition Recognize(HistoryChange change, OperationBegun begun, WorkerOperation request)
@@ -132,23 +139,11 @@ internal sealed partial class WorkerOperations(TaskHistories services, AuditLog 
         List<string> FindDiffering(RecordedOperation call) => JsonFields.FindDiffering(call.Begun.Fields?.ByPath ?? [], fields);
     }
 
-    /// <summary>Ends the attempt, and returns the error for its worker.</summary>
-    private async Task<AgentNetException> HoldAsync(WorkerClient workers, WorkerHistory history, CodeWarning warning, CancellationToken cancellationToken)
-    {
-        services.Format.Require(Feature.Sleep);
-        await WarnAsync(history, warning, cancellationToken);
-        var reason = CodeWarnings.ExplainHold(warning);
-        var held = new AttemptResult { Sleeps = true, RetryAfter = (long)SignalRules.LongestWait.TotalMilliseconds, Problem = reason };
-        await workers.EndAsync(history.Work, held, cancellationToken);
-        return new AgentNetException("attempt-lost", $"Task '{history.TaskId}' is held. {reason.Message}");
-    }
-
-    private Task WarnAsync(WorkerHistory history, CodeWarning warning, CancellationToken cancellationToken)
-    {
-        services.Logger.LogWarning("Task {TaskId} ({Code}): {Message}", history.TaskId, warning.Code, warning.Message);
-        var step = TaskStep.OfWarning(new Problem(warning.Code, warning.Message), warning.Subject, services.Clock.GetUtcNow().ToUnixTimeMilliseconds());
-        return services.Tasks.RecordAsync(history.Work.Attempt, step, cancellationToken);
-    }
+    private async Task<OperationAnswer> AnswerAsync(WorkerClient workers, WorkerHistory history, StoredOperation ended, CancellationToken cancellationToken) =>
+        await DescribeAsync(history, ended, cancellationToken) with
+        {
+            Place = await history.UpdateAsync(workers, change => change.FindPlace(change.Get(ended.Number)), cancellationToken),
+        };
 
     private async Task<OperationAnswer> DescribeAsync(WorkerHistory history, StoredOperation ended, CancellationToken cancellationToken)
     {

@@ -41,9 +41,20 @@ public class WorkerNode : NodeFixture
     public async Task<List<JsonNode>> GetSubTasksAsync(string taskId, string client = "full") =>
         [.. (await SendAsync($"/v1/tasks?parent={taskId}", client: client))["tasks"]!.AsArray().Select(task => task!).Reverse()];
 
+    /// <summary>Returns the messages of the task's warnings, each once.</summary>
+    public async Task<List<string>> GetWarningsAsync(string taskId) =>
+    [
+        .. ((await SendAsync($"/v1/tasks/{taskId}"))["steps"]?.AsArray() ?? [])
+            .Where(step => TaskStep.FindWarningCode($"{step!["name"]}") is not null).Select(step => $"{step!["what"]}").Distinct(),
+    ];
+
+    protected virtual void AddMore(AgentNetBuilder net)
+    {
+    }
+
     protected override IHost Build() => GatewayNode.Create(
         DataFolder,
-        net => net.AddAgent<TestAgent>().AddAgent<Spender>(),
+        net => AddMore(net.AddAgent<TestAgent>().AddAgent<Spender>()),
         [
             ("Gateway:Clients:full:Key", "full"),
             ("Gateway:Clients:full:Role", "full"),

@@ -123,6 +123,92 @@ public sealed class WorkerOperationTests(WorkerNode node) : IClassFixture<Worker
     }
 
     [Fact]
+    public async Task Steps_with_the_same_name_are_told_apart_by_their_keys()
+    {
+        var work = await BeginAsync("each");
+        await RunAsync(work, """{"step":"pay","key":"ada","result":1}""");
+        await RunAsync(work, """{"step":"pay","key":"bob","result":2}""");
+
+        work = await RestartAsync(work);
+
+        (await RunAsync(work, """{"step":"pay","key":"bob"}""")).ShouldBe("completed 2");
+        (await RunAsync(work, """{"step":"pay","key":"ada"}""")).ShouldBe("completed 1");
+        (await RunAsync(work, """{"step":"pay"}""")).ShouldBe("run");
+    }
+
+    [Fact]
+    public async Task The_tries_of_a_step_are_counted_once_and_its_backoff_outlasts_the_attempt()
+    {
+        const string Quick = """{"step":"pay","retries":{"max":1,"delay":"0"}""";
+        const string Slow = """{"step":"ship","retries":{"delay":"1d"}""";
+        var work = await BeginAsync("persist");
+        foreach (var _ in Enumerable.Range(0, 2))
+            (await SendAsync(work, Quick + ""","try":1,"failure":{"message":"No."}}""")).ToJsonString().ShouldBe("""{"state":"run","try":2}""");
+        await SendAsync(work, Slow + ""","try":1,"failure":{"message":"No."}}""");
+
+        work = await RestartAsync(work);
+
+        (await SendAsync(work, Quick + ""","try":2,"failure":{"message":"No."}}"""))["failure"]!["permanent"]!.GetValue<bool>().ShouldBeTrue();
+        (await SendAsync(work, Slow + "}")).ToJsonString().ShouldBe("""{"state":"open","number":4,"canSleep":true}""");
+        (await ReportAsync(work, "sleep", """{"operations":[4]}""")).ShouldBe("");
+        (await ListHistoryAsync("persist")).ShouldBe(["pay failed", "pay retry 1 completed", "ship open", "ship retry 1 open"]);
+    }
+
+    [Fact]
+    public async Task A_task_keeps_its_retries_while_it_gets_on_but_not_while_one_step_keeps_failing()
+    {
+        var work = await BeginAsync("plod");
+        foreach (var item in Enumerable.Range(0, 8))
+        {
+            await RunAsync(work, $$"""{"step":"send","key":"{{item}}","result":1}""");
+            work = await RestartAsync(work);
+        }
+
+        foreach (var round in Enumerable.Range(0, 3))
+        {
+            if (round > 0) work = await FetchAsync("plod");
+            await RunAsync(work, """{"step":"ship","failure":{"message":"No."}}""");
+            await RunAsync(work, $$"""{"step":"log","key":"{{round}}","result":1}""");
+            await ReportAsync(work, "fail", """{"message":"No.","operations":[9]}""");
+        }
+
+        $"{(await node.WaitAsync("plod"))["state"]}".ShouldBe("failed");
+    }
+
+    [Fact]
+    public async Task Outcomes_keep_their_order_without_gaps()
+    {
+        var work = await BeginAsync("sort");
+        await SendAsync(work, """{"signal":"packed/sort"}""");
+        await RunAsync(work, """{"first":"race","of":[{"delay":"3d"},{"delay":"0"}]}""");
+        await RunAsync(work, """{"step":"pay","failure":{"message":"No."}}""");
+        await node.SendAsync("/v1/signals/packed/sort", "7");
+        (await PlaceAsync("""{"signal":"packed/sort"}""")).ShouldBe("3 after 5");
+
+        await ReportAsync(work, "fail", """{"message":"It failed.","operations":[5]}""");
+
+        work = await FetchAsync("sort");
+        (await PlaceAsync("""{"signal":"packed/sort"}""")).ShouldBe("2 after 2");
+
+        async Task<string> PlaceAsync(string operation)
+        {
+            var answer = await SendAsync(work, operation);
+            return $"{answer["position"]} after {answer["previous"]}";
+        }
+    }
+
+    [Fact]
+    public async Task A_mistake_is_only_a_warning_by_default()
+    {
+        var work = await BeginAsync("err");
+
+        (await ReportAsync(work, "warn", """{"code":"uses-ambiguous","kind":"call","name":"greet"}""")).ShouldBe("");
+
+        (await RunAsync(work, Greet)).ShouldBe("completed Hello, Ada!");
+        (await node.GetWarningsAsync("err")).ShouldHaveSingleItem().ShouldStartWith("Parallel branches use the same call 'greet'");
+    }
+
+    [Fact]
     public async Task A_retry_continues_where_the_task_has_failed_or_from_a_step()
     {
         const string Fail = """{"call":{"capability":"fail"},"wait":true}""";
@@ -186,10 +272,12 @@ public sealed class WorkerOperationTests(WorkerNode node) : IClassFixture<Worker
         string[] operations =
         [
             "{}", """{"step":""}""", """{"step":"a\u0000"}""", $$"""{"step":"{{new string('x', 201)}}"}""", """{"step":"a","delay":"1s"}""",
-            """{"step":"a","count":0}""", """{"step":"a","key":"b"}""", """{"step":"a","result":1,"failure":{"message":"No."}}""",
+            """{"step":"a","count":0}""", """{"step":"a","key":""}""", """{"step":"a","result":1,"failure":{"message":"No."}}""",
             """{"delay":"soon"}""", """{"delay":"-1s"}""", """{"delay":"1s","result":1}""", """{"delay":"1s","for":"1s"}""", """{"signal":"packed"}""",
             """{"call":{}}""", """{"call":{"capability":"greet","id":"mine"}}""", """{"call":{"capability":"greet"},"key":""}""",
             """{"first":"a"}""", """{"first":"a","of":[null]}""", """{"first":"a","of":[{"delay":"1s","signal":"a/b"}]}""",
+            """{"signal":"a/b","key":"c"}""", """{"delay":"1s","retries":{}}""", """{"step":"a","retries":{"max":-1}}""",
+            """{"step":"a","retries":{"delay":"soon"}}""", """{"step":"a","retries":{},"failure":{"message":"No."}}""", """{"step":"a","try":0}""",
         ];
         var work = await BeginAsync("muddle");
 
@@ -197,6 +285,8 @@ public sealed class WorkerOperationTests(WorkerNode node) : IClassFixture<Worker
         foreach (var sleep in (string[])["""{"operations":[]}""", """{"operations":[0]}""", """{"operations":[1],"for":"1s"}"""])
             (await ReportAsync(work, "sleep", sleep)).ShouldBe("invalid-request", sleep);
         (await ReportAsync(work, "fail", """{"message":"No.","operations":[1]}""")).ShouldBe("invalid-request");
+        foreach (var warning in (string[])["{}", """{"code":"other","kind":"step","name":"a"}""", """{"code":"work-unawaited","kind":"step","name":"\n"}"""])
+            (await ReportAsync(work, "warn", warning)).ShouldBe("invalid-request", warning);
         (await ListHistoryAsync("muddle")).ShouldBeEmpty();
     }
 
