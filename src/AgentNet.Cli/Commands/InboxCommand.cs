@@ -79,7 +79,8 @@ internal static class InboxCommand
 
         context.PrintTable(
             ["FIELD", "TAKES", "REQUIRED", Column.Optional("DESCRIPTION")],
-            form.Fields.Select(field => (string?[])[field.Name, field.Takes, field.IsRequired ? "yes" : "no", field.Description == "" ? null : field.Description]));
+            from field in form.Fields
+            select (string?[])[field.Name, field.Takes, field.IsRequired ? "yes" : "no", field.Description == "" ? null : field.Description]);
         context.Out.WriteLine();
         var needed = form.Fields.Where(field => field.IsRequired).DefaultIfEmpty(form.Fields[0]);
         context.Out.WriteLine($"Answer with: agentnet inbox {question.Id} {string.Join(' ', needed.Select(field => $"{field.Name}=VALUE"))}");

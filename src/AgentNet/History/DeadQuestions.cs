@@ -126,7 +126,7 @@ internal sealed class DeadQuestions(TaskHistory history, StoredHistory stored)
         return true;
     }
 
-    /// <summary>Cancels those that are open, and returns all as they are afterwards. If the code asks a cancelled one after all, that is a new question.</summary>
+    /// <summary>Cancels those that are open, and returns all as they are then. If the code asks a cancelled one later, that is a new question.</summary>
     private async Task<List<(RecordedOperation Record, TaskInfo Task)>> WithdrawAsync(List<RecordedOperation> leftOut)
     {
         var found = await FindAsync(leftOut);

@@ -159,7 +159,11 @@ internal static partial class ExceptionCopy
         private (TypedValue? Value, string? Loss) TryWrite(object value, Type type, string path, int depth)
         {
             var lost = $"{path} is not stored.";
-            if (value is Exception error) return HasRoom(depth) && Write(error, depth + 1) is var inner ? (new() { Exception = inner }, FindLoss(inner)) : (null, lost);
+            if (value is Exception error)
+                return HasRoom(depth) && Write(error, depth + 1) is var inner ? (new() { Exception = inner }, FindLoss(inner)) : (null, lost);
+
+            // The properties of a connection would be read back, with its password, and be no connection.
+            if (value is IDisposable) return (null, lost);
 
             try
             {

@@ -39,7 +39,8 @@ internal sealed class ValueComparer
         if (value is null || copy is null) return " is not stored.";
 
         var (type, shape) = (value.GetType(), ShapeOf(value));
-        if (shape.IsSequence && ShapeOf(copy).IsSequence) return IsVisited(value) ? null : CompareSequences((IEnumerable)value, (IEnumerable)copy, shape, depth);
+        if (shape.IsSequence && ShapeOf(copy).IsSequence)
+            return IsVisited(value) ? null : TryCompareSequences((IEnumerable)value, (IEnumerable)copy, shape, depth);
         if (type != copy.GetType() && !(value is JsonNode && copy is JsonNode) && !(shape.IsHidden && copy.GetType().IsInstanceOfType(value)))
             return $" has the type {NameOf(type)}, and comes back as {NameOf(copy.GetType())}.";
         if (shape.IsScalar) return value.Equals(copy) ? null : " is not stored.";
@@ -53,10 +54,24 @@ internal sealed class ValueComparer
         return null;
     }
 
+    /// <summary>A collection in a private field may never have been created, or be in use by another thread. That shows no difference.</summary>
+    private string? TryCompareSequences(IEnumerable value, IEnumerable copy, Shape shape, int depth)
+    {
+        try
+        {
+            return CompareSequences(value, copy, shape, depth);
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
     /// <summary>An array may come back as a list, since the code has only asked for an interface.</summary>
     private string? CompareSequences(IEnumerable value, IEnumerable copy, Shape shape, int depth)
     {
-        if (shape.IsQuery) return " is a query, which runs again at each use. Call ToList() on it.";
+        if (shape.IsQuery || (!shape.HasCount && value.GetType() != copy.GetType()))
+            return " is a query, which runs again at each use. Call ToList() on it.";
         if (value is byte[] bytes && copy is byte[] copied) return bytes.AsSpan().SequenceEqual(copied) ? null : " is not stored.";
         if (!Equals(FindOwnComparer(value), FindOwnComparer(copy))) return " comes back without its comparer.";
 
@@ -126,6 +141,8 @@ internal sealed class ValueComparer
             IsSequence = !IsScalar && type.IsAssignableTo(typeof(IEnumerable)) && !type.IsAssignableTo(typeof(JsonNode));
             IsHidden = IsOfPlatform(type) && !type.IsVisible;
             IsQuery = type.IsAssignableTo(typeof(IEnumerator)) || type.IsAssignableTo(typeof(IQueryable));
+            HasCount = type.IsAssignableTo(typeof(ICollection))
+                || Array.Exists(type.GetInterfaces(), one => Is(one, typeof(ICollection<>)) || Is(one, typeof(IReadOnlyCollection<>)));
             if (IsSequence) Comparer = Array.Find(type.GetProperties(), one => one.Name is "Comparer" or "KeyComparer" && IsOfPlatform(one.DeclaringType!));
 
             List<FieldInfo> fields = [];
@@ -143,6 +160,9 @@ internal sealed class ValueComparer
 
         /// <summary>Whether a sequence is an iterator of LINQ or of the compiler, or a query of a database.</summary>
         public bool IsQuery { get; }
+
+        /// <summary>Whether a sequence is a collection. Any other may load its items, as the pages of an API do.</summary>
+        public bool HasCount { get; }
 
         public PropertyInfo? Comparer { get; }
 

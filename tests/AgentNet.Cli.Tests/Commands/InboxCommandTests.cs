@@ -28,7 +28,8 @@ public sealed class InboxCommandTests(TestNode node)
     {
         var tasks = node.Services.GetRequiredService<TaskClient>();
         var schema = PayloadSchema.Of(typeof(Refund)).Text;
-        await tasks.SubmitAsync(new TaskRequest { Id = "refund", Capability = "ask-person", Input = Payload.FromObject(new Question("How much?")), AnswerSchema = schema });
+        var input = Payload.FromObject(new Question("How much?"));
+        await tasks.SubmitAsync(new TaskRequest { Id = "refund", Capability = "ask-person", Input = input, AnswerSchema = schema });
 
         (await node.RunAsync("inbox")).Output.ShouldMatch(@"refund +amount= note= +How much\?");
         var shown = (await node.RunAsync("inbox", "refund")).Output;

@@ -14,8 +14,9 @@ public sealed class ExceptionCopyTests
     public void Data_keeps_its_types_also_in_inner_exceptions()
     {
         var inner = new IOException("Gone") { Data = { [7] = HttpStatusCode.Gone, ["card"] = new Card(80, "4242"), ["none"] = null } };
+        var error = new InvalidOperationException("No.", inner) { Data = { ["code"] = "declined", ["tries"] = 3L }, HelpLink = "https://bank.example" };
 
-        var copy = CopyWhole(new InvalidOperationException("No.", inner) { Data = { ["code"] = "declined", ["tries"] = 3L }, HelpLink = "https://bank.example" });
+        var copy = CopyWhole(error);
 
         (copy.Data["code"], copy.Data["tries"], copy.HelpLink).ShouldBe(("declined", 3L, "https://bank.example"));
         copy.InnerException!.Data[7].ShouldBe(HttpStatusCode.Gone);

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
@@ -63,8 +64,9 @@ public sealed class ValueComparerTests
         var runs = 0;
 
         LossOf(Enumerable.Range(0, 3).Select(_ => ++runs)).ShouldStartWith("$ is a query");
+        LossOf<IEnumerable<int>>(new Pages(() => ++runs)).ShouldStartWith("$ is a query");
 
-        runs.ShouldBe(3);
+        runs.ShouldBe(4);
     }
 
     [Fact]
@@ -77,8 +79,10 @@ public sealed class ValueComparerTests
         LossOf<IReadOnlyDictionary<string, Card>>(new ConcurrentDictionary<string, Card>("abcdefgh".ToDictionary(key => $"{key}", _ => Visa))).ShouldBeNull();
         LossOf(new Dictionary<string, int>(StringComparer.Ordinal) { ["a"] = 1 }).ShouldBeNull();
         LossOf((new SortedSet<string> { "b", "a" }, new HashSet<DayOfWeek> { DayOfWeek.Monday }, new Queue<int?>([1, null]))).ShouldBeNull();
-        LossOf((DateTimeOffset.Now, DateTime.UtcNow, TimeSpan.FromDays(2), Guid.NewGuid(), 1.50m, 0.1, new Uri("https://shop.example"), IPAddress.Loopback)).ShouldBeNull();
-        LossOf(new { Json = JsonElement.Parse("[1]"), Node = (JsonNode)new JsonObject { ["a"] = 1 }, Text = (JsonNode)"a", Bytes = "ab"u8.ToArray() }).ShouldBeNull();
+        LossOf((DateTimeOffset.Now, DateTime.UtcNow, TimeSpan.FromDays(2), Guid.NewGuid(), 1.50m, 0.1, new Uri("https://shop.example"), IPAddress.Loopback))
+            .ShouldBeNull();
+        LossOf(new { Json = JsonElement.Parse("[1]"), Node = (JsonNode)new JsonObject { ["a"] = 1 }, Text = (JsonNode)"a", Bytes = "ab"u8.ToArray() })
+            .ShouldBeNull();
         LossOf(new Box<object?>(null)).ShouldBeNull();
         LossOf(new Claim { Cache = "ignored", Children = [new(), new()] }).ShouldBeNull();
     }
@@ -105,10 +109,21 @@ public sealed class ValueComparerTests
         public int Total { get; init; }
     }
 
+    private sealed class Pages(Func<int> load) : IEnumerable<int>
+    {
+        public IEnumerator<int> GetEnumerator()
+        {
+            yield return load();
+        }
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+    }
+
     /// <summary>An entity with private state, a lock, an event, and children that know their parent.</summary>
     private sealed class Claim
     {
         private readonly Lock _lock = new();
+        private ImmutableArray<int> _neverCreated;
         private bool _isApproved;
         private Claim? _parent;
 
@@ -128,6 +143,7 @@ public sealed class ValueComparerTests
         public Claim Approve()
         {
             lock (_lock) _isApproved = !_isApproved;
+            if (!_neverCreated.IsDefault) _neverCreated = [];
             Changed();
             return this;
         }

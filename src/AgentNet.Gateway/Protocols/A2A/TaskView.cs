@@ -67,7 +67,8 @@ internal sealed class TaskView(PayloadStore payloads, InboxClient inbox)
             ContextId = ContextOf(request),
             Status = await FindQuestionAsync(task, cancellationToken) is { } question
                 ? StatusOf(
-                    request, A2AState.InputRequired, question.AskedAt.ToUnixTimeMilliseconds(), Write(question.Text, question.Choices, AnswerForm.Of(question.Schema)))
+                    request, A2AState.InputRequired, question.AskedAt.ToUnixTimeMilliseconds(),
+                    Write(question.Text, question.Choices, AnswerForm.Of(question.Schema)))
                 : StatusOf(request, StateOf(task.State), ChangedAt(task), task.Problem?.Message ?? last?.Problem?.Message ?? task.Progress?.Message),
             History = historyLength == 0 || request.Input?.Stored is { Size: > MaxPartSize } ? null : [await DescribeInputAsync(request, address, cancellationToken)],
             Artifacts = hasArtifacts && task.Result is not null ? [await DescribeResultAsync(request.Id, task.Result, address, cancellationToken)] : null,

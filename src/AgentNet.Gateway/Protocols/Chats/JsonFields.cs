@@ -20,8 +20,8 @@ internal static class JsonFields
         message.Text(name) ?? string.Concat(message.Items(name).Where(part => part.Text("type") == "text").Select(part => part.Text("text")));
 
     /// <summary>Returns the answer to a question: the text in "answer", or the JSON in "value".</summary>
-    public static string? AsAnswer(this JsonElement json) =>
-        json.Text("answer") ?? (json.Field("value") is { ValueKind: not (JsonValueKind.Undefined or JsonValueKind.Null) } value ? AnswerForm.TextOf(value) : null);
+    public static string? AsAnswer(this JsonElement json) => json.Text("answer")
+        ?? (json.Field("value") is { ValueKind: not (JsonValueKind.Undefined or JsonValueKind.Null) } value ? AnswerForm.TextOf(value) : null);
 
     public static bool? AsFlag(this JsonElement json) => json.ValueKind is JsonValueKind.True or JsonValueKind.False ? json.GetBoolean() : null;
 

@@ -48,12 +48,12 @@ public sealed partial class TaskContext
     /// <inheritdoc cref="ApproveAsync(string, string)"/>
     public Task<bool> ApproveAsync(Addressee to, string what, string key) => AskForTextAsync(Require(to), what, YesOrNo, Require(key), IsYes);
 
-    /// <summary>Asks a person to fill in a <typeparamref name="T"/>. The inbox shows a form, and accepts only an answer that fits the schema of the type.</summary>
+    /// <summary>Asks a person to fill in a <typeparamref name="T"/>. The inbox shows a form, and accepts only an answer that fits the type.</summary>
     /// <param name="key">Tells this question from the others of the task. An update may then reword it.</param>
     /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
     public Task<Answer<T>> AskPersonAsync<T>(string question, string? key = null) => AskForValueAsync<T>(to: null, question, Timeout.InfiniteTimeSpan, key)!;
 
-    /// <summary>Asks a person to fill in a <typeparamref name="T"/>. If no answer comes in time, the question leaves the inbox, and this returns null.</summary>
+    /// <summary>Asks a person to fill in a <typeparamref name="T"/>. Without an answer in time, the question expires, and this returns null.</summary>
     /// <param name="atMost">Counts from the first time that the question is asked, also over restarts.</param>
     /// <param name="key">Tells this question from the others of the task. An update may then reword it.</param>
     /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
@@ -69,7 +69,8 @@ public sealed partial class TaskContext
 
     private static bool IsYes(Answer answer) => answer.Text == Question.Yes;
 
-    private static T Require<T>(T? argument, [CallerArgumentExpression(nameof(argument))] string name = "") => argument ?? throw new ArgumentNullException(name);
+    private static T Require<T>(T? argument, [CallerArgumentExpression(nameof(argument))] string name = "") =>
+        argument ?? throw new ArgumentNullException(name);
 
     private Task<TResult> AskForTextAsync<TResult>(Addressee? to, string text, string[]? choices, string? key, Func<Answer, TResult> convert) =>
         AskAsync<Answer, TResult>(to, new Question(text, choices is [] ? null : choices), key, configure: null, async answer => convert(await answer));
@@ -79,12 +80,12 @@ public sealed partial class TaskContext
         ArgumentException.ThrowIfNullOrWhiteSpace(text, "question");
         var isLimited = atMost != Timeout.InfiniteTimeSpan;
         var deadline = isLimited ? (Clock.GetUtcNow() + WaitOperation.Limit(atMost)).ToUnixTimeMilliseconds() : 0;
-        var (schema, choices) = StoredAnswer<T>.Form;
-        return AskAsync<StoredAnswer<T>, Answer<T>?>(to, new Question(text, choices), key, Configure, ReadAsync);
+        var form = StoredAnswer<T>.Form;
+        return AskAsync<StoredAnswer<T>, Answer<T>?>(to, new Question(text, form.Choices), key, Configure, ReadAsync);
 
         void Configure(TaskRequest request)
         {
-            request.AnswerSchema = schema;
+            request.AnswerSchema = form.Schema;
             if (isLimited) request.Deadline = Math.Max(1, deadline);
         }
 

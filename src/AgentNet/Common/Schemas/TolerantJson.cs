@@ -3,7 +3,7 @@ using AgentNet.Agents;
 
 namespace AgentNet.Schemas;
 
-/// <summary>Reads what another program has written, such as a result or a signal. That program may add fields at any time, so unknown ones are ignored.</summary>
+/// <summary>Reads what another program has written, such as a result or a signal. It may add fields at any time, so unknown ones are ignored.</summary>
 /// <param name="strict">The options that refuse unknown fields.</param>
 internal sealed class TolerantJson(JsonSerializerOptions strict)
 {

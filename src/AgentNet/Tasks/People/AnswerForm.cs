@@ -9,17 +9,17 @@ internal sealed class AnswerForm
     // A schema and the agent might read different ones of two equal names.
     private static readonly JsonDocumentOptions UniqueNames = new() { AllowDuplicateProperties = false };
 
-    private readonly string _schema;
-
     public AnswerForm(string schema)
     {
-        _schema = schema;
+        Schema = schema;
         var root = JsonNode.Parse(schema) as JsonObject ?? [];
         var required = (root["required"] as JsonArray ?? []).Select(name => $"{name}").ToHashSet();
         Fields = root["properties"] is JsonObject { Count: > 0 } properties
             ? [.. properties.Select(property => AnswerField.Of(property.Key, property.Value, required.Contains(property.Key)))]
             : [AnswerField.Of("", root, isRequired: true)];
     }
+
+    public string Schema { get; }
 
     public IReadOnlyList<AnswerField> Fields { get; }
 
@@ -88,7 +88,7 @@ internal sealed class AnswerForm
             throw Invalid("a text in it is not valid Unicode");
         }
 
-        var violation = new PayloadSchema(_schema, isTrusted: true).FindViolation(Encoding.UTF8.GetBytes(json)) ?? FindHugeNumber(answer);
+        var violation = new PayloadSchema(Schema, isTrusted: true).FindViolation(Encoding.UTF8.GetBytes(json)) ?? FindHugeNumber(answer);
         return violation is null ? json : throw Invalid(violation);
     }
 

@@ -9,23 +9,14 @@ namespace AgentNet.People;
 /// </summary>
 internal sealed class StoredAnswer<T>(string text, string? by = null)
 {
-    private static (string, IReadOnlyList<string>?)? _form;
-
     private readonly T _value = (T)AgentJson.Read(Encoding.UTF8.GetBytes(text), typeof(T))!;
 
-    /// <summary>The JSON Schema of the answer, and its choices if it is a bool or an enum.</summary>
     /// <exception cref="NotSupportedException">JSON cannot create the type.</exception>
-    public static (string Schema, IReadOnlyList<string>? Choices) Form => _form ??= CreateForm();
+    public static AnswerForm Form => field ??= new AnswerForm(PayloadSchema.Of(typeof(T)).Text is { Length: > 0 } schema ? schema : "{}");
 
     public string Text { get; } = text;
 
     public string? By => by;
 
     public Answer<T> ToAnswer() => new(_value, by);
-
-    private static (string, IReadOnlyList<string>?) CreateForm()
-    {
-        var schema = PayloadSchema.Of(typeof(T)).Text is { Length: > 0 } known ? known : "{}";
-        return (schema, new AnswerForm(schema).Choices);
-    }
 }

@@ -75,7 +75,8 @@ public sealed class TypedQuestionTests(TypedQuestionTests.Shop shop) : IClassFix
         var asking = (await client.SendMessageAsync(Say(Part.FromText("17"), taskId: null))).Task!;
         asking.Status.Message!.Parts[0].Text!.ShouldContain("amount (a number), way (card or voucher)");
 
-        (await Should.ThrowAsync<A2AException>(() => client.SendMessageAsync(Say(Part.FromText("amount: all\nway: card"), asking.Id)))).Message.ShouldContain("/amount");
+        (await Should.ThrowAsync<A2AException>(() => client.SendMessageAsync(Say(Part.FromText("amount: all\nway: card"), asking.Id))))
+            .Message.ShouldContain("/amount");
         var done = await client.SendMessageAsync(Say(Part.FromData(JsonElement.Parse("""{"amount":80,"way":"voucher"}""")), asking.Id));
 
         done.Task!.Artifacts!.Single().Parts[0].Text.ShouldBe(Refunded);
@@ -108,7 +109,8 @@ public sealed class TypedQuestionTests(TypedQuestionTests.Shop shop) : IClassFix
         ElicitResult Answer(ElicitRequestParams question)
         {
             fields = string.Join(", ", question.RequestedSchema!.Properties.Select(field => $"{field.Key} {field.Value.Type}"));
-            return new() { Action = "accept", Content = JsonSerializer.SerializeToElement(new { amount, way = "voucher" }).Deserialize<Dictionary<string, JsonElement>>() };
+            var content = JsonSerializer.SerializeToElement(new { amount, way = "voucher" });
+            return new() { Action = "accept", Content = content.Deserialize<Dictionary<string, JsonElement>>() };
         }
     }
 

@@ -38,7 +38,8 @@ public sealed class AnswerFormTests
 
         refused.Code.ShouldBe("invalid-answer");
         refused.Message.ShouldContain(problem);
-        refused.Message.ShouldContain("has the fields amount (a number), way (card or voucher), note (a text, optional), urgent (yes or no, optional), until (a date");
+        refused.Message.ShouldContain(
+            "has the fields amount (a number), way (card or voucher), note (a text, optional), urgent (yes or no, optional), until (a date");
     }
 
     [Fact]
