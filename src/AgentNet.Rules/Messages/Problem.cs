@@ -45,7 +45,7 @@ public sealed partial class Problem
 
     /// <summary>Returns the reason for which a task is held while it undoes its work. It ends with the code, as all such reasons do.</summary>
     internal static Problem OfHeldUndo(string code, string cause) =>
-        new(Held, $"{Texts.Shorten(cause, 600).TrimEnd('.')}. Correct the cause and retry the task, or go on without this undo: retry --skip-undo. ({code})");
+        new(Held, $"{Texts.Shorten(cause, 600).TrimEnd('.')}. Correct the cause and run `agentnet retry ID`, or add --skip-undo. ({code})");
 
     /// <summary>Converts an exception to a problem for clients.</summary>
     internal static Problem Of(Exception error) => error switch

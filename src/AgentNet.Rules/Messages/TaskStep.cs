@@ -22,6 +22,9 @@ public sealed partial class TaskStep
     /// <summary>Whether a step reports an undo, or a stage of undoing. Its <see cref="What"/> is a sentence.</summary>
     public static bool IsUndo(string name) => name.StartsWith(Undo, StringComparison.Ordinal);
 
+    /// <summary>Whether a step reports that an operation is undone. It is named by the number of that operation.</summary>
+    internal static bool IsUndone(string name) => IsUndo(name) && char.IsAsciiDigit(name[^1]);
+
     internal static TaskStep OfUndo(string name, string what, long at) =>
         new() { Name = $"{Undo}{name}", What = what, StartedAt = at, EndedAt = at, Token = new Token() };
 

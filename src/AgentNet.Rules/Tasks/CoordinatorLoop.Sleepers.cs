@@ -84,7 +84,7 @@ public sealed partial class CoordinatorLoop
         }
 
         tasks.Wake(found.Signalled);
-        if (hasTrees) tasks.WakeDue();
+        if (hasTrees || found.Due.Any(due => due.Request.Deadline > 0)) tasks.WakeDue();
     }
 
     private void DecideLater(IMessage command, Action<IMessage> answer)

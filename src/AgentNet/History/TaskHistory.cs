@@ -120,6 +120,7 @@ internal sealed partial class TaskHistory
             if (operation.Scope.IsWithdrawn)
             {
                 Steps.EndLoser(operation.Scope.Step, outcome: null);
+                Undos?.NoteRefused(operation);
                 return operation.Done.Task;
             }
 
@@ -129,6 +130,7 @@ internal sealed partial class TaskHistory
             {
                 // It is cancelled with the others when the steps have ended.
                 if (End.IsDraining && operation.Scope.Step is not null) _open.Add(operation);
+                Undos?.NoteRefused(operation);
                 return End.Refuse(operation.Scope, operation.Done.Task);
             }
 
@@ -156,6 +158,7 @@ internal sealed partial class TaskHistory
 
             _open.Remove(step);
             Steps.EndLoser(step, outcome: null);
+            Undos?.NoteEnd(step, outcome: null);
             Pump.KickIfPending();
             return false;
         }
@@ -297,7 +300,7 @@ internal sealed partial class TaskHistory
         }
 
         if (outcome is not null) await ArriveAsync(operation, outcome, isRecalled: end is not null);
-        if (operation.Undo is not null && Undos is { } undos) await undos.EndAsync(operation, outcome);
+        if (operation is StepOperation { Undo: not null } step) Undos?.NoteEnd(step, outcome);
     }
 
     /// <summary>What has led the code here is stored before the effect begins.</summary>

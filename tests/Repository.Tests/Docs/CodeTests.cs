@@ -22,6 +22,7 @@ public sealed class CodeTests
     [InlineData("docs/durable/retrying.md")]
     [InlineData("docs/durable/durable-code.md")]
     [InlineData("docs/durable/questions.md")]
+    [InlineData("docs/durable/sagas.md")]
     [InlineData("docs/agents/messages.md")]
     [InlineData("docs/ai/model-agents.md")]
     [InlineData("docs/ai/teams.md")]

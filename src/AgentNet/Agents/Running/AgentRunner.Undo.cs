@@ -25,7 +25,7 @@ public sealed partial class AgentRunner
         if (isUndoing) return await UndoRunner.OpenAsync(Histories, run, capability.BuildHash, time.End);
 
         var history = await Histories.OpenAsync(run, capability.BuildHash, time.End);
-        history.AllowUndos(catalog.Find(run.AgentId)!.Name, time.Cancel);
+        history.AllowUndos(catalog.Find(run.AgentId)!.Name, time.CancelAsync);
         return history;
     }
 

@@ -31,11 +31,11 @@ internal sealed class AttemptTimeout : IDisposable
     public CancellationToken End => _end.Token;
 
     /// <summary>Cancels the attempt now, unless it has ended.</summary>
-    public void Cancel()
+    public async Task CancelAsync()
     {
         try
         {
-            _ = _end.CancelAsync();
+            await _end.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (ObjectDisposedException)
         {

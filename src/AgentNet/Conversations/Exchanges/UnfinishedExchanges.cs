@@ -37,14 +37,15 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             if (task is { EndedAt: 0 })
             {
                 open.Add(entries.Key);
-                if (hasAnswer) found.Paused.AddRange(Close([.. entries], Waits, Waits, "[This request is still open.]"));
+                if (hasAnswer && task.IsUndoing) found.Paused.AddRange(Close([.. entries], Uncertain, NotRun, "[This answer has ended, and is being undone.]"));
+                else if (hasAnswer) found.Paused.AddRange(Close([.. entries], Waits, Waits, "[This request is still open.]"));
             }
             else if (hasAnswer || task?.State == TaskState.Cancelled)
             {
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
                 var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
                 var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
-                found.Ended.AddRange(Close(whole, Uncertain, NotRun, note));
+                found.Ended.AddRange(Close(whole, Uncertain, NotRun, note + DescribeUndos(task)));
             }
         }
 
@@ -54,6 +55,11 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
 
     /// <summary>Returns the messages that an exchange has stored so far, with all its calls.</summary>
     public static List<ChatMessage> MessagesOf(ExchangeWriter own) => Close([.. own.Entries], Uncertain, NotRun, note: "");
+
+    /// <summary>Without this, the model would take a booking that was undone for a fact.</summary>
+    private static string DescribeUndos(TaskInfo? task) => task?.Steps.Where(step => TaskStep.IsUndone(step.Name)).ToList() is [_, ..] undone
+        ? $" [Afterwards, from the last call to the first: {string.Join(' ', undone.Select(step => step.What))}]"
+        : "";
 
     /// <summary>Returns an exchange in the form that models require: each call is followed by a result, and the agent has the last word.</summary>
     /// <param name="running">The result for a call that may be running.</param>

@@ -6,5 +6,7 @@ using AgentNet;
     "Look for the cause in the log. Then run `agentnet retry ID`, with --skip-undo or --give-up if the undo must not run again.")]
 [assembly: ErrorCode("undo-uncertain", 200, "A step with an undo was stopped before it had a result, and is not undone",
     "Check whether it has had its effect. Give each effect a step of its own, and pass no cancellation token to a request that must be undone.")]
+[assembly: ErrorCode("undo-dropped", 200, "A task has started over before the losers of its races were undone, so their work stays done",
+    "Run a FirstAsync whose branches have undos in a sub-task, which undoes the losers before it ends.")]
 [assembly: ErrorCode("undo-unfinished", 409, "A task that is to be forgotten is held while it undoes its work",
     "Let it finish with `agentnet retry ID`, or end it with --give-up. Then send the request again.")]

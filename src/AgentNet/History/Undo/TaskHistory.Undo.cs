@@ -8,6 +8,8 @@ namespace AgentNet.History;
 /// </summary>
 internal sealed partial class TaskHistory
 {
+    private Func<Task>? _cancelAttempt;
+
     /// <summary>Null until the task has named an undo.</summary>
     public UndoRecorder? Undos { get; private set; }
 
@@ -17,9 +19,6 @@ internal sealed partial class TaskHistory
 
     /// <summary>The name of the agents that run this code.</summary>
     public string Pool { get; private set; } = "";
-
-    /// <summary>Cancels the <see cref="CancellationToken"/>.</summary>
-    public Action CancelAttempt { get; private set; } = () => { };
 
     /// <summary>The history for the code on this thread. An undo uses the context of the replay that has found it.</summary>
     public TaskHistory ForCurrentCode => Finder?.Undos is { } undos && CodeScope.Current?.History == undos ? undos : this;
@@ -31,15 +30,18 @@ internal sealed partial class TaskHistory
     }
 
     /// <summary>Prepares an attempt that does work. It can be stopped from the beginning if an earlier one has named an undo.</summary>
-    public void AllowUndos(string pool, Action cancelAttempt)
+    public void AllowUndos(string pool, Func<Task> cancelAttempt)
     {
         Pool = pool;
-        CancelAttempt = cancelAttempt;
+        _cancelAttempt = cancelAttempt;
 
         // A later attempt has begun to undo the task.
         if (_stored.UndoEntries is not null) Abandon();
         else if (Run.Undo is { Pool: not "" }) Undos = new UndoRecorder(this, _stored.UndoLog);
     }
+
+    /// <summary>Cancels the <see cref="CancellationToken"/>.</summary>
+    public void CancelAttempt() => Pump.RunInBackground(_cancelAttempt!);
 
     /// <summary>Does not return in a replay that only looks for undos.</summary>
     public Task HaltIfFindingUndosAsync() => Finder is null ? Task.CompletedTask : new TaskCompletionSource().Task;

@@ -45,6 +45,7 @@ internal sealed class UndoFinder
         }
         catch (TaskSleepsException) when (History.Pause is { } pause)
         {
+            if (pause.Result.Problem?.Code == TaskPostponedException.Code) Undos.Abandon();
             _obstacle = pause.Result.Problem?.Message ?? _obstacle;
         }
         catch (Exception error) when (!History.CancellationToken.IsCancellationRequested)
@@ -58,14 +59,14 @@ internal sealed class UndoFinder
     }
 
     /// <summary>Returns the operation that has the code of an undo.</summary>
-    /// <exception cref="PermanentTaskException">The replay has not found it.</exception>
+    /// <exception cref="AgentNetException">The replay has not got to it. Another one may, since code outside of steps can fail or be slow.</exception>
+    /// <exception cref="PermanentTaskException">It has no undo any more.</exception>
     public Operation Get(Undoable work) => _wanted[work.Operation.Number] switch
     {
         { Undo: not null } operation => operation,
-        var other => throw new PermanentTaskException(
-            Problem.UndoFailed,
-            $"This version of the code {(other is null ? $"does not get to it. {(_obstacle ?? "The method takes another way").TrimEnd('.')}" : "names none")}. "
-            + "Run the version that has done the work."),
+        null => throw new AgentNetException(
+            Problem.UndoFailed, $"The replay does not get to it. {(_obstacle ?? "The method takes another way").TrimEnd('.')}. After an update, go back."),
+        _ => throw new PermanentTaskException(Problem.UndoFailed, "This version of the code names none. Run the version that has done the work."),
     };
 
     /// <summary>Takes the undo of an operation. Returns whether the operation goes on to an outcome.</summary>

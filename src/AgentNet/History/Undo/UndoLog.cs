@@ -9,8 +9,8 @@ internal sealed class UndoLog
     /// <summary>The undos are a round of their own, so their steps and sub-tasks never get the names of others.</summary>
     public const int Round = -1;
 
-    /// <summary>The content of the payload of a run that its cancellation token has ended.</summary>
-    public static readonly byte[] Cancelled = [.. "\"cancelled\""u8];
+    /// <summary>The content of the payload of a run that was stopped, and may have had its effect.</summary>
+    public static readonly byte[] Unfinished = [.. "\"unfinished\""u8];
 
     private static readonly string Prefix = $"round {Round} ";
 
@@ -54,6 +54,10 @@ internal sealed class UndoLog
 
     public static bool IsOfUndos(string payload) => payload.StartsWith(Prefix, StringComparison.Ordinal);
 
+    /// <summary>Whether an operation is the delay between two tries of a step with retries.</summary>
+    public static bool IsBackoff(OperationBegun inner, OperationBegun step) =>
+        inner.Kind == OperationKind.Delay && inner.Name.StartsWith($"{step.Name} retry ", StringComparison.Ordinal);
+
     /// <summary>Returns the work to undo before the task ends, in the order of its undos. A task that has completed keeps all but that of losers.</summary>
     public List<Undoable> Plan(TaskState ending) =>
         [.. All.Where(work => work.State != Undoable.Work.NotDone && (work.HasLost || ending != TaskState.Completed))];
@@ -63,9 +67,7 @@ internal sealed class UndoLog
     /// <summary>Whether a task that this one continues has undone this sub-task.</summary>
     public bool WasUndone(string taskId) => _undoneTasks.Contains(taskId);
 
-    /// <summary>Whether an operation is the delay between two tries of a step with retries.</summary>
-    private static bool IsBackoff(RecordedOperation operation) => operation is { Begun.Kind: OperationKind.Delay, Parent: { } step }
-        && operation.Begun.Name.StartsWith($"{step.Begun.Name} retry ", StringComparison.Ordinal);
+    private static bool IsBackoff(RecordedOperation operation) => operation.Parent is { } step && IsBackoff(operation.Begun, step.Begun);
 
     private void Apply(HistoryEntry entry)
     {
@@ -100,7 +102,7 @@ internal sealed class UndoLog
         // Another run would do the inner operations again.
         var runs = _runs[operation.Number];
         if (runs.WithoutEnd.Any(id => FindLateEnd(id) is null)) return hasInner ? Undoable.Work.Unfinished : Undoable.Work.Interrupted;
-        return runs.All.Exists(id => FindLateEnd(id).AsSpan().SequenceEqual(Cancelled)) ? Undoable.Work.Unfinished : Undoable.Work.NotDone;
+        return runs.All.Exists(id => FindLateEnd(id).AsSpan().SequenceEqual(Unfinished)) ? Undoable.Work.Unfinished : Undoable.Work.NotDone;
     }
 
     private byte[]? FindLateEnd(string run) => _stored.Values.GetValueOrDefault(_stored.NameOf(SlotOfRun(run)));

@@ -18,7 +18,7 @@ internal sealed class UndoRecorder
     private readonly TaskHistory _history;
     private readonly HashSet<int> _named;
     private readonly List<Operation> _live = [];
-    private readonly Dictionary<StepOperation, (string Id, TaskCompletionSource Stored)> _running = [];
+    private readonly Dictionary<StepOperation, Run> _running = [];
     private readonly List<ITimer> _timers = [];
     private bool _isKnown;
 
@@ -41,12 +41,12 @@ internal sealed class UndoRecorder
     public bool IsFinished { get; private set; }
 
     /// <summary>The code of the steps for which the attempt waits, although its method is over. Used under the lock.</summary>
-    public IEnumerable<CodeScope> AwaitedCode => IsFinished ? WorkingSteps.SelectMany(step => step.Branches) : [];
+    public IEnumerable<CodeScope> AwaitedCode => IsFinished ? _running.Keys.Where(step => step.IsWorking).SelectMany(step => step.Branches) : [];
 
     private TaskHistories Services => _history.Services;
 
-    /// <summary>A step that waits for its own operations gets no more outcomes, and never ends.</summary>
-    private IEnumerable<StepOperation> WorkingSteps => _running.Keys.Where(step => step.IsWorking);
+    /// <summary>The runs that will end by themselves. A step that waits for its own operations gets no more outcomes.</summary>
+    private IEnumerable<Run> Ending => _running.Where(step => step.Key.IsWorking || step.Value.HasEnded).Select(step => step.Value);
 
     /// <summary>Returns whether an operation may go on to its outcome. No step or call begins after the coordinator has accepted a cancel.</summary>
     public async Task<bool> BeginAsync(Operation operation)
@@ -65,38 +65,30 @@ internal sealed class UndoRecorder
             var id = Guid.NewGuid().ToString("n");
             var entry = isNew ? new UndoEntry { Run = new UndoableRun { Operation = record.Number, Id = id } } : new UndoEntry { Named = record.Number };
             _history.Recorder.Append(new HistoryEntry { Undo = entry });
-            if (isNew && operation is StepOperation step) _running[step] = (id, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+            if (isNew && operation is StepOperation step) _running[step] = new Run(id);
         }
 
         if (await _history.WriteAsync()) return true;
 
-        await EndAsync(operation, outcome: null);
+        if (operation is StepOperation unstarted) NoteEnd(unstarted, outcome: null);
         return false;
     }
 
     /// <summary>Stores how a step has ended if the history has not.</summary>
     /// <param name="outcome">Null if the step has not run.</param>
-    public async Task EndAsync(Operation operation, Outcome? outcome)
+    public void NoteEnd(StepOperation step, Outcome? outcome)
     {
-        (string Id, TaskCompletionSource Stored) run;
-        lock (_history.Lock)
-            if (operation is not StepOperation step || !_running.TryGetValue(step, out run)) return;
+        var isCancelled = outcome?.Error is { } error && _history.CancellationToken.IsCancellationRequested
+            && TaskHistory.CausesOf(error).Any(cause => cause is OperationCanceledException);
 
-        _history.Pump.BeginJob();
-        try
-        {
-            await StoreAsync((StepOperation)operation, run.Id, outcome);
-        }
-        catch (Exception error)
-        {
-            Services.Logger.LogWarning(
-                error, "The end of step {Step} of task {TaskId} was not stored. The step runs again before it is undone.", operation.Begun.Name, _history.TaskId);
-        }
+        // A step that still has operations may have caught their end, and made up its outcome.
+        if (step.IsWorking) End(step, outcome, isCancelled);
+    }
 
-        lock (_history.Lock) _running.Remove((StepOperation)operation);
-        run.Stored.SetResult();
-        _history.Pump.EndJob();
-        if (IsStopped) CancelWhenStepsHaveEnded();
+    /// <summary>Notes that a step goes no further, since the attempt has refused its next operation. After a failed try, that is its backoff.</summary>
+    public void NoteRefused(Operation operation)
+    {
+        if (operation.Scope.Step is { } step) End(step, outcome: null, isUnfinished: !UndoLog.IsBackoff(operation.Begun, step.Begun));
     }
 
     /// <summary>Records the work with an undo in the branches that have lost. It is undone even if the task completes.</summary>
@@ -137,14 +129,20 @@ internal sealed class UndoRecorder
         lock (_history.Lock)
         {
             IsFinished = true;
-            var waits = IsStopped || _history.Pause is null;
-            stored = Task.WhenAll(WorkingSteps.Where(_ => waits).Select(step => _running[step].Stored.Task));
+            stored = Task.WhenAll(Ending.Where(run => run.HasEnded || IsStopped || _history.Pause is null).Select(run => run.Stored.Task));
             if (!stored.IsCompleted) CancelAfterGrace();
         }
 
         Services.Stoppable.TryRemove(KeyValuePair.Create(_history.TaskId, this));
         await stored.WaitAsync(unwanted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_history.Lock) _timers.ForEach(timer => timer.Dispose());
+        if (!HasLosers || _history.Pause is not { Result.StartsOver: true }) return;
+
+        _history.Advise(new CodeWarning(
+            "undo-dropped",
+            _history.Run.Task.Capability,
+            "The task has started over, so the losers of its races are not undone. Run such a race in a sub-task, which undoes them before it ends."));
+        await _history.Warnings.Reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task<bool> AskAsync()
@@ -173,14 +171,36 @@ internal sealed class UndoRecorder
         return false;
     }
 
-    private async Task StoreAsync(StepOperation step, string run, Outcome? outcome)
+    private void End(StepOperation step, Outcome? outcome, bool isUnfinished)
     {
-        // The step may have caught the end of one of its own operations, and made up its outcome.
-        if (!step.IsWorking) return;
+        Run? run;
+        lock (_history.Lock)
+        {
+            if (!_running.TryGetValue(step, out run) || run.HasEnded) return;
+            run.HasEnded = true;
+        }
 
-        var isCancelled = outcome?.Error is { } error && _history.CancellationToken.IsCancellationRequested
-            && TaskHistory.CausesOf(error).Any(cause => cause is OperationCanceledException);
-        if (step.HasEndedNow && !isCancelled)
+        _history.Pump.RunInBackground(async () =>
+        {
+            try
+            {
+                await StoreAsync(step, run, outcome, isUnfinished);
+            }
+            catch (Exception error)
+            {
+                Services.Logger.LogWarning(
+                    error, "The end of step {Step} of task {TaskId} was not stored. It runs again before it is undone.", step.Begun.Name, _history.TaskId);
+            }
+
+            lock (_history.Lock) _running.Remove(step);
+            run.Stored.SetResult();
+            if (IsStopped) CancelWhenStepsHaveEnded();
+        });
+    }
+
+    private async Task StoreAsync(StepOperation step, Run run, Outcome? outcome, bool isUnfinished)
+    {
+        if (step.HasEndedNow && !isUnfinished)
         {
             await ((Task)_history.Recorder.WriteAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_history.Recorder.HasWritten(step.EndEntry)) return;
@@ -189,15 +209,17 @@ internal sealed class UndoRecorder
         // A result that an earlier attempt has stored is read, and has no content for the slot.
         if (outcome is { Error: null, SlotContent: null }) return;
 
-        var slot = outcome?.SlotContent is null ? UndoLog.SlotOfRun(run) : step.Record!.Begun.Slot;
+        var (slot, content) = outcome?.SlotContent is { } result
+            ? (step.Record!.Begun.Slot, result)
+            : (UndoLog.SlotOfRun(run.Id), isUnfinished ? UndoLog.Unfinished : Failed);
         using var time = new CancellationTokenSource(LateWriteTimeout);
-        await Services.Payloads.AddAsync(_history.TaskId, _history.NameOf(slot), outcome?.SlotContent ?? (isCancelled ? UndoLog.Cancelled : Failed), time.Token);
+        await Services.Payloads.AddAsync(_history.TaskId, _history.NameOf(slot), content, time.Token);
     }
 
     private void CancelWhenStepsHaveEnded()
     {
         lock (_history.Lock)
-            if (WorkingSteps.Any()) return;
+            if (Ending.Any()) return;
         _history.CancelAttempt();
     }
 
@@ -206,11 +228,22 @@ internal sealed class UndoRecorder
     {
         if (_timers.Count > 0) return;
 
-        // The clock of a test network stands still while a step waits for its token alone.
+        // A test network skips to the timers of an attempt, but its clock stands still while a step waits for its token alone.
+        var caller = WaitObserver.Current;
+        WaitObserver.Current = _history.Observer as WaitObserver;
         foreach (var clock in ((TimeProvider[])[Services.Clock, TimeProvider.System]).Distinct())
             _timers.Add(clock.CreateTimer(_ => _history.CancelAttempt(), null, Services.Times.StopGrace, Timeout.InfiniteTimeSpan));
+        WaitObserver.Current = caller;
     }
 
     private AttemptPause Postponement(string reason, TimeSpan delay) =>
         new(Services.Clock.GetUtcNow() + delay, new AttemptResult { Problem = new Problem(TaskPostponedException.Code, reason) });
+
+    /// <summary>One run of a step with an undo, until its end is stored.</summary>
+    private sealed record Run(string Id)
+    {
+        public bool HasEnded { get; set; }
+
+        public TaskCompletionSource Stored { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
 }

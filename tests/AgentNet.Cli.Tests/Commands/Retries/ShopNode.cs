@@ -69,6 +69,14 @@ public sealed class ShopNode : NodeFixture
             return receipt;
         }
 
+        [Capability("saga")]
+        public async Task SagaAsync(Order order, TaskContext context)
+        {
+            await context.Steps.OnceAsync("reserve", () => effects.AddAsync($"reserve {order.Id}"), undo: _ => effects.AddAsync($"release {order.Id}"));
+            await context.CallAsync<string>("charge", order, undo: _ => throw new PermanentTaskException("broken", "Refunds are broken."));
+            await context.WaitForAsync("packed", order.Id);
+        }
+
         [Capability("charge")]
         public Task<string> ChargeAsync(Order order) => effects.AddAsync($"charge {order.Id}");
 

@@ -9,7 +9,8 @@ internal sealed class UndoableFunction(AIFunction function, Func<JsonElement, AI
     {
         if (TaskContext.Current is not { TaskHistory: not null, HasCompleted: false } context) return await base.InvokeCoreAsync(arguments, cancellationToken);
 
-        var result = await context.Steps.EachAsync(Name, RunAsync, undo: done => undo(done, arguments), key: ModelCall.Current?.Step);
+        var step = ModelCall.Current is { } call ? $"{Name} ({call.Step})" : Name;
+        var result = await context.Steps.EachAsync(step, RunAsync, undo: done => undo(done, arguments));
         return result.ValueKind == JsonValueKind.Null ? null : result;
 
         async Task<JsonElement> RunAsync() =>

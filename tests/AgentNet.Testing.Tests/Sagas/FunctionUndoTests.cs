@@ -1,0 +1,80 @@
+using AgentNet.Exchanges;
+using AgentNet.People;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace AgentNet.Testing.Tests.Sagas;
+
+public sealed class FunctionUndoTests : SagaTest
+{
+    private AIFunction Book => AIFunctionFactory.Create((string what) => Do(what), "book").WithUndo<string>(Undo);
+
+    private static AIFunction Pay => AIFunctionFactory.Create(() => "Paid.", "pay").ApprovedBy(Addressee.Role("staff"));
+
+    [Fact]
+    public async Task A_stopped_answer_undoes_its_functions_and_the_conversation_goes_on()
+    {
+        await StartNetworkAsync(net => AddDesk(net, Book, Pay));
+        Network.Model.CallTool("book", new { what = "flight" }).CallTool("book", new { what = "hotel" }).CallTool("pay").Reply("Nothing is booked.");
+        var trip = await SayAsync("Book a trip.");
+
+        (await CancelAsync(trip)).ShouldBe("cancelled");
+
+        Effects.ShouldBe("flight hotel -hotel -flight");
+        Network.Model.Requests.Count.ShouldBe(3);
+        (await (await SayAsync("Well?")).ResultAsync()).ShouldBe("Nothing is booked.");
+        Network.Model.Requests[^1][^2].Text.ShouldMatch(@"stopped.*'book \(function \S+\)' is undone. 'book \(function \S+\)' is undone.]$");
+        var exchanges = await Network.Services.GetRequiredService<TranscriptClient>().GetAsync("desk@ada");
+        exchanges.Select(exchange => exchange.Answer.Count).ShouldBe([5, 1]);
+    }
+
+    [Fact]
+    public async Task An_answer_that_completes_keeps_its_functions()
+    {
+        await StartNetworkAsync(net => AddDesk(net, Book));
+        Network.Model.CallTool("book", new { what = "flight" }).Reply("Booked.");
+
+        (await (await SayAsync("Book a flight.")).ResultAsync()).ShouldBe("Booked.");
+
+        Effects.ShouldBe("flight");
+        $"{Network.Model.Requests[1].SelectMany(message => message.Contents).OfType<FunctionResultContent>().Single().Result}".ShouldBe("flight");
+    }
+
+    [Fact]
+    public async Task An_approved_function_is_undone_without_another_question()
+    {
+        await StartNetworkAsync(net => AddDesk(net, Book.ApprovedBy(Addressee.Role("staff"))));
+        Network.Model.CallTool("book", new { what = "flight" }).CallTool("book", new { what = "hotel" });
+        var trip = await SayAsync("Book a trip.");
+        await Network.AnswerAsync("yes");
+
+        (await CancelAsync(trip)).ShouldBe("cancelled");
+
+        Effects.ShouldBe("flight -flight");
+        (await Network.Services.GetRequiredService<InboxClient>().GetAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task The_function_of_a_member_of_a_team_is_undone()
+    {
+        var booker = new ScriptedModel().CallTool("book", new { what = "flight" }).Reply("Booked.").AsAIAgent(name: "booker", tools: [Book]);
+        await StartNetworkAsync(net => AddDesk(net, booker.AsAIFunction(), Pay));
+        Network.Model.CallTool("booker", new { query = "A flight." }).CallTool("pay");
+
+        (await CancelAsync(await SayAsync("Book a trip."))).ShouldBe("cancelled");
+
+        Effects.ShouldBe("flight -flight");
+    }
+
+    [Fact]
+    public void An_undo_around_an_approval_is_refused() => Should.Throw<ArgumentException>(() => Pay.WithUndo<string>(Undo)).Message.ShouldContain("WithUndo first");
+
+    private static void AddDesk(AgentNetBuilder net, params AITool[] tools)
+    {
+        net.Services.AddScriptedModel();
+        net.AddAgent("desk", services => services.GetRequiredService<IChatClient>().AsAIAgent(tools: tools));
+    }
+
+    private Task<TestTask<string>> SayAsync(string text) => Network.SubmitAsync<string>("desk", text, task => task.Agent = "desk@ada");
+}
