@@ -29,7 +29,7 @@ internal sealed class OutboxSender(
             using var person = entry.ActsAsPerson ? CurrentPerson.Use(entry.Person!) : null;
             var content = PayloadStore.Open(entry.Id, entry.Content)!;
             await (entry.Kind == OutboxEntryKind.Task
-                ? SubmitAsync(entry, Parse(() => TaskRequest.Parser.ParseFrom(content)), claimedAt, cancellationToken)
+                ? SubmitAsync(entry, content, claimedAt, cancellationToken)
                 : SignalAsync(entry, Parse(() => OutboxSignal.Parse(content)), claimedAt, cancellationToken));
             return true;
         }
@@ -61,12 +61,14 @@ internal sealed class OutboxSender(
         $"'{entry.TargetId}' may have been sent at {DateTimeOffset.FromUnixTimeMilliseconds(entry.UnconfirmedSince!.Value):u}, and the network does not keep "
         + "ids for that long. Retry the entry if its work was not done, and delete it otherwise.");
 
-    private async Task SubmitAsync(OutboxEntry entry, TaskRequest request, long claimedAt, CancellationToken cancellationToken)
+    private async Task SubmitAsync(OutboxEntry entry, byte[] content, long claimedAt, CancellationToken cancellationToken)
     {
+        var request = Parse(() => TaskRequest.Parser.WithDiscardUnknownFields(true).ParseFrom(content));
+        var origin = Parse(() => AttachedOrigin.Parser.ParseFrom(content)).Origin;
         if (MayBeForgotten(entry, claimedAt, network.Tasks.Retention)
             && (await tasks.FindAsync(new FindTasks { Ids = { request.Id }, Limit = 1 }, cancellationToken)).Count == 0) throw Unconfirmed(entry);
 
-        await tasks.SubmitOnceAsync([request], cancellationToken);
+        await tasks.SubmitOnceAsync(origin, [request], cancellationToken);
     }
 
     private async Task SignalAsync(OutboxEntry entry, OutboxSignal signal, long claimedAt, CancellationToken cancellationToken)
@@ -75,7 +77,8 @@ internal sealed class OutboxSender(
             throw Unconfirmed(entry);
 
         using var span = Tracing.Start("signal", entry.Name, ActivityKind.Producer, signal.TraceParent);
-        await signals.SendAsync(entry.Name, signal.Key, signal.Content, entry.TargetId, signal.ForAll, signal.KeepFor, cancellationToken);
+        var origin = signal.Origin is { } bytes ? Parse(() => WorkOrigin.Parser.ParseFrom(bytes)) : null;
+        await signals.SendForAsync(origin, entry.Name, signal.Key, signal.Content, entry.TargetId, signal.ForAll, signal.KeepFor, cancellationToken);
     }
 
     private void RecordError(OutboxEntry entry, Exception error, long claimedAt)

@@ -61,12 +61,14 @@ internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, Age
         request.TraceParent = Activity.Current?.Id ?? "";
 
         // The stored request keeps the ids of the caller, since the relay submits it as the same tenant and person.
-        var entered = TaskClient.Identify(request);
+        var origin = Tenant.Current.PassOn(Way.Task);
+        origin?.ApplyTo(request);
+        var entered = TaskClient.Identify(request, origin);
         if (TaskRequestRules.Check(entered) is { } wrong) throw new AgentNetException(Tenant.Current.Leave(wrong)!);
         CheckInput(request);
         request.Person = entered.Person;
         entry.Person = entered.Person is "" ? null : entered.Person;
-        return Add(db, entry, request.ToByteArray());
+        return Add(db, entry, [.. request.ToByteArray(), .. new AttachedOrigin { Origin = origin }.ToByteArray()]);
     }
 
     public string AddSignal(DbContext db, string name, string key, object? content, string? id, bool forAll, TimeSpan? keepFor)
@@ -77,7 +79,10 @@ internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, Age
         var entry = Create(OutboxEntryKind.Signal, name, id);
         var json = JsonSerializer.SerializeToUtf8Bytes(content, AgentJson.Options);
         SignalRules.Check(Tenant.Current, Tenant.Current.Enter(entry.TargetId), json, keepFor ?? options.Signals.KeepFor);
-        var signal = new OutboxSignal(key, JsonSerializer.Deserialize<JsonElement>(json, AgentJson.Options), forAll, keepFor, Activity.Current?.Id ?? "");
+        var signal = new OutboxSignal(key, JsonSerializer.Deserialize<JsonElement>(json, AgentJson.Options), forAll, keepFor, Activity.Current?.Id ?? "")
+        {
+            Origin = Tenant.Current.PassOn(Way.Trigger)?.ToByteArray(),
+        };
         return Add(db, entry, signal.ToBytes());
     }
 

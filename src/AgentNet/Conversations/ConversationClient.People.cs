@@ -11,6 +11,8 @@ public sealed partial class ConversationClient
     [
         "The ids and times of their tasks in events. The ids that they have chosen contain a hash of their own id.",
         "Their answers to questions in the tasks of others, groups, schedules, signals and shared state that name them, and tasks that used their results.",
+        "The calls for bids that agents have begun for them, in the journal of groups, and entries of an outbox, in the database of the application.",
+        "What agents have kept in their own memory, given to other people, or begun inside CurrentPerson.Suppress() or CurrentOrigin.Suppress().",
         "What their tasks have cost, in sums without their id and labels. Until the month ends, a hash of their id is kept for caps.",
         "Short tokens until they expire, backups, logs, traces, and what agents sent to models, workers or other systems.",
     ];
@@ -38,6 +40,7 @@ public sealed partial class ConversationClient
         var conversations = used[true].Union(remembered.Select(conversation => conversation.Id)).ToList();
         ended.UnionWith(await EndAllTasksAsync(conversations, cancellationToken));
         var turns = await DeleteAsync(conversations, ended, cancellationToken);
+        await store.DeleteDeadLettersAsync(caller.Name, person, cancellationToken);
         await tasks.ForgetCostsAsync(caller.Name, person, cancellationToken);
 
         List<string> remains = [];

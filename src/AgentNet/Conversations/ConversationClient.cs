@@ -31,7 +31,8 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
         string agent = "", string after = "", DateTimeOffset? before = null, int limit = 100, CancellationToken cancellationToken = default)
     {
         var tenant = Tenant.Current;
-        var found = await store.FindAsync(agent, tenant.EnterAgent(after), before, limit, OwnerOf(tenant), cancellationToken);
+        using var scope = tenant.UseStoredNames();
+        var found = await store.FindAsync(agent, Tenant.Current.EnterAgent(after), before, limit, OwnerOf(tenant), cancellationToken);
         return [.. found.Select(one => (tenant.LeaveAgent(one.Id), one.LastAt))];
     }
 

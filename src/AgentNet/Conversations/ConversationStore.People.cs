@@ -1,3 +1,5 @@
+using AgentNet.Messages;
+using AgentNet.Messaging;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;
@@ -17,6 +19,15 @@ public sealed partial class ConversationStore
     /// <summary>Returns the tenants that have stored tasks of a person with this id.</summary>
     internal Task<List<string>> FindTenantsOfPersonAsync(string person, CancellationToken cancellationToken) =>
         database.ReadAsync(db => RowsOf(db, person).Where(row => row.Tenant != "").Select(row => row.Tenant).Distinct().ToListAsync(cancellationToken));
+
+    /// <summary>Deletes the dead letters of the messages that agents have sent for a person.</summary>
+    internal async Task DeleteDeadLettersAsync(string tenant, string person, CancellationToken cancellationToken)
+    {
+        var all = await database.ReadAsync(db => db.GetTable<DeadLetterRow>().Select(row => row.Content).ToListAsync(cancellationToken));
+        var own = all.Select(DeadLetter.Parser.ParseFrom).Where(letter => letter.Message.Tenant == tenant && letter.Message.Origin?.Person == person);
+        foreach (var ids in own.Select(letter => letter.Id).Chunk(BatchSize))
+            await DeleteAsync([$"DELETE FROM dead_letters WHERE id IN ({ids})"], cancellationToken);
+    }
 
     // The second condition lets the database use the index, which has the same one.
     private static IQueryable<TaskRow> RowsOf(DataConnection db, string person) =>

@@ -13,15 +13,15 @@ internal sealed class JournalTasks
     {
         foreach (var turn in snapshot.RecentTurns) Add(turn);
         foreach (var task in snapshot.OpenTasks.Concat(snapshot.UnstoredTasks.Select(unstored => unstored.Task)))
-            _tasks[task.Request.Id] = new KnownTask(task.Request.Agent, task.Request.ParentId, HasEnded: task.EndedAt > 0, task.Request.Person);
+            _tasks[task.Request.Id] = new KnownTask(task.Request.Agent, task.Request.ParentId, HasEnded: task.EndedAt > 0, task.Owner);
     }
 
     public void Add(Turn turn)
     {
         foreach (var happened in turn.Events)
         {
-            if ((happened.Submitted ?? happened.Woken?.Task?.Request) is { } request)
-                _tasks[happened.TaskId] = new KnownTask(request.Agent, request.ParentId, HasEnded: false, request.Person);
+            if ((happened.Submitted is { } request ? new TaskInfo { Request = request, Origin = happened.Origin } : happened.Woken?.Task) is { } task)
+                _tasks[happened.TaskId] = new KnownTask(task.Request.Agent, task.Request.ParentId, HasEnded: false, task.Owner);
             else if (happened.Ended is { } ended)
                 _tasks[happened.TaskId] = (_tasks.GetValueOrDefault(happened.TaskId) ?? new KnownTask(ended.AgentId, "", HasEnded: true)) with { HasEnded = true };
         }

@@ -10,14 +10,14 @@ internal sealed class DurableDeadLetters(FailedMessageStore store, DurableSender
 
     /// <summary>Returns null if no durable message has this id.</summary>
     public async Task<AgentReply?> TryResendAsync(string id, CancellationToken cancellationToken) =>
-        await store.FindAsync(id, cancellationToken) is { } failed ? await ResendAsync(failed.Request, cancellationToken) : null;
+        await store.FindAsync(id, cancellationToken) is { } failed ? await ResendAsync(failed, cancellationToken) : null;
 
     /// <summary>Sends them in their first order, and so stops at the first refusal. Those that fail again meanwhile are left.</summary>
     public async Task<List<AgentReply>> ResendAllAsync(CancellationToken cancellationToken)
     {
         List<AgentReply> replies = [];
         await foreach (var page in ReadPagesAsync(cancellationToken))
-            foreach (var failed in page) replies.Add(await ResendAsync(failed.Request, cancellationToken));
+            foreach (var failed in page) replies.Add(await ResendAsync(failed, cancellationToken));
         return replies;
     }
 
@@ -52,11 +52,12 @@ internal sealed class DurableDeadLetters(FailedMessageStore store, DurableSender
             : task.Problem,
     };
 
-    private async Task<AgentReply> ResendAsync(TaskRequest failed, CancellationToken cancellationToken)
+    private async Task<AgentReply> ResendAsync(TaskInfo failed, CancellationToken cancellationToken)
     {
         var taskId = await sender.ResendAsync(failed, cancellationToken);
-        await store.DismissAsync([failed.Id], cancellationToken);
-        return new AgentReply { MessageId = DurableMessage.Read(failed).Id, AgentId = failed.Agent, Content = Payload.FromObject(new { taskId }) };
+        await store.DismissAsync([failed.Request.Id], cancellationToken);
+        var message = DurableMessage.Read(failed.Request);
+        return new AgentReply { MessageId = message.Id, AgentId = message.AgentId, Content = Payload.FromObject(new { taskId }) };
     }
 
     private async IAsyncEnumerable<List<TaskInfo>> ReadPagesAsync([EnumeratorCancellation] CancellationToken cancellationToken)

@@ -24,32 +24,30 @@ internal sealed class DurableSender(TaskClient tasks, AgentRegistry registry, Ag
             : throw new AgentNetException(
                 "invalid-request", $"The time to live is {timeToLiveSeconds} s. Use more than 0 and up to {MaxTimeToLive.Days} days.");
 
-    /// <param name="limit">Applies the permissions of the sender to the task.</param>
-    public async Task SendAsync(AgentMessage message, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)
+    public async Task SendAsync(AgentMessage message, CancellationToken cancellationToken)
     {
         Check(message);
         var task = CreateTask(message, message.AgentId) ?? throw new AgentNetException(
             "unknown-message", $"{message.AgentId} is a worker without the capability '{message.Type}'. Send it one of its capabilities.");
-        await SubmitAsync([task], limit, cancellationToken);
+        await SubmitAsync([task], cancellationToken);
     }
 
     /// <summary>Returns the receivers that get a copy: all but the workers that lack the capability.</summary>
-    public async Task<List<string>> SendCopiesAsync(
-        AgentMessage message, IEnumerable<string> receivers, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)
+    public async Task<List<string>> SendCopiesAsync(AgentMessage message, IEnumerable<string> receivers, CancellationToken cancellationToken)
     {
         Check(message);
         var copies = receivers.Select(receiver => CreateTask(message, receiver)).OfType<TaskRequest>().ToList();
         foreach (var copy in copies) copy.Id = TaskIds.OfCall(message.Id, TaskIds.Hash(Encoding.UTF8.GetBytes(copy.Agent)), 1);
-        await SubmitAsync(copies, limit, cancellationToken);
+        await SubmitAsync(copies, cancellationToken);
         return copies.ConvertAll(copy => copy.Agent);
     }
 
     /// <summary>Submits a message again that has failed or expired, and returns the id of its new task. A repeated call finds the same task.</summary>
-    public async Task<string> ResendAsync(TaskRequest failed, CancellationToken cancellationToken)
+    public async Task<string> ResendAsync(TaskInfo failed, CancellationToken cancellationToken)
     {
-        using var tenant = Tenant.UseFor(failed);
-        var again = new TaskRequest(failed) { Id = TaskIds.OfCall(failed.Id, "again", 1), Deadline = GetExpiry(null, clock) };
-        await tasks.SubmitAsync(again, cancellationToken);
+        using var tenant = Tenant.UseFor(failed.Request);
+        var again = new TaskRequest(failed.Request) { Id = TaskIds.OfCall(failed.Request.Id, "again", 1), Deadline = GetExpiry(null, clock) };
+        await tasks.SubmitForAsync(failed.Origin, again, cancellationToken);
         return again.Id;
     }
 
@@ -68,11 +66,10 @@ internal sealed class DurableSender(TaskClient tasks, AgentRegistry registry, Ag
         }
     }
 
-    private async Task SubmitAsync(List<TaskRequest> requests, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)
+    private async Task SubmitAsync(List<TaskRequest> requests, CancellationToken cancellationToken)
     {
-        if (limit is not null)
-            foreach (var request in requests) await limit(request);
-        foreach (var batch in requests.Chunk(BatchSize)) await tasks.SubmitOnceAsync(batch, cancellationToken);
+        var origin = Tenant.Current.PassOn(Way.DurableMessage);
+        foreach (var batch in requests.Chunk(BatchSize)) await tasks.SubmitOnceAsync(origin, batch, cancellationToken);
     }
 
     /// <summary>Returns null for a worker that cannot take the message, since workers have no handlers.</summary>

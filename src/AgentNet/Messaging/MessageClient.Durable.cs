@@ -24,16 +24,7 @@ public sealed partial class MessageClient
         SendDurableAsync(NewDurableMessage(agent, type, content, timeToLive, sender, id), cancellationToken);
 
     /// <summary>Stores a message that may also have a priority, a correlation id and a kind, and returns its id.</summary>
-    public Task<string> SendDurableAsync(AgentMessage message, CancellationToken cancellationToken = default) =>
-        SendDurableAsync(message, limit: null, cancellationToken);
-
-    /// <summary>Stores a durable message for each agent with a tag, or for all agents, except the sender. Returns their number.</summary>
-    public Task<int> BroadcastDurableAsync(
-        string type, object? content = null, string tag = "", TimeSpan? timeToLive = null, string sender = "", string id = "",
-        CancellationToken cancellationToken = default) =>
-        BroadcastDurableAsync(NewDurableMessage("", type, content, timeToLive, sender, id), tag, except: sender, limit: null, cancellationToken);
-
-    internal async Task<string> SendDurableAsync(AgentMessage message, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)
+    public async Task<string> SendDurableAsync(AgentMessage message, CancellationToken cancellationToken = default)
     {
         var receiver = message.AgentId;
         CompleteDurable(message, MessageKind.Command);
@@ -42,23 +33,27 @@ public sealed partial class MessageClient
         if (Choose(receiver) is null) await registry.RefreshAsync(cancellationToken);
         if (Choose(receiver) is null) throw new AgentNetException("unknown-agent", $"There is no agent '{receiver}'{SuggestAgent(receiver)}");
 
-        await Durable.SendAsync(message, limit, cancellationToken);
+        await Durable.SendAsync(message, cancellationToken);
         return message.Id;
     }
 
-    internal async Task<int> BroadcastDurableAsync(
-        AgentMessage message, string tag, string except, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)
+    /// <summary>Stores a durable message for each agent with a tag, or for all agents, except the sender. Returns their number.</summary>
+    public Task<int> BroadcastDurableAsync(
+        string type, object? content = null, string tag = "", TimeSpan? timeToLive = null, string sender = "", string id = "",
+        CancellationToken cancellationToken = default) =>
+        BroadcastDurableAsync(NewDurableMessage("", type, content, timeToLive, sender, id), tag, except: sender, cancellationToken);
+
+    internal async Task<int> BroadcastDurableAsync(AgentMessage message, string tag, string except, CancellationToken cancellationToken)
     {
         message.IsForAll = tag == "";
-        return (await SendDurableCopiesAsync(message, FindReceivers(tag, except), limit, cancellationToken)).Count;
+        return (await SendDurableCopiesAsync(message, FindReceivers(tag, except), cancellationToken)).Count;
     }
 
     /// <inheritdoc cref="DurableSender.SendCopiesAsync"/>
-    internal Task<List<string>> SendDurableCopiesAsync(
-        AgentMessage message, IEnumerable<string> agents, Func<TaskRequest, Task>? limit, CancellationToken cancellationToken)
+    internal Task<List<string>> SendDurableCopiesAsync(AgentMessage message, IEnumerable<string> agents, CancellationToken cancellationToken)
     {
         CompleteDurable(message, MessageKind.Broadcast);
-        return Durable.SendCopiesAsync(message, agents, limit, cancellationToken);
+        return Durable.SendCopiesAsync(message, agents, cancellationToken);
     }
 
     internal AgentMessage NewDurableMessage(string agent, string type, object? content, TimeSpan? timeToLive, string sender, string id) =>

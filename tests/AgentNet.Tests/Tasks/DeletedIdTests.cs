@@ -34,7 +34,7 @@ public sealed class DeletedIdTests : IAsyncLifetime
     {
         await RunAndExpireAsync("old");
 
-        await Tasks.SubmitOnceAsync([Request("old"), Request("new")], CancellationToken.None);
+        await Tasks.SubmitOnceAsync(origin: null, [Request("old"), Request("new")], CancellationToken.None);
 
         await Tasks.WaitAsync("new");
         _runs.ShouldBe(2);

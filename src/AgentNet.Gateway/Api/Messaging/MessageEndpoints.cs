@@ -39,7 +39,7 @@ internal static class MessageEndpoints
         if (message.AgentId == "")
         {
             var count = body.Durable == true
-                ? await messages.BroadcastDurableAsync(message, body.Tag ?? "", except: message.Sender, limit: null, http.RequestAborted)
+                ? await messages.BroadcastDurableAsync(message, body.Tag ?? "", except: message.Sender, http.RequestAborted)
                 : messages.Broadcast(message, body.Tag ?? "");
             return GatewayJson.Answer(new MessageResource(message.Id, Recipients: count), StatusCodes.Status202Accepted);
         }

@@ -1,3 +1,4 @@
+using AgentNet.Gateway.Tasks;
 using AgentNet.Workers;
 
 namespace AgentNet.Gateway.Workers;
@@ -16,6 +17,12 @@ public sealed record FetchedTask(
     /// <summary>The person to whom the task belongs; missing if it has none.</summary>
     public string? Person { get; init; }
 
+    /// <summary>All capabilities that may be used for the task; missing if there is no limit.</summary>
+    public IReadOnlyList<string>? Only { get; init; }
+
+    /// <summary>The tokens and money that were left for the task when this attempt began; missing if there is no limit.</summary>
+    public BudgetBody? Budget { get; init; }
+
     /// <summary>What a worker of the same name has remembered when the task fell asleep.</summary>
     public RawJson? Memory { get; init; }
 
@@ -28,6 +35,8 @@ public sealed record FetchedTask(
     {
         Tenant = TenantId.TenantOf(run.Task.Id).OrNull(),
         Person = run.Task.Person.OrNull(),
+        Only = run.Task.Only?.Names,
+        Budget = BudgetBody.Of(run.Origin?.Budget),
         Memory = RawJson.Of(run.Memory?.Content),
         Signals = run.Memory is not { Signals.Count: > 0 } memory ? null : memory.Received.ToDictionary(signal => signal.Key, signal => RawJson.Of(signal.Value)!),
     };

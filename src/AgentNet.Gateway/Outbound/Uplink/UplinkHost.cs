@@ -150,8 +150,16 @@ internal sealed class UplinkHost(
 
                 // References in the input are meant for the other network, which has resolved them.
                 UsesResults = false,
+                Only = node.Tasks.PassOrigin ? CapabilityList.Of(task.Only) : null,
             };
-            await SubmitAsync(request, stop);
+            var origin = new WorkOrigin
+            {
+                Person = UplinkTenant.PersonOf(_options.Name, task.Person),
+                KeepsPerson = node.Tasks.PassOrigin,
+                IsHidden = true,
+                Budget = node.Tasks.PassOrigin ? task.Budget?.ToMessage() : null,
+            };
+            await SubmitAsync(request, origin, stop);
         }
         catch (AgentNetException refused)
         {
@@ -163,14 +171,14 @@ internal sealed class UplinkHost(
         }
     }
 
-    private async Task SubmitAsync(TaskRequest request, CancellationToken stop)
+    private async Task SubmitAsync(TaskRequest request, WorkOrigin origin, CancellationToken stop)
     {
         while (true)
         {
             try
             {
                 // A node that is stopping still stores what it has fetched.
-                await tasks.SubmitAsync(request, CancellationToken.None);
+                await tasks.SubmitForAsync(origin, request, CancellationToken.None);
                 return;
             }
             catch (Exception unavailable) when (unavailable is System.Data.Common.DbException

@@ -1,8 +1,9 @@
 using System.Text;
+using AgentNet.People;
 
 namespace AgentNet.Gateway.Uplink;
 
-/// <summary>The tenant that a task of the other network has here. Each network names its own customers, so "acme" there is not "acme" here.</summary>
+/// <summary>The tenant and person that a task of the other network has here. Each network names its own customers, so "acme" there is not "acme" here.</summary>
 internal static class UplinkTenant
 {
     /// <summary>Returns "factory.acme" for the uplink "factory" and the task "acme~order-7"; empty for a task without a tenant.</summary>
@@ -18,4 +19,9 @@ internal static class UplinkTenant
         var hash = TaskIds.Hash(Encoding.UTF8.GetBytes(name));
         return $"{name[..(TenantId.MaxLength - hash.Length - 1)]}.{hash}";
     }
+
+    /// <summary>Returns "factory|42" for the uplink "factory" and the person "42"; empty without a person.</summary>
+    public static string PersonOf(string uplink, string? person) => string.IsNullOrEmpty(person) ? ""
+        : $"{uplink}|{person}" is var id && PersonId.IsValid(id) ? id
+        : $"{uplink}|{PersonId.MarkOf(person)}";
 }

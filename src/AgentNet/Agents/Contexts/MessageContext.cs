@@ -49,14 +49,4 @@ public sealed class MessageContext : AgentContext
         var hash = TaskIds.Hash([.. Encoding.UTF8.GetBytes($"{Request.Agent} {call}"), 0, .. content]);
         return send(TaskIds.OfCall(MessageId, hash, SentCounts.AddOrUpdate(hash, 1, (_, count) => count + 1)));
     }
-
-    private protected override Task LimitMessageAsync(TaskRequest message)
-    {
-        message.Only = Request?.Only;
-        message.May = Request?.May ?? _message.May;
-        if (message.Capability == DurableMessage.Capability || CapabilityList.Intersect(message.Only, message.May)?.Names.Contains(message.Capability) != false)
-            return Task.CompletedTask;
-
-        throw new AgentNetException(Problem.NotAllowed, $"The sender of this message may not use '{message.Capability}', so its handler may not either.");
-    }
 }

@@ -1,7 +1,5 @@
 using AgentNet.Agents;
 using AgentNet.History.Operations;
-using AgentNet.Messages;
-using AgentNet.Messaging;
 using AgentNet.Tasks;
 
 namespace AgentNet;
@@ -18,9 +16,6 @@ public sealed partial class TaskContext
             JsonSerializer.SerializeToUtf8Bytes(await send(TaskIds.OfCall(Request.RetryOf.LastOrDefault() ?? TaskId, slot, 1)), AgentJson.Options);
     }
 
-    private protected override async Task LimitMessageAsync(TaskRequest message)
-    {
-        if (message.Capability != DurableMessage.Capability) await CheckAsync(message.Capability);
-        Limit(message);
-    }
+    private protected override async Task<AgentNetException> RecordRefusalAsync(string type, AgentNetException refusal) =>
+        MayCall(type) ? refusal : await RefuseAsync(type);
 }

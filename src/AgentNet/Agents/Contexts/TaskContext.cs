@@ -160,7 +160,7 @@ public sealed partial class TaskContext : AgentContext
     }
 
     /// <summary>Limits a sub-task to what this task may use. Its own list can only be narrower.</summary>
-    internal void Limit(TaskRequest subTask) => (subTask.Only, subTask.May) = (CapabilityList.Intersect(_run.Task.Only, subTask.Only), _run.Task.May);
+    internal void Limit(TaskRequest subTask) => subTask.Narrow(_run.Task.Only, _run.Task.May);
 
     /// <summary>Records a refusal in the audit log and, once for each name, in the steps of the task. Returns the error.</summary>
     internal async Task<AgentNetException> RefuseAsync(string name)

@@ -29,7 +29,7 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
     protected override string IdCore => name;
 
     /// <summary>The task whose code runs this agent. Code that outlives its task, or works for another tenant or person, starts tasks of its own.</summary>
-    private static TaskContext? Caller => TaskContext.Current is { HasCompleted: false } context
+    private static TaskContext? Caller => TaskContext.Current is { HasCompleted: false } context && !Tenant.Current.IsDetached
         && Tenant.Current.Name == TenantId.TenantOf(context.TaskId) && Tenant.Current.Person == context.Request.Person ? context : null;
 
     protected override ValueTask<AgentSession> CreateSessionCoreAsync(CancellationToken cancellationToken = default) => new(RunSession.Create(Caller));
@@ -67,12 +67,12 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         if (session is not null && Services?.IsWorker(target.Agent) == true) session = null;
         var (conversation, isNew) = (RunSession.ConversationOf(session), RunSession.IsNew(session, caller));
         var request = target.CreateRequest(input, conversation, Services?.CanSend(target.Capability) == true);
-        if (TaskContext.Current is { } context)
+        if (TaskContext.Current is { } context && !Tenant.Current.IsDetached)
         {
             // An agent that runs this one during a task cannot give it more than the task may use.
             await context.CheckAsync(request.Capability);
             context.Limit(request);
-            if (caller is null && context.Region is { } region) (request.Region, request.InheritsRegion) = (region, true);
+            if (caller is null) Tenant.Current.PassOn(Way.KeyedAgent)?.ApplyTo(request);
         }
 
         // The members of a team see each other's calls. Text before a call would break an answer in JSON.

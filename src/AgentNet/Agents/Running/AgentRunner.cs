@@ -70,7 +70,7 @@ public sealed partial class AgentRunner(
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
     {
-        using var tenant = Tenant.UseFor(run.Task);
+        using var tenant = Tenant.UseFor(TenantId.TenantOf(run.Task.Id), new Work(run.Task, run.Origin, options.Tasks.PassOrigin));
         var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now(), Version = Version, Route = run.Route };
         result.IsOfUndo = run.Undo is { HasBegun: true };
         var timeout = TimeSpan.FromMilliseconds(TaskRequestRules.TimeoutOf(run.Task, options.Tasks, result.IsOfUndo));

@@ -30,7 +30,7 @@ public sealed class MessageReceiver(
 
     public async Task<AgentReply> ReceiveAsync(AgentMessage message)
     {
-        using var tenant = Tenant.UseTrusted(message.Tenant);
+        using var tenant = Tenant.UseFor(message.Tenant, Work.Of(message, options.Tasks.PassOrigin));
 
         // Earlier versions set neither.
         if (message.SentAt == 0) (message.SentAt, message.CorrelationId) = (Now, message.Id);
@@ -89,6 +89,7 @@ public sealed class MessageReceiver(
         if (reply.Problem is { } problem) (answer.Type, answer.Content) = ($"{message.Type}_failed", Payload.FromObject(new { problem.Code, problem.Message }));
         try
         {
+            using var scope = Tenant.Current.UseStoredNames();
             messages.SendAsync(answer);
         }
         catch (AgentNetException refused)
@@ -132,7 +133,11 @@ public sealed class MessageReceiver(
         AddLabel("sender", Tenant.Current.LeaveAgent(message.Sender));
         AddLabel("reply-to", Tenant.Current.LeaveAgent(message.ReplyTo));
         if (message.CorrelationId != message.Id) AddLabel("correlation-id", message.CorrelationId);
-        var ended = await tasks.RunAsync(request);
+
+        // The sender's node has checked the names.
+        using var scope = Tenant.Current.UseStoredNames();
+        var submitted = await tasks.SubmitForAsync(message.Origin, request, CancellationToken.None);
+        var ended = await tasks.WaitAsync(submitted.Id, isOpen: !submitted.Existing, CancellationToken.None);
         return (ended.Result, ended.Problem);
 
         void AddLabel(string name, string value)

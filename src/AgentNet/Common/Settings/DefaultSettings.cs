@@ -23,6 +23,7 @@ internal static class DefaultSettings
             ["AgentNet:Tasks:HoldRetryAfterCleanup"] = "true",
             ["AgentNet:Tasks:SleepOnQuestions"] = "true",
             ["AgentNet:Tasks:SleepOnCalls"] = "true",
+            ["AgentNet:Tasks:PassOrigin"] = "true",
         }),
     ];
 

@@ -32,7 +32,7 @@ public sealed partial class Tenant
     /// <summary>Changes the request itself.</summary>
     internal void Enter(TaskRequest task)
     {
-        if (ChangesNothing && task.Person == "") return;
+        if (ChangesNothing && task.Person == "" && !IsConfined) return;
 
         // A retry repeats names that were accepted before.
         var isRetry = task.RetryOf.Count > 0;
@@ -48,7 +48,7 @@ public sealed partial class Tenant
 
     internal FindTasks Enter(FindTasks query)
     {
-        if (ChangesNothing && query.Person == "") return query;
+        if (ChangesNothing && query.Person == "" && !IsConfined) return query;
 
         var own = new FindTasks(query) { BatchId = EnterNew(query.BatchId), ParentId = AddToReference(query.ParentId) };
         if (Name != "") own.Tenant = Name;
@@ -64,7 +64,12 @@ public sealed partial class Tenant
     internal void Enter(AgentMessage message)
     {
         RefusePerson("send messages to agents");
-        if (!ChangesNothing) (message.Tenant, message.AgentId, message.ReplyTo) = (Name, EnterReceiver(message.AgentId), EnterReceiver(message.ReplyTo));
+        message.Origin = PassOn(Way.Message) ?? message.Origin;
+        if (ChangesNothing && !IsConfined) return;
+
+        // A message that names a capability becomes a task with its id.
+        CheckNewId(AddTenant(message.Id), Person);
+        (message.Tenant, message.AgentId, message.ReplyTo) = (Name, EnterReceiver(message.AgentId), EnterReceiver(message.ReplyTo));
     }
 
     /// <summary>Removes the tenant from the ids in a text.</summary>
@@ -105,8 +110,8 @@ public sealed partial class Tenant
         var own = task.Clone();
         Change(own.Request, LeaveId, LeaveAgent);
         Change(own.DeclinedBy, LeaveAgent);
-        own.Problem = LeaveFailure(own.Problem);
-        if (IsRestricted) own.WaitsFor = "";
+        own.Problem = LeaveFailure(own.Problem, goesOn: own.EndedAt == 0);
+        if (IsRestricted) (own.WaitsFor, own.Origin) = ("", null);
         if (own.Undo is { Ending: { } ending } undo) undo.Ending = Leave(ending);
         foreach (var attempt in own.Attempts)
         {
@@ -131,7 +136,7 @@ public sealed partial class Tenant
                 if (IsRestricted && happened.Submitted is { } request)
                 {
                     // The id of a deleted task can be used again, for another person.
-                    if (Sees(request)) ownIds.Add(happened.TaskId);
+                    if (Sees(request, happened.Origin)) ownIds.Add(happened.TaskId);
                     else ownIds.Remove(happened.TaskId);
                 }
 
@@ -147,6 +152,7 @@ public sealed partial class Tenant
         var own = happened.Clone();
         (own.Id, own.TaskId) = (happened.Id, LeaveId(own.TaskId));
         if (own.Submitted is { } request) Change(request, LeaveId, LeaveAgent);
+        own.Origin = null;
         if (own.Assigned is { } assigned)
             (assigned.AgentId, assigned.Node, assigned.Host) = (LeaveAgent(assigned.AgentId), LeaveNode(assigned.Node), LeaveNode(assigned.Host));
         if (own.Started is { } started) started.Node = LeaveNode(started.Node);

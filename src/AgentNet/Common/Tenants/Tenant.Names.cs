@@ -10,14 +10,13 @@ namespace AgentNet.Tenants;
 /// </summary>
 public sealed partial class Tenant
 {
-    private TaskRequest? _work;
     private bool _usesStoredNames;
 
-    /// <summary>Whether this is an agent that works for a person, whose names must not lead to others.</summary>
-    internal bool IsConfined => Person != "" && !IsRestricted && !_usesStoredNames;
+    /// <summary>Whether this is an agent whose names must not lead to other people or tenants.</summary>
+    internal bool IsConfined => (Person != "" || _work is { ChecksNames: true }) && !IsRestricted && !_usesStoredNames;
 
     /// <summary>Accepts stored names until the returned object is disposed. Use it only for names that the network has stored itself.</summary>
-    internal IDisposable UseStoredNames() => (IsConfined ? new Tenant(Name, Person, null) { _work = _work, _usesStoredNames = true } : this).Resume();
+    internal IDisposable UseStoredNames() => (IsConfined ? With(Name, Person, roles: null, _work, usesStoredNames: true) : this).Resume();
 
     /// <summary>Returns a name with its tenant, for what people share within it, such as a key of shared state.</summary>
     internal string EnterShared(string name) => AddTenant(name);
@@ -27,7 +26,7 @@ public sealed partial class Tenant
 
     private static AgentNetException RefuseStored(string name, string owner) => new(
         Problem.NotAllowed,
-        $"'{name}' has the form of a name that is stored for {owner}, so it cannot be used for this person. Choose another name. "
+        $"'{name}' has the form of a name that is stored for {owner}, so this task cannot use it. Choose another name. "
         + "An agent that needs the data of others uses it inside CurrentPerson.Suppress().");
 
     private static (string Tenant, string Mark) OwnerOf(string conversation) => (TenantId.TenantOf(conversation), PersonId.FindInAgent(conversation));
@@ -58,7 +57,7 @@ public sealed partial class Tenant
 
         var owner = OwnerOf(stored);
         var isOwn = (owner.Tenant == Name || owner.Tenant == tenant) && (owner.Mark == MarkOf(person) || owner.Mark == Mark);
-        return isOwn || (_work is not null && AgentId.IsConversation(_work.Agent) && owner == OwnerOf(_work.Agent))
+        return isOwn || (_work?.Task.Agent is { } own && AgentId.IsConversation(own) && owner == OwnerOf(own))
             ? stored
             : throw RefuseStored(agentId, owner.Mark == "" ? "a tenant" : "another person");
     }
@@ -66,7 +65,7 @@ public sealed partial class Tenant
     /// <summary>Refuses a new id that another person or one of their sub-tasks would get, which would then find it taken.</summary>
     private void CheckNewId(string id, string person)
     {
-        if (IsConfined && PersonId.FindInTask(id) is not "" and var mark && mark != Mark && mark != MarkOf(person) && _work?.Id.Contains(mark) != true)
+        if (IsConfined && PersonId.FindInTask(id) is not "" and var mark && mark != Mark && mark != MarkOf(person) && _work?.Task.Id.Contains(mark) != true)
             throw RefuseStored(id, "another person");
     }
 

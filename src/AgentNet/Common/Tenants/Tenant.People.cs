@@ -23,12 +23,16 @@ public sealed partial class Tenant
 
     private bool ChangesNothing => Name == "" && Person == "";
 
-    internal IDisposable ActAs(string person, IReadOnlyList<string> roles) => new Tenant(Name, person, roles).Resume();
+    internal IDisposable ActAs(string person, IReadOnlyList<string> roles) =>
+        With(Name, person, roles, _work is null ? null : _work with { Person = "", IsRequest = true }, usesStoredNames: false).Resume();
 
-    internal IDisposable WithoutPerson() => Person == "" ? Resume() : new Tenant(Name, "", null) { _usesStoredNames = !IsRestricted }.Resume();
+    internal IDisposable WithoutPerson() => Person == "" && _work is null
+        ? Resume()
+        : With(Name, "", roles: null, _work is null ? null : _work with { Person = "" }, usesStoredNames: !IsRestricted).Resume();
 
     /// <summary>Whether a task exists for the current code.</summary>
-    internal bool Sees(TaskRequest task) => !IsRestricted || (task.Person == Person && TenantId.TenantOf(task.Id) == Name && !task.IsHiddenFromPerson);
+    internal bool Sees(TaskRequest task, WorkOrigin? origin) =>
+        !IsRestricted || (task.Person == Person && TenantId.TenantOf(task.Id) == Name && !task.IsHiddenFromPerson && origin is not { IsHidden: true });
 
     /// <summary>Refuses what belongs to the whole tenant, such as signals, while the code acts as a person.</summary>
     /// <param name="action">Such as "send signals".</param>
@@ -42,9 +46,16 @@ public sealed partial class Tenant
     internal string EnterNew(string id) => AddTenant(IsRestricted ? PersonId.AddToTask(Mark, id) : id);
 
     /// <summary>Returns why a task or an attempt has failed. A person gets only the code of most problems.</summary>
-    private Problem? LeaveFailure(Problem? problem) => IsRestricted && problem is not null && !ExplainedProblems.Contains(problem.Code)
-        ? new Problem(problem) { Message = problem.Code == "cancelled" ? "The task was cancelled." : "The agent could not finish this. Try again later." }
-        : Leave(problem);
+    /// <param name="goesOn">Whether this is the last problem of a task that is still open.</param>
+    private Problem? LeaveFailure(Problem? problem, bool goesOn = false)
+    {
+        if (!IsRestricted || problem is null || ExplainedProblems.Contains(problem.Code)) return Leave(problem);
+
+        var message = goesOn ? "The task is waiting, and will continue."
+            : problem.Code == "cancelled" ? "The task was cancelled."
+            : "The agent could not finish this. Try again later.";
+        return new Problem(problem) { Message = message };
+    }
 
     private string LeaveNode(string node) => IsRestricted ? "" : node;
 }

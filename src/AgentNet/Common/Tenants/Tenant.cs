@@ -1,4 +1,3 @@
-using AgentNet.Messages;
 using AgentNet.People;
 
 namespace AgentNet.Tenants;
@@ -38,15 +37,11 @@ public sealed partial class Tenant
 
         // An agent that leaves its tenant on purpose is an operator.
         var usesStoredNames = current._usesStoredNames || (current.IsConfined && name == "");
-        var roles = current.IsRestricted ? current.Roles : null;
-        return new Tenant(name, current.Person, roles) { _work = current._work, _usesStoredNames = usesStoredNames }.Resume();
+        return current.With(name, current.Person, current.IsRestricted ? current.Roles : null, current._work, usesStoredNames).Resume();
     }
 
     /// <summary>Works for a tenant and a person, without the restrictions of any caller whose context has flowed here.</summary>
     internal static IDisposable UseTrusted(string name, string person = "") => (name == "" && person == "" ? None : new Tenant(name, person, null)).Resume();
-
-    /// <summary>Works on a task, for its tenant and its person.</summary>
-    internal static IDisposable UseFor(TaskRequest task) => new Tenant(TenantId.TenantOf(task.Id), task.Person, null) { _work = task }.Resume();
 
     /// <summary>Makes this the current tenant, with its person, until the returned object is disposed.</summary>
     internal IDisposable Resume()

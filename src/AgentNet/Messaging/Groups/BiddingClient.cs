@@ -44,6 +44,10 @@ public sealed class BiddingClient(GroupClient groups, TaskAdmission admission, P
 
         work.UsesResults = false;
         await admission.CheckAsync(work, cancellationToken);
+
+        // What the winner's task could not do is refused now.
+        var origin = Tenant.Current.PassOn(Way.Bid);
+        origin?.ApplyTo(work.Clone());
         var call = new GroupCall
         {
             Id = callId,
@@ -55,6 +59,7 @@ public sealed class BiddingClient(GroupClient groups, TaskAdmission admission, P
             EndsGroup = options.EndsGroup,
             Client = work.Client,
             May = work.May,
+            Origin = origin,
         };
         var move = new GroupEvent { Change = GroupChange.Called, Call = call, Capabilities = { call.Capability } };
         return await MoveAsync(group, callId, move, cancellationToken);

@@ -8,7 +8,8 @@ using AgentNet.Tenants;
 namespace AgentNet.Groups;
 
 /// <summary>Asks the members for their bids, and runs the task of the winner. Both are safe to repeat, which a new <see cref="GroupManager"/> does.</summary>
-internal sealed class CallRunner(BiddingClient bidding, MessageClient messages, TaskClient tasks, PayloadStore payloads, ILogger<CallRunner> logger)
+internal sealed class CallRunner(
+    BiddingClient bidding, MessageClient messages, TaskClient tasks, PayloadStore payloads, AgentNetOptions options, ILogger<CallRunner> logger)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
@@ -30,6 +31,14 @@ internal sealed class CallRunner(BiddingClient bidding, MessageClient messages, 
             return true;
         }
     }
+
+    /// <summary>A member that is a conversation is shared on purpose, and must not become one of the person.</summary>
+    private static WorkOrigin? OriginFor(GroupCall call, string member, bool keepsPerson) =>
+        call.Origin is { } origin && (!keepsPerson || AgentId.IsConversation(member)) ? new WorkOrigin(origin) { KeepsPerson = false } : call.Origin;
+
+    /// <summary>The history of a group is neither encrypted nor forgotten, and the message of an error may repeat the input.</summary>
+    private static string Describe(GroupCall call, Problem problem) =>
+        call.Input is { SealedFor: not "" } || call.Origin is { Person: not "" } ? $"It has failed with '{problem.Code}'." : problem.Message;
 
     private async Task<GroupCall> CollectBidAsync(string group, GroupCall call, string member, CancellationToken cancellationToken)
     {
@@ -56,8 +65,11 @@ internal sealed class CallRunner(BiddingClient bidding, MessageClient messages, 
         var input = JsonElement.Parse((await payloads.ReadAsync(call.Input, cancellationToken)).Span);
         var content = Payload.FromObject(new CallForBids(Tenant.Current.LeaveId(group), call.Id, call.Capability, input));
         var message = new AgentMessage { AgentId = member, Type = CallForBids.MessageType, Content = content, CorrelationId = call.Id, IsForAll = true };
+
+        // Like any other message, this one has a person only if the program passes it on.
+        message.Origin = OriginFor(call, member, keepsPerson: options.Tasks.PassOrigin);
         var reply = await messages.RequestAsync(message, cancellationToken);
-        if (reply.Problem is { } problem) return Bid.Decline(problem.Message);
+        if (reply.Problem is { } problem) return Bid.Decline(Describe(call, problem));
 
         try
         {
@@ -89,14 +101,14 @@ internal sealed class CallRunner(BiddingClient bidding, MessageClient messages, 
         {
             // An earlier manager may have submitted it, and its capability may be gone since.
             if (await tasks.FindAsync(new FindTasks { Ids = { work.Id }, Limit = 1 }, cancellationToken) is [])
-                await tasks.SubmitAsync(work, cancellationToken);
+                await tasks.SubmitForAsync(OriginFor(call, call.Winner, keepsPerson: true), work, cancellationToken);
         }
         catch (AgentNetException refused) when (!Retry.IsUnavailable(refused))
         {
-            return refused.Message;
+            return Describe(call, refused.Problem);
         }
 
         var ended = await tasks.WaitAsync(work.Id, cancellationToken);
-        return ended.State == TaskState.Completed ? null : ended.Problem?.Message ?? "";
+        return ended.State == TaskState.Completed ? null : Describe(call, ended.Problem ?? new Problem());
     }
 }

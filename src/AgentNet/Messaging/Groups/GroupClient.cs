@@ -110,7 +110,7 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
         var members = await FindReceiversAsync(id, message.Sender, cancellationToken);
         message.Id = Tenant.Current.LeaveId(Tenant.Current.Enter(message.Id));
         using var scope = Tenant.Current.UseStoredNames();
-        return await messages.SendDurableCopiesAsync(message, members, limit: null, cancellationToken);
+        return await messages.SendDurableCopiesAsync(message, members, cancellationToken);
     }
 
     private async Task<List<string>> FindReceiversAsync(string id, string sender, CancellationToken cancellationToken)

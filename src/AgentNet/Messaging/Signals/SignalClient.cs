@@ -32,11 +32,17 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     public Task<SentSignal> SendAsync(
         string name, string key, object? content = null, string? id = null, bool forAll = false, TimeSpan? keepFor = null,
         CancellationToken cancellationToken = default) =>
-        StoreAsync(name, key, content, id, forAll, keepFor, comparesContent: true, cancellationToken);
+        SendForAsync(Tenant.Current.PassOn(Way.Trigger), name, key, content, id, forAll, keepFor, cancellationToken);
+
+    /// <summary>Sends a signal that an agent may have begun earlier.</summary>
+    /// <param name="origin">What the tasks of its triggers get, or null.</param>
+    internal Task<SentSignal> SendForAsync(
+        WorkOrigin? origin, string name, string key, object? content, string? id, bool forAll, TimeSpan? keepFor, CancellationToken cancellationToken) =>
+        StoreAsync(origin, name, key, content, id, forAll, keepFor, comparesContent: true, cancellationToken);
 
     /// <summary>Sends a signal unless one with this id was sent. Its content may differ: services such as Stripe update an event when they repeat it.</summary>
     internal Task<SentSignal> SendOnceAsync(string name, string key, object? content, string id) =>
-        StoreAsync(name, key, content, id, forAll: false, keepFor: null, comparesContent: false, CancellationToken.None);
+        StoreAsync(origin: null, name, key, content, id, forAll: false, keepFor: null, comparesContent: false, CancellationToken.None);
 
     /// <summary>Returns what happened to the signal with this id, or null if there is none.</summary>
     internal async Task<SentSignal?> FindSentAsync(string name, string id) =>
@@ -112,12 +118,13 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     }
 
     private async Task<SentSignal> StoreAsync(
-        string name, string key, object? content, string? id, bool forAll, TimeSpan? keepFor, bool comparesContent, CancellationToken cancellationToken)
+        WorkOrigin? origin, string name, string key, object? content, string? id, bool forAll, TimeSpan? keepFor, bool comparesContent,
+        CancellationToken cancellationToken)
     {
         Tenant.Current.RefusePerson("send signals");
         id = Tenant.Current.Enter(string.IsNullOrEmpty(id) ? Guid.CreateVersion7().ToString("n") : id);
 
-        // The tasks of triggers belong to no person, even if the signal comes from the task of one.
+        // The origin decides whether the tasks of triggers belong to a person.
         using var scope = Tenant.Current.WithoutPerson();
         var (tenant, topic, now) = (Tenant.Current, SignalRules.TopicOf(name, key), clock.GetUtcNow());
         var json = JsonSerializer.SerializeToUtf8Bytes(content, AgentJson.Options);
@@ -137,7 +144,7 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         var requests = await triggers.CreateTasksAsync(
             tenant.Leave(id), name, key, json, capability => tasks.FindInputSchemaAsync(capability, cancellationToken));
         if (requests.Count == 0) await CheckRoomAsync(tenant, now, cancellationToken);
-        else if (await store.FindSentAsync(id, cancellationToken) is null) await StartTasksAsync(requests, topic, comparesContent, cancellationToken);
+        else if (await store.FindSentAsync(id, cancellationToken) is null) await StartTasksAsync(origin, requests, topic, comparesContent, cancellationToken);
 
         var (stored, isNew) = await store.AddAsync(signal, json, cancellationToken);
         if (comparesContent && stored.Fingerprint != signal.Fingerprint)
@@ -170,11 +177,11 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     }
 
     /// <summary>Submits the tasks that a signal starts, all or none.</summary>
-    private async Task StartTasksAsync(List<TaskRequest> requests, string topic, bool comparesContent, CancellationToken cancellationToken)
+    private async Task StartTasksAsync(WorkOrigin? origin, List<TaskRequest> requests, string topic, bool comparesContent, CancellationToken cancellationToken)
     {
         try
         {
-            await tasks.SubmitOnceAsync(requests, cancellationToken);
+            await tasks.SubmitOnceAsync(origin, requests, cancellationToken);
         }
         catch (AgentNetException known) when (known.Code == "duplicate-id" && !comparesContent)
         {

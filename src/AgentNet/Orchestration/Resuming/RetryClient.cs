@@ -62,7 +62,9 @@ public sealed partial class RetryClient
 
         try
         {
-            return (await _tasks.SubmitAsync(request, cancellationToken)).Existing ? new RetryPlan(plan.TaskId, plan.RetryId) { Existing = true } : plan;
+            var origin = (await _tasks.GetAsync(taskId, cancellationToken)).Origin;
+            var submitted = await _tasks.SubmitForAsync(origin, request, cancellationToken);
+            return submitted.Existing ? new RetryPlan(plan.TaskId, plan.RetryId) { Existing = true } : plan;
         }
         catch (AgentNetException taken) when (taken.Code == "duplicate-id")
         {

@@ -23,6 +23,8 @@ public sealed class ScheduleClient(ScheduleStore store, TaskClient tasks, TaskAd
         format.Require(Feature.Schedules);
         var id = Tenant.Current.Enter(name);
         schedule = Normalize(name, schedule);
+        schedule.Origin = Tenant.Current.PassOn(Way.Schedule);
+        schedule.Origin?.ApplyTo(schedule.Task);
         Tenant.Current.Enter(schedule.Task);
         await CheckTimesAsync(id, schedule, cancellationToken);
         await CheckTaskAsync(id, schedule, cancellationToken);
@@ -60,9 +62,10 @@ public sealed class ScheduleClient(ScheduleStore store, TaskClient tasks, TaskAd
     public async Task<SubmittedTask> RunAsync(string name, string? taskId = null, Action<TaskRequest>? authorize = null, CancellationToken cancellationToken = default)
     {
         var row = await FindAsync(name, cancellationToken);
-        var task = Open(row).CreateTask(row.Id, TenantId.Add(row.Tenant, taskId ?? $"{name}-{Guid.CreateVersion7():n}"));
+        var schedule = Open(row);
+        var task = schedule.CreateTask(row.Id, TenantId.Add(row.Tenant, taskId ?? $"{name}-{Guid.CreateVersion7():n}"));
         authorize?.Invoke(task);
-        var submitted = await tasks.SubmitAsync(task, cancellationToken);
+        var submitted = await tasks.SubmitForAsync(Tenant.Current.PassOn(Way.Task) ?? schedule.Origin, task, cancellationToken);
         await store.SaveRunAsync(row.Id, task.Id, cancellationToken);
         return submitted;
     }

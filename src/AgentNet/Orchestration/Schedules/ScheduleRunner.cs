@@ -85,7 +85,7 @@ public sealed class ScheduleRunner(ScheduleStore store, TaskClient tasks, Schedu
         try
         {
             await rights.ApplyAsync(task, schedule.Subject, cancellationToken);
-            await tasks.SubmitOnceAsync([task], cancellationToken);
+            await tasks.SubmitOnceAsync(schedule.Origin, [task], cancellationToken);
         }
         catch (AgentNetException known) when (known.Code == "duplicate-id")
         {

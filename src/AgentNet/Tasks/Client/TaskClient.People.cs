@@ -73,21 +73,22 @@ public sealed partial class TaskClient
     }
 
     /// <summary>Refuses an input that refers to the result of another person. The agent may have passed on what its own person has written.</summary>
-    private async Task CheckReferencesAsync(TaskRequest[] requests, CancellationToken cancellationToken)
+    private async Task CheckReferencesAsync(TaskRequest[] requests, string person, CancellationToken cancellationToken)
     {
-        var tenant = Tenant.Current;
         foreach (var task in requests.Where(task => task.UsesResults))
         {
-            var ids = InputReference.FindAll(task.Input).Select(reference => task.FindStoredId(reference.TaskId)).Except(requests.Select(own => own.Id)).ToList();
+            var ids = InputReference.FindAll(task.Input).Select(reference => task.FindStoredId(reference.TaskId)).ToHashSet();
+            ids.ExceptWith(requests.Select(own => own.Id));
             if (ids.Count == 0) continue;
 
-            var named = await FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, cancellationToken);
-            if (named.FirstOrDefault(other => other.Request.Person is not "" and var owner && owner != tenant.Person && owner != task.Person) is { } foreign)
-            {
-                throw new AgentNetException(
-                    Problem.NotAllowed,
-                    $"The input refers to the result of '{foreign.Request.Id}', which belongs to another person. Set LiteralInput to pass it on as data.");
-            }
+            var foreign = ids.FirstOrDefault(id => TenantId.TenantOf(id) != TenantId.TenantOf(task.Id))
+                ?? (await FindStoredAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, cancellationToken))
+                    .FirstOrDefault(other => other.Owner != "" && other.Owner != person && other.Owner != task.Person)?.Request.Id;
+            if (foreign is null) continue;
+
+            throw new AgentNetException(
+                Problem.NotAllowed,
+                $"The input refers to '{Tenant.Current.Leave(foreign)}', which belongs to another person or tenant. Set LiteralInput to pass it on as data.");
         }
     }
 
@@ -105,15 +106,16 @@ public sealed partial class TaskClient
             throw new AgentNetException("invalid-id", $"The id has {task.Id.Length} characters. The tasks of people have ids of up to {MaxIdLengthOfPerson}.");
     }
 
-    /// <summary>Returns the stored id of a task to cancel. The agent decides about its sub-tasks, such as a check that the person would rather skip.</summary>
+    /// <summary>Returns the stored id of a task to cancel. The agent decides about what it begins, such as a check that the person would rather skip.</summary>
     private async ValueTask<string> ResolveCancelledAsync(string taskId, CancellationToken cancellationToken)
     {
-        if (Tenant.Current.IsRestricted && taskId != ""
-            && await FindAsync(new FindTasks { Ids = { taskId }, Limit = 1 }, cancellationToken) is [{ Request: { ParentId: not "", Addressee: "" } }])
-        {
-            Tenant.Current.RefusePerson("cancel a sub-task without its parent");
-        }
+        var id = await ResolveAsync(taskId, cancellationToken);
+        if (!Tenant.Current.IsRestricted || id == "") return id;
 
-        return await ResolveAsync(taskId, cancellationToken);
+        var task = (await FindStoredAsync(new FindTasks { Ids = { id }, Limit = 1 }, cancellationToken)).FirstOrDefault();
+        if (task is null || task.Request.Addressee == TaskRequest.ToPerson) return id;
+        if (task.Request.ParentId != "") Tenant.Current.RefusePerson("cancel a sub-task without its parent");
+        if (task.Origin is { Person: not "" } || task.IsHiddenFromPerson) Tenant.Current.RefusePerson("cancel work that an agent has begun");
+        return id;
     }
 }

@@ -43,23 +43,36 @@ public sealed partial class TaskClient(
         SubmitAsync(tasks, canWait: false, refusesDeleted: true, cancellationToken);
 
     /// <summary>Submits tasks for a sender that needs no result, and may repeat itself. A task that has run and was deleted since counts as existing.</summary>
-    internal Task SubmitOnceAsync(IReadOnlyCollection<TaskRequest> tasks, CancellationToken cancellationToken) =>
-        SubmitAsync(tasks, canWait: false, refusesDeleted: false, cancellationToken);
+    internal Task SubmitOnceAsync(WorkOrigin? origin, IReadOnlyCollection<TaskRequest> tasks, CancellationToken cancellationToken) =>
+        SubmitAsync(origin, tasks, canWait: false, refusesDeleted: false, cancellationToken);
+
+    /// <summary>Submits a task for work that was begun earlier or elsewhere.</summary>
+    /// <param name="origin">What has travelled with that work, or null if no agent has begun it.</param>
+    internal async Task<SubmittedTask> SubmitForAsync(WorkOrigin? origin, TaskRequest task, CancellationToken cancellationToken) =>
+        (await SubmitAsync(origin, [task], canWait: false, refusesDeleted: true, cancellationToken))[0];
 
     /// <inheritdoc cref="TaskAdmission.FindInputSchemaAsync"/>
     internal Task<string> FindInputSchemaAsync(string capability, CancellationToken cancellationToken) =>
         admission.FindInputSchemaAsync(capability, cancellationToken);
 
     /// <param name="canWait">Whether these sub-tasks are refused at the usual limit of open tasks, instead of twice that.</param>
-    internal async Task<IReadOnlyList<SubmittedTask>> SubmitAsync(
+    internal Task<IReadOnlyList<SubmittedTask>> SubmitAsync(
         IReadOnlyCollection<TaskRequest> tasks, bool canWait, bool refusesDeleted, CancellationToken cancellationToken)
+    {
+        var origin = Tenant.Current.IsAtWork && tasks.Any(task => task.ParentId == "") ? Tenant.Current.PassOn(Way.Task) : null;
+        return SubmitAsync(origin, tasks, canWait, refusesDeleted, cancellationToken);
+    }
+
+    /// <summary>Every task is submitted here, and so gets what its origin passes on.</summary>
+    private async Task<IReadOnlyList<SubmittedTask>> SubmitAsync(
+        WorkOrigin? origin, IReadOnlyCollection<TaskRequest> tasks, bool canWait, bool refusesDeleted, CancellationToken cancellationToken)
     {
         using var span = Tracing.Start("submit", tasks.Count == 1 ? tasks.First().Capability : "batch", ActivityKind.Producer, tasks.FirstOrDefault()?.TraceParent ?? "");
         var tenant = Tenant.Current;
-        var requests = tasks.Select(Identify).ToArray();
+        var requests = tasks.Select(task => Identify(task, origin)).ToArray();
         foreach (var task in requests) await admission.CheckAsync(task, cancellationToken);
         if (tenant.IsRestricted) await ResolveDependenciesAsync(requests, cancellationToken);
-        else if (tenant.IsConfined) await CheckReferencesAsync(requests, cancellationToken);
+        else if (tenant.IsConfined || (!tenant.IsAtWork && origin is { KeepsPerson: true })) await CheckReferencesAsync(requests, origin?.Person ?? tenant.Person, cancellationToken);
 
         // The coordinator checks the requests too. Checking them here first keeps invalid ids and inputs out of the store.
         foreach (var task in requests)
@@ -68,7 +81,10 @@ public sealed partial class TaskClient(
         foreach (var task in requests) await StoreInputAsync(task, cancellationToken);
         try
         {
-            var submission = new SubmitTasks { Tasks = { requests }, CanWait = canWait, RefusesDeleted = refusesDeleted, Origin = admission.Origin };
+            var submission = new SubmitTasks
+            {
+                Tasks = { requests }, CanWait = canWait, RefusesDeleted = refusesDeleted, Origin = admission.Origin, WorkOrigin = origin,
+            };
             var size = submission.CalculateSize();
             if (size > MaxBatchBytes)
                 throw new AgentNetException("batch-too-large", $"The batch has {size} bytes, and the limit is {MaxBatchBytes}. Submit it in parts.");
@@ -151,7 +167,7 @@ public sealed partial class TaskClient(
         var (tenant, id) = (Tenant.Current, await ResolveAsync(taskId, cancellationToken));
 
         // A sleeping task can wake between both questions.
-        return (await FindOpenAsync() ?? await store.FindAsync(id, cancellationToken) ?? await FindOpenAsync()) is { } found && tenant.Sees(found.Request)
+        return (await FindOpenAsync() ?? await store.FindAsync(id, cancellationToken) ?? await FindOpenAsync()) is { } found && tenant.Sees(found.Request, found.Origin)
             ? tenant.Leave(found)
             : throw new AgentNetException("unknown-task", $"There is no task '{taskId}'. Ended tasks are deleted after a while. `agentnet tasks` lists those that exist.");
 
@@ -284,14 +300,16 @@ public sealed partial class TaskClient(
         ? AskAsync<Statistics>(new GetStatistics(), cancellationToken)
         : TenantStatistics.CountAsync(this, store, cancellationToken);
 
-    /// <summary>Returns a copy of a request as it is stored: with an id, and with the trace, tenant and person of the current code.</summary>
-    internal static TaskRequest Identify(TaskRequest task)
+    /// <summary>Returns a copy of a request as it is stored: with an id, the limits of its origin, and the trace, tenant and person of the current code.</summary>
+    internal static TaskRequest Identify(TaskRequest task, WorkOrigin? origin)
     {
         // Clone would create each list twice.
         var request = new TaskRequest();
         request.MergeFrom(task);
         if (request.Id == "") request.Id = NewTaskId.Create();
         request.TraceParent = Activity.Current?.Id ?? request.TraceParent;
+        if (request.ParentId == "") origin?.ApplyTo(request);
+        else Tenant.Current.LimitSubTask(request);
         AssignPerson(request);
         Tenant.Current.Enter(request);
         return request;

@@ -29,7 +29,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         query.WithoutTenant = caller is { IsRestricted: true, Name: "" };
         if (caller is { IsRestricted: true, Roles.Count: 0 }) query.Person = caller.Person;
         var found = new List<OpenQuestion>();
-        foreach (var some in (await tasks.FindAsync(query, cancellationToken)).Where(task => MayAnswer(caller, task.Request)).Reverse().Chunk(BatchSize))
+        foreach (var some in (await tasks.FindAsync(query, cancellationToken)).Where(task => MayAnswer(caller, task)).Reverse().Chunk(BatchSize))
             found.AddRange(await DescribeAsync(some, cancellationToken));
         return caller.Person == "" ? found : found.ConvertAll(question => question with
         {
@@ -39,10 +39,10 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         });
     }
 
-    /// <summary>Nobody approves by role what was asked in their own task.</summary>
-    private static bool MayAnswer(Tenant caller, TaskRequest question) => !caller.IsRestricted || (question.Person == caller.Person
-        ? question.Addressee == TaskRequest.ToPerson
-        : caller.Roles.Any(role => question.Addressee == TaskRequest.ToRole + role));
+    /// <summary>Nobody approves by role what was asked in their own task, or in work that has followed from it.</summary>
+    private static bool MayAnswer(Tenant caller, TaskInfo question) => !caller.IsRestricted || (question.Owner == caller.Person
+        ? !question.IsHiddenFromPerson
+        : caller.Roles.Any(role => question.Request.Addressee == TaskRequest.ToRole + role));
 
     /// <summary>A person may name a task of their own, or one of a customer.</summary>
     private static IEnumerable<string> StoredIdsOf(string taskId) =>
@@ -93,7 +93,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         {
             by ??= caller.Person;
             named.WithoutTenant = caller.Name == "";
-            questionId = (await tasks.FindAsync(named, cancellationToken)).FirstOrDefault(found => MayAnswer(caller, found.Request))?.Request.Id
+            questionId = (await tasks.FindAsync(named, cancellationToken)).FirstOrDefault(found => MayAnswer(caller, found))?.Request.Id
                 ?? throw new AgentNetException("unknown-task", $"There is no question '{questionId}' for you. The inbox lists those that are open.");
         }
 

@@ -272,8 +272,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         Tenant = TenantId.TenantOf(task.Request.Id),
         WakeAt = task.WakeTime,
         IsHeld = task.IsHeld ? 1 : 0,
-        Person = ToColumn(task.Request.Person),
-        IsHidden = task.Request.IsHiddenFromPerson ? 1 : 0,
+        Person = ToColumn(task.Owner),
+        IsHidden = task.IsHiddenFromPerson ? 1 : 0,
     };
 
     private sealed record LastWrite(long Turn, AuditRow Audited, long At);

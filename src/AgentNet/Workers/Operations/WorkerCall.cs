@@ -85,9 +85,8 @@ internal sealed class WorkerCall(WorkerHistory history, AuditLog audit, Operatio
             ParentId = history.TaskId,
             Person = Parent.Person,
             TraceParent = Parent.TraceParent,
-            Only = CapabilityList.Intersect(Parent.Only, call.Only),
-            May = CapabilityList.Intersect(Parent.May, call.May),
         };
+        request.Narrow(Parent.Only, Parent.May);
         if (failed is not null) request.RetryOf.Add([failed.Request.Id, .. failed.Request.RetryOf]);
 
         // The sub-task belongs to the trace of its parent, not to that of the worker's request.
