@@ -23,7 +23,7 @@ internal sealed class DeliveredFailures(TaskHistory history)
     /// <summary>Whether this exception comes from a step that has used up its own retries.</summary>
     public bool HasFinalCause(Exception error) => FindCauses(error).Exists(cause => cause.Outcome!.End.IsFinal);
 
-    /// <summary>Finds a failure that an earlier run has caught, and whose incomplete copy now ends the method. The next attempt would run its step again.</summary>
+    /// <summary>Finds a failure that an earlier run has caught, and whose incomplete copy now ends the method. Its step would run again.</summary>
     public CodeWarning? FindEscapedCopy(Exception error) =>
     (
         from operation in _failures.Select(failure => failure.Operation)
