@@ -16,7 +16,8 @@ internal sealed class RunningSteps(TaskHistory history)
     public IEnumerable<StepOperation> Losers => _losers ?? [];
 
     /// <summary>Whether this code is inside a step that has not ended. A race alone is not enough.</summary>
-    public static bool Contain(CodeScope scope) => scope.Step is { } step && (step is { Begun.Kind: OperationKind.Step, IsRunning: true } || Contain(step.Scope));
+    public static bool Contain(CodeScope scope) =>
+        scope.Step is { } step && (step is { Begun.Kind: OperationKind.Step, IsRunning: true } || Contain(step.Scope));
 
     /// <summary>Returns a step that the attempt has to wait for. One that waits for a call, a signal or a time continues in the next attempt.</summary>
     public StepOperation? FindBusy() => history.Finder is null

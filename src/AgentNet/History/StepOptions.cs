@@ -32,7 +32,8 @@ public sealed record StepOptions
 
     /// <summary>Whether the step runs again after this failure.</summary>
     /// <param name="retries">The number of retries so far.</param>
-    internal bool AllowsRetry(Exception error, int retries) => retries < MaxRetries && error is not PermanentTaskException && ShouldRetry?.Invoke(error) != false;
+    internal bool AllowsRetry(Exception error, int retries) =>
+        retries < MaxRetries && error is not PermanentTaskException && ShouldRetry?.Invoke(error) != false;
 
     private static TimeSpan Check(TimeSpan delay, string name) =>
         delay >= TimeSpan.Zero ? delay : throw new ArgumentOutOfRangeException(name, delay, "A delay cannot be negative. Use TimeSpan.Zero to retry at once.");

@@ -28,7 +28,7 @@ internal sealed partial class TaskHistory
         static bool IsPassed(RecordedOperation record) => record.Live is not null || (record.IsInEndedStep && IsPassed(record.Parent!));
     }
 
-    /// <summary>Fails the attempt with an exception that cannot reach its method, as that of an async void method. Returns false if it has ended before.</summary>
+    /// <summary>Fails the attempt with an exception that cannot reach its method, as in async void. Returns false if it has ended before.</summary>
     public bool TryFail(Exception error)
     {
         lock (Lock)
@@ -63,7 +63,7 @@ internal sealed partial class TaskHistory
         // Code that throws another exception may have collected the failures of independent items, for which a retry is right.
         var holds = Services.Options.HoldRetryAfterCleanup && cause?.Outcome!.Error == error
             && Observer?.IgnoresHolds != true && _stored.FindDecision(warning.Code, warning.Subject) is null;
-        if (holds) Warnings.Hold(warning);
+        if (holds) Warnings.Hold(warning with { Message = $"{warning.Message} `agentnet retry ID --reuse` allows the retry of this task." });
         else Warnings.Report(warning);
     }
 

@@ -7,7 +7,7 @@ public sealed class CodeTests
 {
     private const string Usings = """
         global using System; global using System.Threading.Tasks; global using Microsoft.AspNetCore.Builder; global using Microsoft.Extensions.AI;
-        global using System.IO; global using AgentNet;
+        global using System.IO; global using System.Net.Http; global using AgentNet;
         """;
 
     // Each page is compiled against the same files, which are read once.
@@ -21,6 +21,7 @@ public sealed class CodeTests
     [InlineData("docs/ai/replay.md")]
     [InlineData("docs/durable/retrying.md")]
     [InlineData("docs/durable/durable-code.md")]
+    [InlineData("docs/durable/failures.md")]
     [InlineData("docs/durable/questions.md")]
     [InlineData("docs/durable/sagas.md")]
     [InlineData("docs/agents/messages.md")]

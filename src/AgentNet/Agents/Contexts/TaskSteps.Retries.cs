@@ -13,7 +13,8 @@ public sealed partial class TaskSteps
 
     /// <summary>Does work at each use of the name, and retries it with backoff if it fails. Each use has its own retries.</summary>
     /// <param name="key">Tells this use of the name from the others, such as the id of the item. A parallel or throttled loop needs it.</param>
-    public Task<T> EachAsync<T>(string step, Func<Task<T>> work, StepOptions options, string? key = null) => RunEachAsync(step, WithRetries(work, options), key);
+    public Task<T> EachAsync<T>(string step, Func<Task<T>> work, StepOptions options, string? key = null) =>
+        RunEachAsync(step, WithRetries(work, options), key);
 
     /// <inheritdoc cref="EachAsync{T}(string, Func{Task{T}}, StepOptions, string)"/>
     public Task EachAsync(string step, Func<Task> work, StepOptions options, string? key = null) => EachAsync(step, WithNullResult(work), options, key);
