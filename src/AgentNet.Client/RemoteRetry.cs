@@ -13,9 +13,13 @@ public sealed record RemoteRetry(
     IReadOnlyList<RemoteOperation> Kept, IReadOnlyList<RemoteOperation> Again, IReadOnlyList<RemoteOperation> AfterFailure,
     IReadOnlyList<string> FailedDependencies, bool NeedsConfirmation)
 {
+    // Earlier releases do not send these lists.
+    private readonly IReadOnlyList<RemoteOperation>? _undone;
+    private readonly IReadOnlyList<RemoteOperation>? _notUndone;
+
     /// <summary>Work that the failed task has undone, and that is done again.</summary>
-    public IReadOnlyList<RemoteOperation> Undone { get => field ?? []; init; }
+    public IReadOnlyList<RemoteOperation> Undone { get => _undone ?? []; init => _undone = value; }
 
     /// <summary>Work that stays done because of <see cref="RemoteRetryOptions.SkipUndo"/> or <see cref="RemoteRetryOptions.GiveUp"/>.</summary>
-    public IReadOnlyList<RemoteOperation> NotUndone { get => field ?? []; init; }
+    public IReadOnlyList<RemoteOperation> NotUndone { get => _notUndone ?? []; init => _notUndone = value; }
 }

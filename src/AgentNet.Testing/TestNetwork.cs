@@ -151,12 +151,12 @@ public sealed partial class TestNetwork : IAsyncDisposable
     }
 
     /// <summary>Waits until everything waits. A fake that uses the network would wait for itself.</summary>
-    internal Task SettleAsync() => WaitObserver.Current is Work ? Task.CompletedTask : RunUntilAsync(() => Task.FromResult(true));
+    internal Task SettleAsync() => WaitObserver.Current is Runtime.Work ? Task.CompletedTask : RunUntilAsync(() => Task.FromResult(true));
 
     /// <inheritdoc cref="TimeSkipper.RunUntilAsync"/>
     internal async Task<bool> RunUntilAsync(Func<Task<bool>> isDone, DateTimeOffset? limit = null)
     {
-        if (WaitObserver.Current is Work) throw new InvalidOperationException("Only the test can skip time. An agent or a fake would wait for itself.");
+        if (WaitObserver.Current is Runtime.Work) throw new InvalidOperationException("Only the test can skip time. An agent or a fake would wait for itself.");
 
         // The timers of the network run on this thread, and must not act as the person of the test.
         var caller = Tenant.Current;
