@@ -11,7 +11,13 @@ public sealed class StepRetryTests(HoldingNode node) : IClassFixture<HoldingNode
     public async Task A_step_is_retried_in_place_and_each_try_gets_the_same_ids()
     {
         var task = await node.StartAsync(async (context, task) => await context.Steps.OnceAsync(
-            "charge", async () => await task.DoAsync($"{context.NewGuid()} {context.NewGuid()}") is { } && task.Effects.Count < 3 ? throw new IOException() : 7, Twice));
+            "charge",
+            async () =>
+            {
+                await task.DoAsync($"{context.NewGuid()} {context.NewGuid()}");
+                return task.Effects.Count < 3 ? throw new IOException() : 7;
+            },
+            Twice));
 
         (await task.ResultAsync()).ShouldBe("7");
         (task.Runs, task.Effects.Count).ShouldBe((1, 3));

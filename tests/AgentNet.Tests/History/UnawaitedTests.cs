@@ -2,7 +2,7 @@ using AgentNet.Messages;
 
 namespace AgentNet.Tests.History;
 
-/// <summary>Code that the method does not await. Each of the async void methods here would end the process of the tests if nothing caught its exception.</summary>
+/// <summary>Code that the method does not await. Each async void method here would end the process if nothing caught its exception.</summary>
 public sealed class UnawaitedTests(UnawaitedTests.Node node) : IClassFixture<UnawaitedTests.Node>
 {
     [Fact]
@@ -68,7 +68,8 @@ public sealed class UnawaitedTests(UnawaitedTests.Node node) : IClassFixture<Una
             Send();
             return await sent.Task;
 
-            async void Send() => sent.SetResult(await context.Steps.OnceAsync("send", () => task.Runs == 1 ? throw new IOException("503") : task.DoAsync("send")));
+            async void Send() =>
+                sent.SetResult(await context.Steps.OnceAsync("send", () => task.Runs == 1 ? throw new IOException("503") : task.DoAsync("send")));
         });
 
         await task.ShouldCompleteAsync("send");
