@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Text;
 using AgentNet.Messages;
 using Google.Protobuf;
 
@@ -10,13 +12,13 @@ namespace AgentNet.Sealing;
 /// <param name="key">The key of the store.</param>
 internal sealed class TextSeal(SealKey key)
 {
-    /// <summary>What earlier versions show in place of a text.</summary>
-    internal const string Placeholder = "(encrypted)";
+    /// <summary>The beginning of an encrypted text, which earlier versions show as it is.</summary>
+    internal const string Prefix = "(encrypted) ";
 
     /// <summary>Returns the message itself if it has no such texts, and otherwise a copy.</summary>
     public Turn Seal(Turn turn)
     {
-        if (!turn.Events.Any(happened => TextsOf(happened).Any(IsPlain))) return turn;
+        if (!turn.Events.Any(happened => TextsOf(happened).Any(HasText))) return turn;
 
         var copy = turn.Clone();
         foreach (var happened in copy.Events) Seal(happened.TaskId, TextsOf(happened));
@@ -26,7 +28,7 @@ internal sealed class TextSeal(SealKey key)
     /// <inheritdoc cref="Seal(Turn)"/>
     public TaskInfo Seal(TaskInfo task)
     {
-        if (!TextsOf(task).Any(IsPlain)) return task;
+        if (!TextsOf(task).Any(HasText)) return task;
 
         var copy = task.Clone();
         Seal(copy.Request.Id, TextsOf(copy));
@@ -50,7 +52,7 @@ internal sealed class TextSeal(SealKey key)
             snapshot.UnstoredTasks[index] = new UnstoredTask { Turn = snapshot.UnstoredTasks[index].Turn, Task = Seal(snapshot.UnstoredTasks[index].Task) };
     }
 
-    /// <summary>Decrypts the texts of a message that was just read, and returns it. A text whose key is missing keeps its placeholder.</summary>
+    /// <summary>Decrypts the texts of a message that was just read, and returns it. A text whose key is missing stays encrypted.</summary>
     public static Turn Open(Turn turn)
     {
         if (SealKey.IsAnyKnown)
@@ -90,56 +92,36 @@ internal sealed class TextSeal(SealKey key)
     private static IEnumerable<IMessage?> TextsOf(TaskInfo task) =>
         [task.Progress, task.Problem, task.Undo?.Ending?.Problem, .. task.Attempts.Select(attempt => attempt.Problem), .. task.Steps];
 
-    private static bool IsPlain(IMessage? text) => text switch
+    private static string TextOf(IMessage? holder) => holder switch
     {
-        Problem problem => problem is { Message: not "", SealedMessage.IsEmpty: true },
-        Progress progress => progress is { Message: not "", SealedMessage.IsEmpty: true },
+        Problem problem => problem.Message,
+        Progress progress => progress.Message,
 
         // Other steps have only the name of a model or a function there.
-        TaskStep step => step is { What: not "", SealedWhat.IsEmpty: true } && (TaskStep.IsUndo(step.Name) || TaskStep.FindWarningCode(step.Name) is not null),
-        _ => false,
+        TaskStep step when TaskStep.IsUndo(step.Name) || TaskStep.FindWarningCode(step.Name) is not null => step.What,
+        _ => "",
     };
 
-    private static void Open(string owner, IEnumerable<IMessage?> texts)
-    {
-        foreach (var text in texts)
-        {
-            switch (text)
-            {
-                case Problem problem when TryOpen(problem.SealedMessage) is { } message:
-                    (problem.Message, problem.SealedMessage) = (message.ToStringUtf8(), ByteString.Empty);
-                    break;
-                case Progress progress when TryOpen(progress.SealedMessage) is { } message:
-                    (progress.Message, progress.SealedMessage) = (message.ToStringUtf8(), ByteString.Empty);
-                    break;
-                case TaskStep step when TryOpen(step.SealedWhat) is { } what:
-                    (step.What, step.SealedWhat) = (what.ToStringUtf8(), ByteString.Empty);
-                    break;
-            }
-        }
+    private static bool HasText(IMessage? holder) => TextOf(holder) != "";
 
-        ByteString? TryOpen(ByteString content) =>
-            !content.IsEmpty && SealKey.TryOpenPayload(owner, content.Span) is { } opened ? UnsafeByteOperations.UnsafeWrap(opened) : null;
+    private static void Replace(IEnumerable<IMessage?> holders, Func<string, string> change)
+    {
+        foreach (var holder in holders.Where(HasText))
+        {
+            var text = change(TextOf(holder));
+            if (holder is Problem problem) problem.Message = text;
+            else if (holder is Progress progress) progress.Message = text;
+            else if (holder is TaskStep step) step.What = text;
+        }
     }
 
-    private void Seal(string owner, IEnumerable<IMessage?> texts)
-    {
-        foreach (var text in texts.Where(IsPlain))
-        {
-            switch (text)
-            {
-                case Problem problem:
-                    (problem.SealedMessage, problem.Message) = (Encrypt(ByteString.CopyFromUtf8(problem.Message)), Placeholder);
-                    break;
-                case Progress progress:
-                    (progress.SealedMessage, progress.Message) = (Encrypt(ByteString.CopyFromUtf8(progress.Message)), Placeholder);
-                    break;
-                case TaskStep step:
-                    (step.SealedWhat, step.What) = (Encrypt(ByteString.CopyFromUtf8(step.What)), Placeholder);
-                    break;
-            }
-        }
+    /// <summary>A text that only looks encrypted stays as it is: no user can write one that the key accepts.</summary>
+    private static void Open(string owner, IEnumerable<IMessage?> holders) => Replace(holders, text =>
+        text.StartsWith(Prefix, StringComparison.Ordinal) && Base64.IsValid(text.AsSpan(Prefix.Length))
+        && SealKey.TryOpenPayload(owner, Convert.FromBase64String(text[Prefix.Length..])) is { } opened
+            ? Encoding.UTF8.GetString(opened)
+            : text);
 
-        ByteString Encrypt(ByteString content) => UnsafeByteOperations.UnsafeWrap(key.Seal(owner, content.Span));
-    }
+    private void Seal(string owner, IEnumerable<IMessage?> holders) =>
+        Replace(holders, text => Prefix + Convert.ToBase64String(key.Seal(owner, Encoding.UTF8.GetBytes(text))));
 }

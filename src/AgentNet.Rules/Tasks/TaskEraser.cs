@@ -1,6 +1,5 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
-using Google.Protobuf;
 
 namespace AgentNet.Tasks;
 
@@ -12,9 +11,9 @@ internal static class TaskEraser
         if (happened.Submitted is { } submitted) Erase(submitted);
         happened.Origin?.Erase();
         if (happened.Assigned is { } assigned) assigned.AgentId = WithoutName(assigned.AgentId);
-        if (happened.Progressed is { } progressed) happened.Progressed = new Progress { Fraction = progressed.Fraction };
+        if (happened.Progressed is { } progressed) (progressed.Message, progressed.Details) = ("", null);
         if (happened.Part is not null) happened.Part = new Payload();
-        if (happened.Step is { } step) Erase(step);
+        if (happened.Step is { } step) step.What = "";
         if (happened.AttemptEnded is { } attempt) attempt.Problem = WithoutText(attempt.Problem);
         if (happened.Undo?.Ending is { } ending) (ending.Result, ending.Problem) = (null, WithoutText(ending.Problem));
         if (happened.Woken is { Task: { } woken }) Erase(woken);
@@ -48,12 +47,10 @@ internal static class TaskEraser
         task.AwaitedSignals.Clear();
         task.InheritedLabels.Clear();
         task.Origin?.Erase();
-        foreach (var step in task.Steps) Erase(step);
+        foreach (var step in task.Steps) step.What = "";
         foreach (var attempt in task.Attempts) (attempt.AgentId, attempt.Problem) = (WithoutName(attempt.AgentId), WithoutText(attempt.Problem));
         for (var index = 0; index < task.DeclinedBy.Count; index++) task.DeclinedBy[index] = WithoutName(task.DeclinedBy[index]);
     }
-
-    private static void Erase(TaskStep step) => (step.What, step.SealedWhat) = ("", ByteString.Empty);
 
     private static void Erase(TaskRequest request)
     {

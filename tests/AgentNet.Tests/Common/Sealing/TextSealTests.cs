@@ -41,7 +41,21 @@ public sealed class TextSealTests
 
         stored.Request.Id = "b";
 
-        TaskInfo.Read(stored.ToByteArray()).Problem.Message.ShouldBe(TextSeal.Placeholder);
+        TaskInfo.Read(stored.ToByteArray()).Problem.Message.ShouldStartWith(TextSeal.Prefix);
+    }
+
+    [Theory]
+    [InlineData("(encrypted) ")]
+    [InlineData("(encrypted) AAAA")]
+    [InlineData("(encrypted) by me")]
+    public void A_text_that_only_looks_encrypted_stays_as_it_is(string text)
+    {
+        var key = new SealKey(Key);
+        key.Publish();
+        var task = new TaskInfo { Request = new TaskRequest { Id = "a" }, Problem = new Problem("wrong", text) };
+
+        TaskInfo.Read(task.ToByteArray()).ShouldBe(task);
+        TaskInfo.Read(new TextSeal(key).Seal(task).ToByteArray()).ShouldBe(task);
     }
 
     [Fact]

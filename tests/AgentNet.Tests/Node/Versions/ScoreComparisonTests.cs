@@ -1,4 +1,6 @@
 using AgentNet.Scores;
+using AgentNet.Tasks;
+using AgentNet.Tenants;
 using AgentNet.Versions;
 
 namespace AgentNet.Tests.Versions;
@@ -27,6 +29,32 @@ public sealed class ScoreComparisonTests
             [Sums("1.1", one, 200, 0.1), Sums("1.1", other, 200, 0.1)], [Sums("1.0", one, 200, 0.9), Sums("1.0", other, 200, 0.9)]);
 
         (comparison.IsWorse(comparisons: 1), comparison.FindDecidingTenant(comparisons: 1)).ShouldBe((true, null));
+    }
+
+    [Fact]
+    public async Task The_store_sums_the_scores_of_each_tenant_and_knows_whether_others_have_tasks()
+    {
+        await using var network = await LocalCluster.StartAsync(1, net => net.AddAgent("greeter", "greet", (string name) => name));
+        var store = network.Get<ScoreStore>();
+
+        await VoteAsync("loud");
+        await Wait.UntilAsync(() => HasOthersAsync("fair"));
+        (await HasOthersAsync("loud")).ShouldBeFalse();
+
+        await VoteAsync("");
+        await Wait.UntilAsync(() => HasOthersAsync("loud"));
+        var byTenant = await store.SumByTenantAsync(DateTimeOffset.UnixEpoch, CancellationToken.None);
+        byTenant.Select(sums => $"{sums.Tenant} {sums.Count}").ShouldBe([" 1", "loud 1"]);
+        (await store.SumAsync(DateTimeOffset.UnixEpoch, CancellationToken.None)).ShouldHaveSingleItem().Count.ShouldBe(2);
+
+        Task<bool> HasOthersAsync(string tenant) => store.HasOtherTenantsAsync(tenant, DateTimeOffset.UnixEpoch, CancellationToken.None);
+
+        async Task VoteAsync(string tenant)
+        {
+            using var scope = Tenant.Use(tenant);
+            await network.Get<TaskClient>().CallAsync<string>("greet", "Ada", new() { Id = "a" });
+            await network.Get<ScoreClient>().VoteAsync("a", isUp: true);
+        }
     }
 
     private static ScoreSums Sums(string version, string tenant, int count, double mean) =>
