@@ -12,6 +12,11 @@ import { setImmediate as nextRound, setTimeout as pause } from "node:timers/prom
  * @typedef {{ number: number, origin: number }} Turn
  */
 
+/**
+ * One of several equal operations. It is crossed if an operation of another origin has ended while it was open.
+ * @typedef {{ count: number, turn: Turn, isCrossed: boolean }} Use
+ */
+
 const RENEW_INTERVAL_MS = 5000;
 const RETRY_DELAY_MS = 500;
 const POLL_INTERVAL_MS = 1000;
@@ -104,7 +109,7 @@ export class Task {
   /** @type {Map<Promise<unknown>, unknown>} The rejected promises of the code that nothing has awaited. */
   #rejections = new Map();
 
-  /** @type {Map<string, Operation>} The last use of each operation. */
+  /** @type {Map<string, Use>} The last use of each operation. */
   #uses = new Map();
 
   /** @type {Set<string>} */
@@ -312,14 +317,14 @@ export class Task {
     }
 
     // The caller may change the input meanwhile.
-    const copy = JSON.parse(encode({ ...request, count: (last?.request.count ?? 0) + 1 }));
+    const copy = JSON.parse(encode({ ...request, count: (last?.count ?? 0) + 1 }));
     const operation = new Operation(kind, name, copy, this.#turn ?? this.#beginTurn(), read);
     if (last && !this.#ambiguous.has(equal) && this.#hasNoFixedOrder(last, operation)) {
       this.#ambiguous.add(equal);
       void this.#mayHold(() => this.#warn("uses-ambiguous", operation));
     }
 
-    this.#uses.set(equal, operation);
+    this.#uses.set(equal, operation.use);
     this.#open.add(operation);
     this.#lastFailures = [];
     this.#quietUntil = 0;
@@ -342,7 +347,7 @@ export class Task {
 
   /**
    * Whether two equal operations may belong to parallel branches that can arrive in another order in the next run.
-   * @param {Operation} earlier
+   * @param {Use} earlier
    * @param {Operation} later
    */
   #hasNoFixedOrder(earlier, later) {
@@ -507,7 +512,8 @@ export class Task {
   }
 
   /**
-   * Waits for the running steps, since the next attempt would run them again. Never returns if the task is being put to sleep.
+   * Waits for the running steps, since the next attempt would run them again. A result does not wait for a step that has lost to a timeout.
+   * Never returns if the task is being put to sleep.
    * @param {"returned" | "failed"} phase
    */
   async #finishSteps(phase) {
@@ -517,7 +523,8 @@ export class Task {
 
     // Node.js reports unhandled rejections after the turn.
     await nextRound();
-    await until(() => !this.#has("asking", "working", "storing") && this.#pendingHolds === 0);
+    const mustEnd = (/** @type {Operation} */ one) => one.state === "working" && !(phase === "returned" && one.isOvertaken && one.promise.isAwaited);
+    await until(() => !this.#has("asking", "storing") && ![...this.#open].some(mustEnd) && this.#pendingHolds === 0);
     if (/** @type {string} */ (this.#phase) === "pausing") return never();
   }
 
@@ -539,7 +546,7 @@ export class Task {
 
     const forgotten = left.find((operation) => !isExcused(operation));
     const abandoned = left.find((operation) => operation.kind === "step" || operation.kind === "call");
-    if (forgotten) await this.#warn("work-unawaited", forgotten);
+    if (forgotten) await this.#mayHold(() => this.#warn("work-unawaited", forgotten));
     else if (abandoned) await this.#warn("work-abandoned", abandoned);
     if (forgotten && this.ended.aborted) return never();
   }
@@ -662,9 +669,6 @@ class Operation {
   /** Whether one that began together with it has, as in a race. */
   hasLost = false;
 
-  /** Whether one of another origin has. */
-  isCrossed = false;
-
   #read;
 
   /** @type {(outcome: unknown) => void} */
@@ -685,6 +689,7 @@ class Operation {
     this.name = name;
     this.request = request;
     this.turn = turn;
+    this.use = /** @type {Use} */ ({ count: request.count, turn, isCrossed: false });
     this.#read = read;
     this.promise = new WatchedPromise((resolve, reject) => {
       this.#resolve = resolve;
@@ -704,7 +709,7 @@ class Operation {
   noteOutcomeOf(other) {
     this.isOvertaken = true;
     this.hasLost ||= other.turn === this.turn;
-    this.isCrossed ||= other.turn.origin !== this.turn.origin && !other.hasLost;
+    this.use.isCrossed ||= other.turn.origin !== this.turn.origin && !other.hasLost;
   }
 
   /** @param {Turn} turn */

@@ -70,7 +70,7 @@ public sealed class WorkerHabitTests(WorkerHabitTests.Node node) : IClassFixture
         await worker.WakeAsync();
 
         (await worker.WaitAsync()).ShouldBe("invoice");
-        worker.Effects.ShouldBe(["card", "invoice"]);
+        worker.Effects.ShouldBe(["card", "invoice", "database", "database"]);
     }
 
     [TheoryIf(Needs)]
@@ -125,6 +125,15 @@ public sealed class WorkerHabitTests(WorkerHabitTests.Node node) : IClassFixture
         await worker.WakeAsync();
 
         (await worker.WaitAsync()).ShouldBe("fast");
+    }
+
+    [FactIf(Needs)]
+    public async Task A_step_that_has_lost_to_a_timeout_does_not_delay_the_result_and_the_task_says_so()
+    {
+        using var worker = await BeginAsync("javascript", "expire");
+
+        (await worker.WaitAsync()).ShouldBe("too slow");
+        (await node.GetWarningsAsync(worker.Id)).ShouldHaveSingleItem().ShouldContain("before it had the outcome of the step 'hang'");
     }
 
     [FactIf(Needs)]

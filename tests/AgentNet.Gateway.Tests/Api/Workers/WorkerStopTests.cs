@@ -14,7 +14,7 @@ public sealed class WorkerStopTests(WorkerNode node) : IClassFixture<WorkerNode>
     private const Has Needs = Has.Unix | Has.Python | Has.Node;
 
     // The modules trust an answer for 5 s.
-    private static readonly TimeSpan Freeze = TimeSpan.FromSeconds(5.5);
+    private static readonly TimeSpan Freeze = TimeSpan.FromSeconds(5.1);
 
     public static TheoryData<string> Languages => ["python", "javascript"];
 
@@ -114,14 +114,16 @@ public sealed class WorkerStopTests(WorkerNode node) : IClassFixture<WorkerNode>
     public async Task A_task_or_step_does_not_start_on_an_answer_that_has_come_after_the_lease(string language, string name, string lateRequest)
     {
         using var worker = new HabitWorker(node, language);
-        var isLate = false;
+        var (isFrozen, isLost) = (false, false);
         await using var standIn = await StartStandInAsync(worker, name, async (request, _) =>
         {
-            if (request == "renew" && isLate) return Refuse(409, "attempt-lost", "Another worker has the task.");
+            if (request == "renew" && isLost) return Refuse(409, "attempt-lost", "Another worker has the task.");
+            if (request == "renew" && isFrozen) return Results.StatusCode(StatusCodes.Status503ServiceUnavailable);
             if (request != lateRequest) return null;
 
-            isLate = true;
+            isFrozen = true;
             await Task.Delay(Freeze);
+            isLost = true;
             return request == "work" ? null : Results.Json(new { state = "run" });
         });
 

@@ -61,7 +61,7 @@ const cases = {
     try {
       return await task.step("card", () => failTimes("card", 1));
     } catch {
-      if (task.attempt === 2) throw new Error("The database is away.");
+      if (count("invoice") > 0) failTimes("database", 1);
       await task.step("invoice", () => note("invoice"));
       await task.waitFor("go", name);
       return "invoice";
@@ -97,6 +97,8 @@ const cases = {
     await task.waitFor("go", name);
     return winner;
   },
+
+  expire: (task) => Promise.race([task.step("hang", () => new Promise(() => {})), task.sleep(10).then(() => "too slow")]),
 
   draw: (task) =>
     Promise.all([

@@ -80,8 +80,8 @@ def react(task: Task) -> Any:
     try:
         return task.step("card", lambda: fail_times("card", 1))
     except TaskError:
-        if task.attempt == 2:
-            raise OSError("The database is away.") from None
+        if count("invoice") > 0:
+            fail_times("database", 1)
         task.step("invoice", lambda: note("invoice"))
         task.wait_for("go", name)
         return "invoice"
