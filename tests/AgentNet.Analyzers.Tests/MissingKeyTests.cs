@@ -16,7 +16,7 @@ public sealed class MissingKeyTests
     public async Task Equal_uses_of_a_parallel_or_throttled_loop_are_reported(string use)
     {
         await Code.CheckAsync(Rule, $"await Parallel.ForEachAsync(people, async (person, _) => {{ {use} }});");
-        await Code.CheckAsync(Rule, $"var room = new SemaphoreSlim(8); await Task.WhenAll(people.Select(async person => {{ await room.WaitAsync(); {use} }}));");
+        await Code.CheckAsync(Rule, $"var s = new SemaphoreSlim(8); await Task.WhenAll(people.Select(async person => {{ await s.WaitAsync(); {use} }}));");
     }
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class MissingKeyTests
         Code.CheckAsync("AGN001", """await context.Steps.EachAsync("pay", () => Send(id), key: $"{«Guid.NewGuid()»}");""");
 
     [Theory]
-    [InlineData("""await Parallel.ForEachAsync(people, async (person, _) => await context.Steps.EachAsync("pay", () => Send(person)));""", "(person), key: person)")]
+    [InlineData("""await Parallel.ForEachAsync(people, async (to, _) => await context.Steps.EachAsync("pay", () => Send(to)));""", "(to), key: to)")]
     [InlineData("""Parallel.For(0, 3, index => Log(context.NewGuid()));""", """context.NewGuid(key: $"{index}")""")]
     public async Task The_fix_adds_the_item_as_the_key(string code, string corrected) => (await Code.FixAsync(code)).ShouldNotBeNull().ShouldContain(corrected);
 }

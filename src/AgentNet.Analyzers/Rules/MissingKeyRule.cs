@@ -30,8 +30,8 @@ internal static class MissingKeyRule
     {
         "EachAsync" or "FirstAsync" or "NewGuid" or "ApproveAsync" or "AskPersonAsync" =>
             call.Identity.Concat([call.Invocation.Argument("to")]).OfType<IOperation>().SelectMany(value => value.Elements() ?? [value]),
-        "CallAsync" when call.Invocation.Argument("input") is { } input && (call.Invocation.Argument("configure") ?? call.Invocation.Argument("options")) is null =>
-            [.. call.Identity, input],
+        "CallAsync" when call.Invocation.Argument("input") is { } input
+            && (call.Invocation.Argument("configure") ?? call.Invocation.Argument("options")) is null => [.. call.Identity, input],
         _ => null,
     };
 }

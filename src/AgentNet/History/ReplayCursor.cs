@@ -167,7 +167,7 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
         else if (IsReplaying() || !TryStart(operation)) Park(operation);
     }
 
-    /// <summary>Finds the oldest equal operation of earlier attempts. Each of several steps keeps its own, but an update may move one to another step.</summary>
+    /// <summary>Finds the oldest equal operation of earlier attempts. Each step keeps its own, but an update may move one to another step.</summary>
     private RecordedOperation? FindEqual(Operation operation)
     {
         var (known, step) = (FindUnmatched(_known, OperationKey.Of(operation.Begun)), operation.Scope.Step?.Record);
@@ -180,7 +180,8 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
 
         // Equal steps may have been swapped, and a call in one must not run again for that.
         return known.FirstOrDefault(record => record.Begun.Build != Build
-            || (operation is not StepOperation && step is not null && record.Parent is { } other && OperationKey.Of(other.Begun) == OperationKey.Of(step.Begun)));
+            || (operation is not StepOperation && step is not null && record.Parent is { } other
+                && OperationKey.Of(other.Begun) == OperationKey.Of(step.Begun)));
     }
 
     private void Park(Operation operation)

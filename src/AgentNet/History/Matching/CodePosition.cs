@@ -30,7 +30,7 @@ internal sealed class CodePosition
     /// <summary>The last operation whose outcome the branch has received.</summary>
     public Operation? Cause { get; }
 
-    /// <summary>The number of that outcome's position. A replay delivers an outcome only after all that came before it, so the branch follows all of that.</summary>
+    /// <summary>The number of that outcome's position. The branch follows all before it, since a replay keeps the outcome back until then.</summary>
     public long CauseNumber { get; }
 
     /// <summary>Moves the branch that runs on this thread to a new position. Returns null for code that the task has not started itself.</summary>
@@ -44,8 +44,7 @@ internal sealed class CodePosition
     /// <summary>Called by work that several branches await, so that it passes no position from one to another.</summary>
     public static void Forget() => Local.Value = null;
 
-    public bool Follows(CodePosition other) =>
-        other.Number < CauseNumber || BackTo(other.Number).Contains(other);
+    public bool Follows(CodePosition other) => other.Number < CauseNumber || BackTo(other.Number).Contains(other);
 
     /// <summary>Returns the earlier positions of the branch whose numbers are at least this one, newest first.</summary>
     public IEnumerable<CodePosition> BackTo(long number)
@@ -53,7 +52,7 @@ internal sealed class CodePosition
         for (var earlier = Previous; earlier is not null && earlier.Number >= number; earlier = earlier.Previous) yield return earlier;
     }
 
-    /// <summary>An AsyncLocal flows only into the methods that code calls. A position must also flow back to the caller, and on to the code that awaits.</summary>
+    /// <summary>An AsyncLocal flows only into called methods. A position must also flow back to the caller, and on to the code that awaits.</summary>
     private static void CarryOver(AsyncLocalValueChangedArgs<CodePosition?> change)
     {
         if (!change.ThreadContextChanged || change.PreviousValue is not { } left || CodeScope.Current?.History != left._history) return;

@@ -71,7 +71,8 @@ internal sealed class LeftOutWork
         return _isReleased = _history.Warn(warning);
     }
 
-    private static bool IsEffectWithoutKey(OperationBegun begun) => begun is { HasKey: false, Kind: OperationKind.Call or OperationKind.Step or OperationKind.Race };
+    private static bool IsEffectWithoutKey(OperationBegun begun) =>
+        begun is { HasKey: false, Kind: OperationKind.Call or OperationKind.Step or OperationKind.Race };
 
     /// <summary>An update releases no task that was held for this, since it cannot take back what the task has done.</summary>
     private bool IsMissed(RecordedOperation record) => record is { Live: null, IsWithdrawn: false, IsDropped: false, IsInEndedStep: false }
@@ -79,7 +80,7 @@ internal sealed class LeftOutWork
         && record.Number > _skippedOnPurpose && !_history.Replay.IsExcused(record) && !FollowsRetriedFailure(record)
         && FunctionStepNames.FindCall(record) is null;
 
-    /// <summary>Whether both may be steps of a throttled loop whose items come in any order, so that the stored one waits for the place of the new one.</summary>
+    /// <summary>Whether both may be steps of a throttled loop whose items come in any order. The stored one may then wait for the new one.</summary>
     private bool MayWaitFor(RecordedOperation leftOut, OperationBegun other) => other.Kind == leftOut.Begun.Kind && other.Kind != OperationKind.Call
         && (other.IsRacing || _stored.Operations.Skip(leftOut.Number - 1).Any(record => record.Begun is { IsRacing: true } racing
             && racing.Parent == leftOut.Begun.Parent && (racing.Cause == 0 || _stored.Operations[racing.Cause - 1].EndPosition <= leftOut.EndsBefore)));

@@ -16,7 +16,8 @@ internal static class ProgramBuild
     private static readonly Lazy<string> Modules = new(ReadModules);
 
     /// <summary>Returns a number that changes with any library of the program, and with its version.</summary>
-    public static uint Identify(string version) => BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{version} {Modules.Value}")));
+    public static uint Identify(string version) =>
+        BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{version} {Modules.Value}")));
 
     /// <summary>Reads the files, since the libraries that are loaded differ from moment to moment. A program in a single file has only its length.</summary>
     private static string ReadModules()

@@ -60,7 +60,8 @@ internal sealed class UnnamedIds
 
     private void Warn(Stretch stretch)
     {
-        if ((stretch.Build == _history.Replay.Build && !_history.Replay.HasDeparted) || _history.Replay.LeftOut.FollowsRetriedFailure(stretch.Follower!)) return;
+        var replay = _history.Replay;
+        if ((stretch.Build == replay.Build && !replay.HasDeparted) || replay.LeftOut.FollowsRetriedFailure(stretch.Follower!)) return;
 
         var warning = MatchWarnings.IdsMoved(stretch.Follower!.Begun.Name);
         if (stretch.Build == ProgramBuild.Unknown) _history.Warnings.Report(warning);
