@@ -4,7 +4,8 @@ using AgentNet.History.Matching;
 namespace AgentNet.Tests.History;
 
 /// <summary>Steps, ids and calls that only their order tells apart, and the keys that replace this order.</summary>
-public sealed class KeyTests(HoldingNode node, HistoryNode warningNode) : IClassFixture<HoldingNode>, IClassFixture<HistoryNode>
+public sealed class KeyTests(HoldingNode node, HistoryNode warningNode, KeyTests.PatientNode patientNode)
+    : IClassFixture<HoldingNode>, IClassFixture<HistoryNode>, IClassFixture<KeyTests.PatientNode>
 {
     private const string Ambiguous = "(uses-ambiguous)";
     private const string Shifted = "(order-shifted)";
@@ -90,7 +91,7 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode) : IClass
     [Fact]
     public async Task A_finished_loop_without_results_goes_on_in_any_order()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await patientNode.StartAsync(async (context, task) =>
         {
             await InOrderAsync(task.Runs == 1 ? People : [.. People.Reverse()], person => context.Steps.EachAsync("mail", () => (Task)task.DoAsync(person)));
             await task.SleepAsync(context);
@@ -187,7 +188,7 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode) : IClass
     public async Task Loops_whose_order_is_fixed_need_no_keys()
     {
         var seen = new HashSet<string>();
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await patientNode.StartAsync(async (context, task) =>
         {
             foreach (var person in People) await PayAfterPauseAsync($"in turn {person}");
             await Task.WhenAll(People.Select(async person =>
@@ -305,32 +306,40 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode) : IClass
     [Fact]
     public async Task A_thread_that_blocks_before_WhenAny_gets_the_same_winner()
     {
-        var times = node.Times with { MaxExclusiveTime = TimeSpan.FromMinutes(1) };
-        var patient = new HistoryNode { Times = times };
-        await patient.InitializeAsync();
-        try
+        var decided = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var task = await patientNode.StartAsync(async (context, task) =>
         {
-            var decided = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            var task = await patient.StartAsync(async (context, task) =>
+            var (slow, fast) = (context.Steps.OnceAsync("slow", () => decided.Task), context.Steps.OnceAsync("fast", () => Task.CompletedTask));
+            if (task.Runs > 1)
             {
-                var (slow, fast) = (context.Steps.OnceAsync("slow", () => decided.Task), context.Steps.OnceAsync("fast", () => Task.CompletedTask));
-                if (task.Runs > 1) fast.Wait();
-                if (task.Runs > 1) Thread.Sleep(30);
-                var way = await Task.WhenAny(slow, fast) == fast ? "fast" : "slow";
-                decided.TrySetResult();
-                await slow;
-                await task.SleepAsync(context);
-                return way;
-            });
-            await task.WakeAsync();
+                fast.Wait();
+                Thread.Sleep(30);
+            }
 
-            (await task.ResultAsync()).ShouldBe("fast");
-        }
-        finally
-        {
-            await patient.DisposeAsync();
-        }
+            var way = await Task.WhenAny(slow, fast) == fast ? "fast" : "slow";
+            decided.TrySetResult();
+            await slow;
+            await task.SleepAsync(context);
+            return way;
+        });
+        await task.WakeAsync();
+
+        (await task.ResultAsync()).ShouldBe("fast");
     }
+
+    [Fact]
+    public async Task A_thread_that_blocks_on_each_of_its_steps_is_not_kept_waiting()
+    {
+        var task = await patientNode.StartAsync((context, task) =>
+            Task.FromResult<object?>(string.Join(", ", People.Select(person => context.Steps.EachAsync("pay", () => task.DoAsync(person)).Result))));
+
+        await task.ShouldCompleteAsync(People);
+    }
+
+    [Fact]
+    public void The_build_changes_with_the_version_of_the_program() => ProgramBuild.Identify("1.0").ShouldSatisfyAllConditions(
+        build => build.ShouldBe(ProgramBuild.Identify("1.0")),
+        build => build.ShouldNotBe(ProgramBuild.Identify("1.1")));
 
     /// <summary>Forty payments, eight at a time, of which four fail in the first run.</summary>
     private static async Task<object?> PayThrottledAsync(TaskContext context, Scenario task, bool hasKeys)
@@ -365,5 +374,13 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode) : IClass
         }).ToList());
         room.Release();
         await all;
+    }
+
+    /// <summary>A node that holds tasks, and never gives up on a slow branch or a blocked thread.</summary>
+    public sealed class PatientNode : HistoryNode
+    {
+        public PatientNode()
+            : base(("AgentNet:Tasks:ChangedCalls", "hold")) =>
+            Times = Times with { ReplayTimeout = TimeSpan.FromHours(1), MaxExclusiveTime = TimeSpan.FromHours(1) };
     }
 }

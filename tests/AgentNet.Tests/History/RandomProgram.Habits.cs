@@ -3,10 +3,11 @@ using System.Text.Json.Serialization;
 
 namespace AgentNet.Tests.History;
 
-/// <summary>What people write around their calls and steps: blocks, finally, cancellation, time limits, undos, sleeping sub-tasks and derived records.</summary>
+/// <summary>What people write around their calls and steps: blocks, finally, cancellation, timeouts, undos, sleeping sub-tasks and derived records.</summary>
 internal sealed partial class RandomProgram
 {
-    private static readonly StepOptions Retries = new() { MaxRetries = 50, RetryDelay = TimeSpan.FromMilliseconds(1), MaxRetryDelay = TimeSpan.FromMilliseconds(5) };
+    private static readonly StepOptions Retries =
+        new() { MaxRetries = 50, RetryDelay = TimeSpan.FromMilliseconds(2), MaxRetryDelay = TimeSpan.FromMilliseconds(2) };
 
     // The number of undos of each step that has one and has had its effect.
     private readonly ConcurrentDictionary<string, int> _undos = [];
@@ -18,7 +19,10 @@ internal sealed partial class RandomProgram
             if (isCancelled ? count < 1 || count > 1 + Crashes : count > 0) Faults.Enqueue($"the step {place} was undone {count} times");
     }
 
-    private Task<Seen> EachWithUndoAsync(Run run, string loop, string place, string? key, Seen seen) => SeeResultAsync(run, place, seen, run.Context.Steps.EachAsync(
+    private Task<Seen> EachWithUndoAsync(Run run, string loop, string place, string? key, Seen seen) =>
+        SeeResultAsync(run, place, seen, BeginEachWithUndo(run, loop, place, key, seen));
+
+    private Task<int> BeginEachWithUndo(Run run, string loop, string place, string? key, Seen seen) => run.Context.Steps.EachAsync(
         loop,
         async () =>
         {
@@ -28,12 +32,12 @@ internal sealed partial class RandomProgram
         },
         undo: result =>
         {
-            if (run.IsCurrent) Commit(new Seen([($"result of {place}", $"{result}")]));
+            Commit(new Seen([($"result of {place}", $"{result}")]));
             _undos.AddOrUpdate(place, 1, (_, count) => count + 1);
-            MayCrash(run, chance: 0.05);
+            Crash(run, chance: 0.05);
             return Task.CompletedTask;
         },
-        key));
+        key);
 
     private Task<Seen> RetryStepAsync(Run run, string place, Seen seen) =>
         SeeResultAsync(run, place, seen, run.Context.Steps.OnceAsync(place, () => DoStepAsync(run, place, seen, failureRate: 0.5), Retries));

@@ -109,10 +109,13 @@ internal sealed partial class RandomProgram
     private async Task<Seen> DecideAtRandomAsync(Run run, string place, Seen seen)
     {
         var (way, other) = Random.Shared.Next(2) == 0 ? ("ship", "cancel") : ("cancel", "ship");
-        return await SeeResultAsync(run, $"{place}.{way}", seen, run.Context.Steps.OnceAsync($"{place}.{way}", () =>
+        await run.Context.Steps.OnceAsync($"{place}.{way}", () =>
         {
-            if (run.IsCurrent && _final.ContainsKey($"result of {place}.{other}")) Repeat($"{place} took both ways");
+            if (run.IsCurrent && _final.ContainsKey($"result of {place}.{other}.then")) Repeat($"{place} took both ways");
             return DoStepAsync(run, $"{place}.{way}", seen, failureRate: 0);
-        }));
+        });
+
+        // A crash may lose the entry of the last step, so the way counts once another one has followed.
+        return await StepAsync(run, $"{place}.{way}.then", seen);
     }
 }

@@ -33,7 +33,15 @@ internal sealed partial class RandomProgram
     {
         _shape = new Random(seed);
         BreaksRules = breaksRules;
-        Interruption = _shape.Next(8) switch { 0 => Interruptions.Cancel, 1 => Interruptions.Timeout, _ => Interruptions.None };
+        Interruption = _shape.Next(8) switch
+        {
+            0 => Interruptions.Cancel,
+
+            // A replay that departs from its history waits longer here than the time limit allows.
+            1 when !breaksRules => Interruptions.Timeout,
+            2 when !breaksRules => Interruptions.Undo,
+            _ => Interruptions.None,
+        };
         Part[] mistakes = breaksRules ? [CreateMistake()] : [];
         _main = InSequence([.. mistakes, .. Enumerable.Range(0, 3).SelectMany(_ => (Part[])[CreateStage(), CreateEndOfAttempt()]), CallAsync]);
     }
@@ -83,6 +91,8 @@ internal sealed partial class RandomProgram
     {
         if (_isCancelled && !context.TaskId.Contains(".retry-", StringComparison.Ordinal)) throw new OperationCanceledException();
 
+        // An update that leaves the method as it is must change nothing.
+        if (!BreaksRules && Random.Shared.Next(4) == 0) context.TaskHistory.Replay.Build++;
         var run = _newestRuns[place] = new Run(context, task, own => _newestRuns[place] == own);
         _ = Task.Delay(Random.Shared.Next(300)).ContinueWith(_ => MayCrash(run, chance: 0.2), TaskScheduler.Default);
         return run;
@@ -318,10 +328,17 @@ internal sealed partial class RandomProgram
 
     private void MayCrash(Run run, double chance)
     {
-        if (!run.IsCurrent || Random.Shared.NextDouble() >= chance || Interlocked.Increment(ref _crashes) > MaxCrashes) return;
+        if (run.IsCurrent) Crash(run, chance);
+    }
 
+    private void Crash(Run run, double chance)
+    {
+        if (Random.Shared.NextDouble() >= chance || Interlocked.Increment(ref _crashes) > MaxCrashes) return;
+
+        // The replay that finds the undos stores nothing, so only their own history can lose against another attempt.
+        var history = run.Context.TaskHistory;
         run.HasCrashed = true;
-        run.Context.TaskHistory.Abandon();
+        (history.Finder?.Undos ?? history).Abandon();
     }
 
     /// <summary>One attempt of the task or of a sub-task.</summary>

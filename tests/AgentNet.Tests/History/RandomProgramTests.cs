@@ -14,7 +14,7 @@ public sealed class RandomProgramTests(ITestOutputHelper output)
     private const int ProgramsAtOnce = 30;
 
     // The runner takes a test of over three minutes for one that hangs.
-    private const int ProgramsPerTest = 150;
+    private const int ProgramsPerTest = 100;
 
     // A correct program never waits for the limits of a replay or of a thread, however busy the machine is.
     private static readonly HistoryTimes Times = new()
@@ -97,11 +97,9 @@ public sealed class RandomProgramTests(ITestOutputHelper output)
 
     private static async Task<TaskInfo> WaitUntilSettledAsync(Scenario task)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(Read("AGENTNET_LIMIT", 120)));
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
-        while (await timer.WaitForNextTickAsync())
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        for (; ; await Task.Delay(250))
             if (await task.GetAsync() is var info && (info.EndedAt > 0 || info.IsHeld || limit.IsCancellationRequested)) return info;
-        throw new ObjectDisposedException(nameof(timer));
     }
 
     /// <summary>The next attempt then has only what versions without a history store: results of steps, signals and sub-tasks.</summary>
@@ -127,7 +125,8 @@ public sealed class RandomProgramTests(ITestOutputHelper output)
         await node.InitializeAsync();
         try
         {
-            await Parallel.ForEachAsync(seeds, new ParallelOptions { MaxDegreeOfParallelism = ProgramsAtOnce }, async (seed, _) => reports[seed] = await run(node, seed));
+            var options = new ParallelOptions { MaxDegreeOfParallelism = ProgramsAtOnce };
+            await Parallel.ForEachAsync(seeds, options, async (seed, _) => reports[seed] = await run(node, seed));
         }
         finally
         {
@@ -135,7 +134,8 @@ public sealed class RandomProgramTests(ITestOutputHelper output)
         }
 
         var all = reports.Values;
-        output.WriteLine($"{all.Count} programs, {all.Sum(one => one.Attempts)} attempts, {all.Sum(one => one.Crashes)} crashes, {all.Count(one => one.IsHeld)} held");
+        var (attempts, crashes, held) = (all.Sum(one => one.Attempts), all.Sum(one => one.Crashes), all.Count(one => one.IsHeld));
+        output.WriteLine($"{all.Count} programs, {attempts} attempts, {crashes} crashes, {held} held");
         return [.. reports.Where(report => report.Value.Fault is not null).Select(report => $"seed {report.Key}: {report.Value.Fault}")];
     }
 

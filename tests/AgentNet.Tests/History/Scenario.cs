@@ -101,11 +101,11 @@ internal sealed class Scenario(HistoryNode node, string id, Func<TaskContext, Sc
         await UntilAsync(task => task.AttemptCount > attempts);
     }
 
-    /// <summary>Waits until the task has failed, updates its program, and submits its retry.</summary>
+    /// <summary>Waits until the task has ended, and submits its retry. The program of a failed one is updated before.</summary>
     public async Task RetryAsync(string from = "", TaskState state = TaskState.Failed)
     {
         var failed = await UntilAsync(task => task.State == state);
-        IsUpdated = true;
+        IsUpdated |= state == TaskState.Failed;
         var retry = new TaskRequest(failed.Request) { Id = $"{id}.retry-{failed.Request.RetryOf.Count + 1}", RetryFrom = from };
         retry.RetryOf.Insert(0, TaskId);
         TaskId = (await node.Tasks.SubmitAsync(retry)).Id;
