@@ -23,7 +23,7 @@ internal static class WaitingOrders
         Environment.SetEnvironmentVariable("AgentNet__Tasks__SleepOnCalls", $"{sleeps}");
         var empty = await MeasureRestartAsync(Path.Combine(folder, "empty"), count: 0);
         var full = await MeasureRestartAsync(Path.Combine(folder, "full"), count);
-        Console.WriteLine($"ready after a kill: {full.TotalSeconds:0.0} s with {count:n0} orders, {empty.TotalSeconds:0.0} s without: {full / empty:0.0} times as long");
+        Console.WriteLine($"ready after a kill: {full.TotalSeconds:0.0} s with {count:n0} orders, {empty.TotalSeconds:0.0} s without ({full / empty:0.0} x)");
         if (sleeps && full > 2 * empty) throw new InvalidOperationException("The node has needed more than twice the time of one with an empty store.");
     }
 
@@ -40,7 +40,7 @@ internal static class WaitingOrders
             var (count, clock) = (int.Parse(number, CultureInfo.InvariantCulture), Stopwatch.StartNew());
             await (command == "start" ? StartAsync(tasks, count, asleepPerOrder) : PayAsync(tasks, signals, count));
             var what = command == "start" ? "began to wait" : "were paid and completed";
-            Console.WriteLine(count == 0 ? "" : $"{count:n0} orders {what} in {clock.Elapsed.TotalSeconds:0} s, heap afterwards: {GC.GetTotalMemory(true) >> 20} MiB");
+            Console.WriteLine(count == 0 ? "" : $"{count:n0} orders {what} in {clock.Elapsed.TotalSeconds:0} s, heap: {GC.GetTotalMemory(true) >> 20} MiB");
         }
 
         return 0;
@@ -83,7 +83,8 @@ internal static class WaitingOrders
             await node.WaitForExitAsync();
         }
 
-        async Task<string> ReadAsync() => await node.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("The node has ended. Its errors are above.");
+        async Task<string> ReadAsync() =>
+            await node.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("The node has ended. Its errors are above.");
     }
 
     /// <summary>Submits the orders as fast as they fall asleep.</summary>
@@ -92,7 +93,8 @@ internal static class WaitingOrders
         foreach (var orders in Enumerable.Range(0, count).Chunk(BatchSize))
         {
             await UntilAsync(tasks, statistics => statistics.Sleeping >= asleepPerOrder * (orders[0] - MaxAwake));
-            await tasks.SubmitAsync([.. orders.Select(order => new TaskRequest { Id = $"order-{order}", Capability = "order", Input = Payload.FromObject($"{order}") })]);
+            await tasks.SubmitAsync(
+                [.. orders.Select(order => new TaskRequest { Id = $"order-{order}", Capability = "order", Input = Payload.FromObject($"{order}") })]);
         }
 
         await UntilAsync(tasks, statistics => statistics.Sleeping == asleepPerOrder * count);

@@ -157,7 +157,7 @@ internal sealed class Journal(World world)
     {
         foreach (var task in _replica.OpenTasks)
         {
-            World.Require("trees-are-whole", task.Request.ParentId == "" || task.Parent == _replica.FindOpen(task.Request.ParentId), $"{task.Id} has another parent.");
+            World.Require("trees-are-whole", task.Parent == _replica.FindOpen(task.Request.ParentId), $"{task.Id} has another parent.");
             World.Require("trees-are-whole", task.Request.ParentId == "" || task.Parent is not null, $"{task.Id} is in memory without its parent.");
             World.Require("trees-are-whole", task.Parent is not null || task.TreeSize == task.Tree.Count(), $"The tree of {task.Id} is miscounted.");
         }

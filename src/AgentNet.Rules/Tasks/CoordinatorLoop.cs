@@ -216,7 +216,8 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         if (submission.RefusesDeleted && FindDeleted(submission) is { } deleted)
         {
             return new Problem(
-                Problem.TaskDeleted, $"Task '{deleted.Id}' has ended and was deleted with its result. No task was accepted. Choose another id to do its work again.");
+                Problem.TaskDeleted,
+                $"Task '{deleted.Id}' has ended and was deleted with its result. No task was accepted. Choose another id to do its work again.");
         }
 
         return tasks.Submit(submission, out var submitted) is { } refusal ? refusal : submitted;

@@ -25,7 +25,8 @@ internal sealed class KnownSleepers(TaskQueue tasks, UnstoredTasks unstored, Sle
         return [.. root.TreeNumbers.Prepend(root.Number).Select(Find).OfType<TaskInfo>()];
     }
 
-    private TaskInfo? Find(long number) => (_unstored.GetValueOrDefault(number) ?? _stored.GetValueOrDefault(number)) is { } task && IsAsleep(task) ? task : null;
+    private TaskInfo? Find(long number) =>
+        (_unstored.GetValueOrDefault(number) ?? _stored.GetValueOrDefault(number)) is { } task && IsAsleep(task) ? task : null;
 
     private bool IsAsleep(TaskInfo task) => tasks.IsElsewhere(task.Request.Id) && unstored.Find(task.Request.Id) is not { EndedAt: > 0 };
 }

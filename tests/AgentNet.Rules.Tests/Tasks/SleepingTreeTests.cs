@@ -11,7 +11,8 @@ public sealed class SleepingTreeTests
 {
     private const long Day = 24 * 60 * 60 * 1000;
 
-    private readonly KnownAgents _agents = new(new RegisteredAgent { Id = "shop-1", Name = "shop", Node = "a", Capabilities = { "work" }, MaxConcurrency = 1000 });
+    private readonly KnownAgents _agents =
+        new(new RegisteredAgent { Id = "shop-1", Name = "shop", Node = "a", Capabilities = { "work" }, MaxConcurrency = 1000 });
     private readonly FakeTimeProvider _clock = new();
     private readonly TaskOptions _options = new();
     private readonly List<byte[]> _journal = [];
@@ -121,6 +122,20 @@ public sealed class SleepingTreeTests
 
         Ask(new CancelTasks { TaskId = "later" });
         InMemory.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_held_sub_task_of_a_stored_tree_can_be_released()
+    {
+        Submit("order");
+        Submit("payment", task => task.ParentId = "order");
+        Ask(new AttemptResult { Attempt = _started["payment"], Node = "a", Sleeps = true, RetryAfter = Day, Problem = new Problem(Problem.Held, "Why.") });
+        Sleep("order", awaits: "payment");
+        Row("payment").IsHeld.ShouldBeTrue();
+
+        Ask(new StartTask { TaskId = "payment" }).ShouldBeOfType<TaskStarting>();
+
+        _loop.Tasks.FindOpen("order")!.SubTasks.ShouldHaveSingleItem().Attempt.ShouldNotBeNull();
     }
 
     [Fact]

@@ -6,35 +6,31 @@ namespace AgentNet.Tests.Common;
 public sealed class ActorRequestsTests
 {
     [Fact]
-    [Trait("Speed", "Slow")]
-    public async Task A_singleton_that_is_behind_gets_no_further_copies_and_its_last_answer_counts()
+    public async Task A_late_refusal_does_not_hide_that_a_repeated_command_was_accepted()
     {
         using var system = ActorSystem.Create("test");
         var singleton = system.ActorOf(Props.Create(() => new Behind()));
 
         var answer = await singleton.SendToSingletonAsync(new GetStatistics(), size: 0, CancellationToken.None);
 
-        answer.ShouldBe("copy 2 of 2");
+        answer.ShouldBe("accepted");
     }
 
-    /// <summary>Answers the first copy when the second arrives, and the second only after the time at which a third would have come.</summary>
-    private sealed class Behind : ReceiveActor, IWithTimers
+    /// <summary>Refuses the first copy of a command when the second arrives, and accepts all others.</summary>
+    private sealed class Behind : ReceiveActor
     {
-        private readonly List<IActorRef> _senders = [];
+        private IActorRef? _first;
 
-        public Behind()
+        public Behind() => Receive<GetStatistics>(_ =>
         {
-            Receive<GetStatistics>(_ =>
+            if (_first is null)
             {
-                _senders.Add(Sender);
-                if (_senders.Count != 2) return;
+                _first = Sender;
+                return;
+            }
 
-                _senders[0].Tell("copy 1");
-                Timers.StartSingleTimer("answer", "answer", TimeSpan.FromSeconds(3));
-            });
-            Receive<string>(_ => _senders[^1].Tell($"copy 2 of {_senders.Count}"));
-        }
-
-        public ITimerScheduler Timers { get; set; } = null!;
+            _first.Tell("refused");
+            Sender.Tell("accepted");
+        });
     }
 }

@@ -104,6 +104,22 @@ public sealed class SleepingTreeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Parents_that_are_awake_find_their_sleeping_sub_tasks_again_after_a_restart()
+    {
+        await StartAsync();
+        var ids = Enumerable.Range(0, 200).Select(number => $"order-{number}").ToList();
+        await Tasks.SubmitAsync(ids.ConvertAll(id => Request(id, "await-payment")));
+        await Wait.UntilAsync(() => Tasks.FindAsync(new FindTasks { Limit = 1000 }), found => found.Count(task => task.AsleepSince > 0) == ids.Count);
+
+        await _network.RestartAsync();
+        await _network.Nodes[0].UntilReadyAsync();
+        await _network.Get<SignalClient>().SendAsync("paid", ids[^1], "paid");
+
+        (await ResultAsync(ids[^1])).ShouldBe("paid");
+        (await Tasks.FindAsync(new FindTasks { Limit = 1000 })).Count.ShouldBe(2 * ids.Count);
+    }
+
+    [Fact]
     public async Task Signals_wake_the_sub_tasks_of_parents_that_are_awake_and_have_filled_the_queue()
     {
         await StartAsync(("AgentNet:Tasks:MaxOpen", "2"));
@@ -122,7 +138,9 @@ public sealed class SleepingTreeTests : IAsyncLifetime
         await StartAsync();
         var query = new FindTasks { Capability = Question.Capability, States = { TaskState.Pending } };
 
-        var plan = await QueryPlan.ReadAsync(_network.Get<Database>(), db => AsyncExtensions.ToListAsync(TaskStore.Filter(db, query).OrderByDescending(row => row.Number)));
+        var plan = await QueryPlan.ReadAsync(
+            _network.Get<Database>(),
+            db => AsyncExtensions.ToListAsync(TaskStore.Filter(db, query).OrderByDescending(row => row.Number)));
 
         plan.ShouldHaveSingleItem().ShouldContain("tasks_questions");
     }
@@ -135,7 +153,8 @@ public sealed class SleepingTreeTests : IAsyncLifetime
 
     private static TaskRequest Request(string id, string calls) => new() { Id = id, Capability = "order", Input = Payload.FromObject(new Order(id, calls)) };
 
-    private Task<SubmittedTask> SubmitAsync(string id, string calls, string person = "") => Tasks.SubmitAsync(new TaskRequest(Request(id, calls)) { Person = person });
+    private Task<SubmittedTask> SubmitAsync(string id, string calls, string person = "") =>
+        Tasks.SubmitAsync(new TaskRequest(Request(id, calls)) { Person = person });
 
     /// <summary>Returns when the store has the whole tree.</summary>
     private async Task OrderAsync(string id, string calls, int tasks = 2, string person = "")

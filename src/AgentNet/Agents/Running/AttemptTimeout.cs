@@ -68,7 +68,8 @@ internal sealed class AttemptTimeout : IDisposable
         try
         {
             var task = await _tasks.GetAsync(_taskId, End);
-            var left = _limit + TimeSpan.FromMilliseconds(task.UncountedTimeUntil(_clock.GetUtcNow().ToUnixTimeMilliseconds())) - _clock.GetElapsedTime(_startedAt);
+            var uncounted = task.UncountedTimeUntil(_clock.GetUtcNow().ToUnixTimeMilliseconds());
+            var left = _limit + TimeSpan.FromMilliseconds(uncounted) - _clock.GetElapsedTime(_startedAt);
             return task.IsTimeoutStopped && left < PollInterval ? PollInterval : left;
         }
         catch (Exception unknown) when (unknown is DbException or AgentNetException)

@@ -107,7 +107,8 @@ internal sealed partial class CallOperation : Operation
         if (!maySleep || !isPaused) History.EndLooking(this, isNew: existing is null);
         if (maySleep)
         {
-            if (!isPaused && await Services.Tasks.WaitUnlessPausedAsync(id, isOpen: existing is null, History.SleepsWhilePaused, Scope.Stop) is { } ended) return ended;
+            if (!isPaused && await Services.Tasks.WaitUnlessPausedAsync(id, isOpen: existing is null, History.SleepsWhilePaused, Scope.Stop) is { } ended)
+                return ended;
 
             if (Services.Options.SleepOnCalls) await Services.Tasks.AllowSleepingTreesAsync(Scope.Stop);
             _canSleep = true;

@@ -49,7 +49,8 @@ public sealed class WorkerParentTests(WorkerParentTests.Node node) : IClassFixtu
         return await FetchAsync(name);
     }
 
-    private Task<JsonNode> FetchAsync(string name) => Wait.UntilAsync(() => node.SendAsync($"/v1/work?agent={name}-1&wait=1"), work => work["token"] is not null);
+    private Task<JsonNode> FetchAsync(string name) =>
+        Wait.UntilAsync(() => node.SendAsync($"/v1/work?agent={name}-1&wait=1"), work => work["token"] is not null);
 
     private Task<JsonNode> SendAsync(JsonNode work, string operation) => node.SendAsync($"/v1/work/{work["token"]}/operations", operation);
 
