@@ -3,7 +3,7 @@ using AgentNet.People;
 
 namespace AgentNet.Gateway.Uplink;
 
-/// <summary>The tenant and person that a task of the other network has here. Each network names its own customers, so "acme" there is not "acme" here.</summary>
+/// <summary>The tenant and person that a task of the other network has here. Each network has its own names: "acme" there is not "acme" here.</summary>
 internal static class UplinkTenant
 {
     /// <summary>Returns "factory.acme" for the uplink "factory" and the task "acme~order-7"; empty for a task without a tenant.</summary>

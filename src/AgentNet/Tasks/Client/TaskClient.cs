@@ -72,7 +72,8 @@ public sealed partial class TaskClient(
         var requests = tasks.Select(task => Identify(task, origin)).ToArray();
         foreach (var task in requests) await admission.CheckAsync(task, cancellationToken);
         if (tenant.IsRestricted) await ResolveDependenciesAsync(requests, cancellationToken);
-        else if (tenant.IsConfined || (!tenant.IsAtWork && origin is { KeepsPerson: true })) await CheckReferencesAsync(requests, origin?.Person ?? tenant.Person, cancellationToken);
+        else if (tenant.IsConfined || (!tenant.IsAtWork && origin is { KeepsPerson: true }))
+            await CheckReferencesAsync(requests, origin?.Person ?? tenant.Person, cancellationToken);
 
         // The coordinator checks the requests too. Checking them here first keeps invalid ids and inputs out of the store.
         foreach (var task in requests)
@@ -167,7 +168,8 @@ public sealed partial class TaskClient(
         var (tenant, id) = (Tenant.Current, await ResolveAsync(taskId, cancellationToken));
 
         // A sleeping task can wake between both questions.
-        return (await FindOpenAsync() ?? await store.FindAsync(id, cancellationToken) ?? await FindOpenAsync()) is { } found && tenant.Sees(found.Request, found.Origin)
+        return (await FindOpenAsync() ?? await store.FindAsync(id, cancellationToken) ?? await FindOpenAsync()) is { } found
+            && tenant.Sees(found.Request, found.Origin)
             ? tenant.Leave(found)
             : throw new AgentNetException("unknown-task", $"There is no task '{taskId}'. Ended tasks are deleted after a while. `agentnet tasks` lists those that exist.");
 
@@ -300,7 +302,7 @@ public sealed partial class TaskClient(
         ? AskAsync<Statistics>(new GetStatistics(), cancellationToken)
         : TenantStatistics.CountAsync(this, store, cancellationToken);
 
-    /// <summary>Returns a copy of a request as it is stored: with an id, the limits of its origin, and the trace, tenant and person of the current code.</summary>
+    /// <summary>Returns a copy of a request as it is stored: with an id, its inherited limits, and the current trace, tenant and person.</summary>
     internal static TaskRequest Identify(TaskRequest task, WorkOrigin? origin)
     {
         // Clone would create each list twice.

@@ -94,6 +94,18 @@ public sealed class BegunWorkTests : IAsyncLifetime
         (await Tasks.RunAsync(Request("talk-on-purpose", name))).Problem.ShouldBeNull();
     }
 
+    [Fact]
+    public async Task A_person_does_not_read_that_a_task_has_failed_while_it_goes_on()
+    {
+        await StartAsync("0.2");
+        using var ann = CurrentPerson.Use("ann");
+        await Tasks.SubmitAsync(new TaskRequest(Request("serve", "fail", "a")) { MaxRetries = 1, RetryDelay = 3_600_000, MaxRetryDelay = 3_600_000 });
+
+        var task = await Wait.UntilAsync(() => Tasks.GetAsync("a"), found => found.Problem is not null);
+
+        task.Problem.Message.ShouldBe("The task is waiting, and will continue.");
+    }
+
     private async Task StartAsync(string defaults)
     {
         await _network.StartNodeAsync("", ("AgentNet:Defaults", defaults));
