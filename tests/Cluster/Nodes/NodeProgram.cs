@@ -71,6 +71,7 @@ internal static class NodeProgram
         "work" => net.AddAgent(name, name, (int milliseconds, TaskContext task) => WorkAsync(milliseconds, net.Configuration, task)),
         "chat" => StandInModel.Add(net),
         "shop" => Shop.Add(net),
+        "sagas" => Sagas.Add(net),
         "refunds" => RefundDesk.Add(net),
         "order" => net.AddAgent<OrderAgent>(),
         "ledger" => net.AddAgent<Ledger>(),

@@ -19,6 +19,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("uplink", UplinkStory.RunAsync, Setup.Sqlite),
             new("sealed-values", SealedValuesStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("orders", OrdersStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("sagas", SagasStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("messages", MessagesStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("pools", PoolsStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("bidding", BiddingStory.RunAsync, Setup.Sqlite, IsLarge: true),
