@@ -4,7 +4,7 @@ using AgentNet;
     "Another try of the step would repeat them. Give the options to the inner steps, and MaxRetries to the calls.")]
 [assembly: ErrorCode("retry-after-cleanup", 200, "A catch or finally block has run a step or call, and a retry would continue the work before that block",
     "Give the failing step StepOptions, which retry it inside the try block, or throw a PermanentTaskException after the cleanup. "
-    + "If the task is held, `agentnet retry ID --reuse` continues it, and `agentnet cancel ID` ends it.")]
+    + "If the task is held, `agentnet retry ID --reuse` continues it, and `agentnet task ID --cancel` ends it.")]
 [assembly: ErrorCode("work-unawaited", 200, "The task's method has returned before one of its calls or steps had ended",
     "The call is cancelled, and the step's outcome is lost. Await each one: use foreach or Task.WhenAll instead of List.ForEach(async ...) and async void. "
     + "For a race whose losers may be dropped, use context.FirstAsync.")]
