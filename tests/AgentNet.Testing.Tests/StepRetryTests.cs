@@ -38,10 +38,12 @@ public sealed class StepRetryTests
     {
         TimeProvider clock = null!;
         var charges = 0;
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var charge = AIFunctionFactory.Create(
             async () =>
             {
                 charges++;
+                begun.TrySetResult();
                 await Task.Delay(TimeSpan.FromMinutes(1), clock);
                 return "paid";
             },
@@ -51,6 +53,7 @@ public sealed class StepRetryTests
         await using var network = await StartAsync(async context =>
         {
             var paying = client.GetResponseAsync("Pay the order.", new ChatOptions { Tools = [charge] });
+            await begun.Task;
             await context.DelayAsync(TimeSpan.FromSeconds(1));
             return context.Attempt == 1 ? throw new IOException() : (await paying).Text;
         });

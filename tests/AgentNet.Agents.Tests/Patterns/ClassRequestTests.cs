@@ -46,6 +46,39 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
     }
 
     [Fact]
+    public async Task A_function_loop_stops_with_its_attempt()
+    {
+        var (asked, retried) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var slow = _trial.Model("maid", "clean").AsBuilder().Use(async (messages, options, next, stop) =>
+        {
+            if (asked.TrySetResult()) await retried.Task;
+            await next(messages, options, stop);
+        });
+        var model = slow.Build().AsBuilder().UseFunctionInvocation().Build().AsDurable();
+        Task? leftOver = null;
+
+        var ended = await node.RunMethodAsync(async context =>
+        {
+            if (leftOver is not null)
+            {
+                retried.SetResult();
+                await leftOver.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return (await AskAsync()).Text;
+            }
+
+            leftOver = AskAsync();
+            await asked.Task;
+            throw new IOException();
+        });
+
+        ended.Answer.ShouldBe("<maid: clean 7>");
+        _trial.Effects.ShouldBe(["clean 7"]);
+        leftOver!.IsCompletedSuccessfully.ShouldBeFalse();
+
+        Task<ChatResponse> AskAsync() => model.GetResponseAsync("Clean.", new ChatOptions { Tools = [_trial.Function("clean")] });
+    }
+
+    [Fact]
     public async Task A_prompt_that_changes_gets_a_warning()
     {
         var ended = await node.RunMethodAsync(async context =>

@@ -70,12 +70,14 @@ internal sealed class DurableChatClient : MeteredChatClient
     public static bool IsBelow(FunctionInvokingChatClient loop) => Inserted.TryGetValue(loop, out _);
 
     public override Task<ChatResponse> GetResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => TaskModels.Current is { } models
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => FindModels(messages) is { } models
         ? new StoredRequest(models, this, [.. messages], options, isStreaming: false).GetAsync(cancellationToken)
         : base.GetResponseAsync(messages, options, cancellationToken);
 
     public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => TaskModels.Current is { } models
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => FindModels(messages) is { } models
         ? new StoredRequest(models, this, [.. messages], options, isStreaming: true).StreamAsync(cancellationToken)
         : base.GetStreamingResponseAsync(messages, options, cancellationToken);
+
+    private static TaskModels? FindModels(IEnumerable<ChatMessage> messages) => TaskModels.Find(messages.SelectMany(message => message.Contents));
 }

@@ -12,6 +12,7 @@ internal sealed class RunFinder(TaskModels models)
     private readonly Lock _lock = new();
     private readonly Dictionary<(object Run, string Scope), ModelRun> _runs = [];
     private readonly List<ModelCall> _expected = [];
+    private readonly HashSet<string> _callIds = [];
     private readonly HashSet<string> _withTools = [];
 
     /// <summary>Whether options have the instructions or the tools of an agent. Null if the agent has neither.</summary>
@@ -78,9 +79,19 @@ internal sealed class RunFinder(TaskModels models)
         }
     }
 
-    public void Expect(IEnumerable<ModelCall> calls)
+    public void Expect(List<ModelCall> calls)
     {
-        lock (_lock) _expected.AddRange(calls);
+        lock (_lock)
+        {
+            _expected.AddRange(calls);
+            _callIds.UnionWith(calls.Select(call => call.Content.CallId));
+        }
+    }
+
+    /// <summary>Whether this is a call that a model has made in this attempt, or its result.</summary>
+    public bool IsOwn(AIContent content)
+    {
+        lock (_lock) return ((content as FunctionCallContent)?.CallId ?? (content as FunctionResultContent)?.CallId) is { } id && _callIds.Contains(id);
     }
 
     /// <summary>Returns a call that has not run yet. One that has waited for approval in a session comes back as a copy.</summary>

@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using AgentNet.History;
 using AgentNet.Metering;
 using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
 
 namespace AgentNet.ModelSteps;
 
@@ -26,17 +27,8 @@ internal sealed class TaskModels
     /// <summary>Gets the exception of the method, or null if it has returned. A handler may throw another one.</summary>
     public event Action<Exception?>? MethodEnded;
 
-    /// <summary>Null where nothing is stored: outside of a task with a history, and below a layer that stores the request already.</summary>
-    public static TaskModels? Current => TaskContext.Current switch
-    {
-        not { TaskHistory: not null } => null,
-        var context when StoredRequest.IsSending(context) || ModelMeter.IsCounting(context) => null,
-        { HasEnded: false } context => context.Models,
-
-        // Code may outlive its task, but the agents of an unfinished attempt must stop, since the next attempt continues their work.
-        { HasCompleted: false, ModelState: TaskModels models } when AIAgent.CurrentRunContext is not null => models,
-        _ => null,
-    };
+    /// <inheritdoc cref="Find"/>
+    public static TaskModels? Current => Find([]);
 
     public TaskContext Context { get; }
 
@@ -55,6 +47,19 @@ internal sealed class TaskModels
     public Exception? Failure => _failure;
 
     public bool HasCompleted => Context.HasCompleted;
+
+    /// <summary>Null where nothing is stored: outside of a task with a history, and below a layer that stores the request already.</summary>
+    /// <param name="contents">The calls and results with which a function loop goes on.</param>
+    public static TaskModels? Find(IEnumerable<AIContent> contents) => TaskContext.Current switch
+    {
+        not { TaskHistory: not null } => null,
+        var context when StoredRequest.IsSending(context) || ModelMeter.IsCounting(context) => null,
+        { HasEnded: false } context => context.Models,
+
+        // Code may outlive its task, but the agents and loops of an unfinished attempt must stop, since the next attempt continues their work.
+        { HasCompleted: false, ModelState: TaskModels models } when AIAgent.CurrentRunContext is not null || contents.Any(models.Runs.IsOwn) => models,
+        _ => null,
+    };
 
     /// <summary>Runs the method of a task.</summary>
     public static async Task<T> WatchAsync<T>(TaskContext context, Func<Task<T>> method)
