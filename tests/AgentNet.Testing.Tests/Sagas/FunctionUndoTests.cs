@@ -68,7 +68,8 @@ public sealed class FunctionUndoTests : SagaTest
     }
 
     [Fact]
-    public void An_undo_around_an_approval_is_refused() => Should.Throw<ArgumentException>(() => Pay.WithUndo<string>(Undo)).Message.ShouldContain("WithUndo first");
+    public void An_undo_around_an_approval_is_refused() =>
+        Should.Throw<ArgumentException>(() => Pay.WithUndo<string>(Undo)).Message.ShouldContain("WithUndo first");
 
     private static void AddDesk(AgentNetBuilder net, params AITool[] tools)
     {

@@ -72,7 +72,8 @@ public abstract class SagaTest : IAsyncLifetime
         context.CallAsync<string>("do", name, undo: done => context.CallAsync<string>("do", $"-{done}"));
 
     /// <summary>Returns the code with which a task fails or is held.</summary>
-    protected static async Task<string?> FailureOfAsync(TestTask<string> task) => (await Should.ThrowAsync<TestNetworkException>(task.ResultAsync)).Problem?.Code;
+    protected static async Task<string?> FailureOfAsync(TestTask<string> task) =>
+        (await Should.ThrowAsync<TestNetworkException>(task.ResultAsync)).Problem?.Code;
 
     protected static async Task<string?> CancelAsync(TestTask<string> task)
     {

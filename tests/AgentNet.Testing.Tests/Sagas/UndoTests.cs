@@ -63,7 +63,8 @@ public sealed class UndoTests : SagaTest
         var task = await StartAsync(async context =>
         {
             await StepAsync(context, "a");
-            await context.Steps.OnceAsync("b", async () => await Do("try") == "try" && Effects == "a try" ? throw new IOException() : await Do("b"), Undo, options);
+            await context.Steps.OnceAsync(
+                "b", async () => await Do("try") == "try" && Effects == "a try" ? throw new IOException() : await Do("b"), Undo, options);
             await context.WaitForAsync("never", "1");
         });
         await Network.AdvanceAsync(days * Day);

@@ -13,7 +13,8 @@ public sealed partial class TaskContext
     // Without the priority, an undo that is passed without its name would be taken for the lambda that configures a request, and run at once.
     [OverloadResolutionPriority(2)]
     public Task<TResult> CallAsync<TResult>(string capability, object? input, Func<TResult, Task>? undo, TaskCallOptions? options = null, string? key = null) =>
-        RunCallAsync<TResult>(capability, input, key, options is null ? null : options.ApplyTo, created: undo is null ? null : call => call.Undo = Untyped(undo));
+        RunCallAsync<TResult>(capability, input, key, options is null ? null : options.ApplyTo,
+            created: undo is null ? null : call => call.Undo = Untyped(undo));
 
     /// <summary>Calls a capability by its method. If this task fails for good, times out or is cancelled, the call is undone.</summary>
     /// <param name="undo">Gets the result of the sub-task. The undos of a task run once, the last one first. A sub-task that has failed is not undone.</param>

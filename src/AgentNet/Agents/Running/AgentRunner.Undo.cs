@@ -18,7 +18,8 @@ public sealed partial class AgentRunner
         if (capability is not { TakesContext: true })
         {
             return isUndoing
-                ? throw new PermanentTaskException(Problem.UndoFailed, $"In this version, '{run.Task.Capability}' has no undos. Run the version that has done the work.")
+                ? throw new PermanentTaskException(
+                    Problem.UndoFailed, $"In this version, '{run.Task.Capability}' has no undos. Run the version that has done the work.")
                 : null;
         }
 

@@ -22,7 +22,8 @@ internal sealed class UndoFinder
         _wanted = wanted.ToDictionary(work => work.Operation.Number, _ => (Operation?)null);
         _missing = wanted.Count;
         _storedCount = stored.Operations.Count;
-        _quietLimit = undos.Services.Times.QuietAfterOutcome + TimeSpan.FromMilliseconds(2 * stored.Operations.Select(one => one.Begun.Gap).DefaultIfEmpty().Max());
+        var longestGap = stored.Operations.Select(operation => operation.Begun.Gap).DefaultIfEmpty().Max();
+        _quietLimit = undos.Services.Times.QuietAfterOutcome + TimeSpan.FromMilliseconds(2 * longestGap);
         Undos = undos;
         History = new TaskHistory(undos.Services, undos.Run, PrepareReplay(stored, wanted), version, undos.CancellationToken) { Finder = this };
         History.Recorder.Discard();
