@@ -20,9 +20,11 @@ internal sealed partial class TaskHistory
     public bool ResumesStep => CurrentStep is { } step && !ReferenceEquals(step.Record!.Begun, step.Begun);
 
     /// <summary>Keeps the task from sleeping while other branches of its code wait.</summary>
-    public Work KeepAwake()
+    /// <param name="endsByItself">Whether the work waits for no clock, task or person. A test network then waits for its end before it skips time.</param>
+    public Work KeepAwake(bool endsByItself = false)
     {
-        var work = new Work(this);
+        var work = new Work(this, endsByItself);
+        if (endsByItself) Pump.BeginJob();
         lock (Lock) Activity.AddWork(work);
         return work;
     }
@@ -75,7 +77,7 @@ internal sealed partial class TaskHistory
     /// <summary>Whether an operator has decided that a changed call gets the result of the earlier one.</summary>
     public bool IsToReuse(string subject) => _stored.FindDecision(CodeWarnings.CallChangedCode, subject) == true;
 
-    internal sealed class Work(TaskHistory history) : IDisposable
+    internal sealed class Work(TaskHistory history, bool isJob) : IDisposable
     {
         /// <summary>The last operation that it has begun.</summary>
         public Operation? Operation { get; set; }
@@ -89,6 +91,7 @@ internal sealed partial class TaskHistory
             {
                 history.Activity.RemoveWork(this);
                 history.Pump.KickIfPending();
+                if (isJob) history.Pump.EndJob();
             }
         }
     }

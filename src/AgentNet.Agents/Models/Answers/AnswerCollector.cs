@@ -64,7 +64,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
     {
         if (context.Exchange is not { } exchange) return;
 
-        using var awake = context.TaskHistory.KeepAwake();
+        using var awake = context.TaskHistory.KeepAwake(endsByItself: true);
         await (call.IsNested ? exchange.HaltIfEndedAsync() : write(exchange, new(call.Content, call.MessageId, call.Step, call.IsOwn)));
     }
 
@@ -81,7 +81,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
     /// <summary>Keeps the task awake until the stream, which lags behind the members of a team, has delivered an answer.</summary>
     private async Task DeliverAsync(string messageId, ChatResponse answer)
     {
-        using var awake = context.TaskHistory.KeepAwake();
+        using var awake = context.TaskHistory.KeepAwake(endsByItself: true);
         var delivered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
@@ -129,7 +129,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
 
     private async Task EndMessageAsync()
     {
-        using var awake = context.TaskHistory.KeepAwake();
+        using var awake = context.TaskHistory.KeepAwake(endsByItself: true);
         if (context.Exchange is { } exchange) await exchange.EndMessageAsync();
         await _text.SendAsync();
     }
