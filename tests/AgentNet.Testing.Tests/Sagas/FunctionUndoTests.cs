@@ -71,6 +71,16 @@ public sealed class FunctionUndoTests : SagaTest
     public void An_undo_around_an_approval_is_refused() =>
         Should.Throw<ArgumentException>(() => Pay.WithUndo<string>(Undo)).Message.ShouldContain("WithUndo first");
 
+    [Fact]
+    public void An_undo_that_cannot_read_the_result_is_refused()
+    {
+        var book = AIFunctionFactory.Create(() => Task.FromResult<string[]>(["room 7"]), "book");
+
+        Should.Throw<ArgumentException>(() => book.WithUndo<string>(Undo)).Message.ShouldContain("book returns a JSON array");
+        book.WithUndo<List<string>>(_ => Task.CompletedTask).Name.ShouldBe("book");
+        book.WithUndo<System.Text.Json.JsonElement>(_ => Task.CompletedTask).Name.ShouldBe("book");
+    }
+
     private static void AddDesk(AgentNetBuilder net, params AITool[] tools)
     {
         net.Services.AddScriptedModel();
