@@ -132,7 +132,8 @@ internal sealed class SettingsReader(IConfiguration configuration)
         }
         catch (Exception wrong) when (wrong is ArgumentException or FormatException or NotSupportedException)
         {
-            var wanted = type == typeof(bool) ? "true or false" : type == typeof(Uri) ? "an address" : type == typeof(double) ? "a number" : "a whole number";
+            var wanted = type.IsEnum ? string.Join(" or ", Enum.GetNames(type).Select(name => name.ToLowerInvariant()))
+                : type == typeof(bool) ? "true or false" : type == typeof(Uri) ? "an address" : type == typeof(double) ? "a number" : "a whole number";
             throw Wrong(setting, $"'{setting.Path}' must be {wanted}, not '{value}'.");
         }
     }

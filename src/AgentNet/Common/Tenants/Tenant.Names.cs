@@ -55,6 +55,8 @@ public sealed partial class Tenant
         var stored = ToStoredAgent(agentId, person);
         if (IsRestricted || _usesStoredNames || (person == "" && !IsConfined) || !AgentId.IsConversation(stored)) return stored;
 
+        if (agentId.IndexOf('@') == agentId.Length - 1) throw new AgentNetException("invalid-request", $"'{agentId}' lacks the name of a conversation after the '@'.");
+
         var owner = OwnerOf(stored);
         var isOwn = (owner.Tenant == Name || owner.Tenant == tenant) && (owner.Mark == MarkOf(person) || owner.Mark == Mark);
         return isOwn || (_work?.Task.Agent is { } own && AgentId.IsConversation(own) && owner == OwnerOf(own))
