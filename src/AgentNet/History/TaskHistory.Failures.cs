@@ -1,6 +1,5 @@
 using AgentNet.History.Operations;
 using AgentNet.Messages;
-using AgentNet.People;
 
 namespace AgentNet.History;
 
@@ -72,11 +71,11 @@ internal sealed partial class TaskHistory
     {
         if (_open.Count == 0 || Finder is not null) return;
 
-        // A time limit has ended since its beginning, or an equal request that was begun with it.
+        // A time limit has ended since its beginning, or an equal call that was begun with it. Equal steps are the items of a loop.
         var winners = _stored.Operations.Select(record => record.Live).OfType<Operation>().Where(operation => !_open.Contains(operation))
             .Select(operation => (operation.Group, operation.Begun.Name)).ToHashSet();
         var unawaited = _open.Where(operation => IsUnfinishedWork(operation) && operation.Group >= Outcomes.DeliveriesUntilLastWait
-            && !winners.Contains((operation.Group, operation.Begun.Name)));
+            && (operation is StepOperation || !winners.Contains((operation.Group, operation.Begun.Name))));
         if (unawaited.MinBy(operation => operation.BegunAt) is not { } first) return;
 
         // After any other outcome it may have lost a race all the same, which must not fail a user's test.
@@ -85,6 +84,6 @@ internal sealed partial class TaskHistory
 
         static bool IsUnfinishedWork(Operation operation) =>
             operation is { Begun.IsUnordered: false, Outcome: null or { Error: not null }, Record: null or { IsCompleted: false } }
-            && operation is { Begun: { Kind: OperationKind.Call, Name: not Question.Capability } } or { Begun.Kind: OperationKind.Step, IsWorking: true };
+            && operation is { Begun.Kind: OperationKind.Call } or { Begun.Kind: OperationKind.Step, IsWorking: true };
     }
 }

@@ -43,6 +43,33 @@ public sealed class UnawaitedTests(UnawaitedTests.Node node) : IClassFixture<Una
         (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldContain("the outcome of this step is lost");
     }
 
+    [Fact]
+    public async Task An_approval_that_is_not_awaited_gets_a_warning()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            _ = context.ApproveAsync("Ship?");
+            return await task.CallAsync(context, "ship");
+        });
+
+        await task.ResultAsync();
+        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldStartWith("work-unawaited");
+    }
+
+    [Fact]
+    public async Task An_item_of_a_loop_gets_a_warning_although_another_one_has_ended()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            _ = context.Steps.EachAsync("pay", () => new TaskCompletionSource().Task, key: "slow");
+            await context.Steps.EachAsync("pay", () => Task.CompletedTask, key: "fast");
+            return null;
+        });
+
+        await task.ResultAsync();
+        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldContain("the outcome of this step is lost");
+    }
+
     [Theory]
     [InlineData("a time limit")]
     [InlineData("an equal call")]
