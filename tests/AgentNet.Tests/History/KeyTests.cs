@@ -1,5 +1,6 @@
 using System.Text.Json;
 using AgentNet.History.Matching;
+using AgentNet.Retries;
 
 namespace AgentNet.Tests.History;
 
@@ -67,6 +68,9 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode, KeyTests
     public async Task An_operator_can_let_it_go_on_by_the_order()
     {
         var task = await node.StartAsync((context, task) => PayThrottledAsync(context, task, hasKeys: false));
+        await task.UntilHeldAsync();
+        var plan = await node.Network.Get<RetryClient>().PlanAsync(task.TaskId, new RetryOptions { Reuse = true });
+        (plan.NeedsConfirmation, plan.Again.ShouldHaveSingleItem().Name).ShouldBe((true, "pay"));
         await task.ReleaseAsync(reuse: true);
 
         await task.ResultAsync();

@@ -131,7 +131,9 @@ internal static class TaskCommand
         ("next", task switch
         {
             { IsHeld: true, IsUndoing: true } => $"agentnet retry {task.Id}, with --skip-undo or --give-up if the undo cannot succeed",
-            { IsHeld: true } => $"update the program, or: agentnet retry {task.Id}, with --reuse or --again if a call has changed",
+            { IsHeld: true, Problem.Message: var reason } when reason.EndsWith("(call-changed)", StringComparison.Ordinal) =>
+                $"update the program, or: agentnet retry {task.Id}, with --reuse or --again",
+            { IsHeld: true } => $"update the program, or see what going on would do: agentnet retry {task.Id} --reuse --dry-run",
             { Capability: ".message", State: TaskState.Failed or TaskState.TimedOut } => $"agentnet deadletters resend {task.Id}",
             { Capability: ['.', ..] } => null,
             { ParentId: null, RetriedAs: null } when TaskOutput.HasFailed(task) => $"agentnet retry {task.Id}",

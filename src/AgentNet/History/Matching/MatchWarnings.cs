@@ -16,7 +16,11 @@ internal static class MatchWarnings
 {
     public const string WorkReplacedCode = "work-replaced";
 
+    private const string AmbiguousCode = "uses-ambiguous";
     private const string ShiftedCode = "order-shifted";
+
+    /// <summary>Whether a held task may give one use the result of another if it goes on.</summary>
+    public static bool MaySwap(Problem reason) => CodeWarnings.IsHeldFor(reason, AmbiguousCode) || CodeWarnings.IsHeldFor(reason, ShiftedCode);
 
     public static CodeWarning UsesAmbiguous(OperationBegun use)
     {
@@ -31,7 +35,7 @@ internal static class MatchWarnings
             _ => ("GetUtcNow", "Give each time a name"),
         };
         return new CodeWarning(
-            "uses-ambiguous",
+            AmbiguousCode,
             subject,
             $"'{subject}' is used by parallel branches in no fixed order, so a replay may give one of them the result of another. {remedy}.");
     }

@@ -1,4 +1,5 @@
 using AgentNet.History;
+using AgentNet.History.Matching;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Storage;
@@ -118,9 +119,14 @@ public sealed partial class RetryClient
         if (options.Again && !CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.CallChangedCode))
             throw new AgentNetException("invalid-request", $"Task '{id}' has no call that could run again. With 'reuse' it goes on despite this: {task.Problem.Message}");
 
-        // The reason begins with the capability, in quotes.
-        TaskOperation[] again = options.Again ? [new(0, "call", task.Problem.Message.Split('\'')[1], TaskOperation.Completed, Note: "with its new input")] : [];
+        TaskOperation[] again = options.Again ? [Subject("call", "with its new input")]
+            : options.Reuse && MatchWarnings.MaySwap(task.Problem) ? [Subject("step", "possibly for some items twice, and for others never")]
+            : [];
         return new RetryPlan(id, id) { IsHeld = true, Again = again };
+
+        // Most reasons name the call or step first, in quotes.
+        TaskOperation Subject(string kind, string note) =>
+            new(0, kind, task.Problem.Message.Split('\'').ElementAtOrDefault(1) ?? task.Request.Capability, TaskOperation.Completed, Note: note);
     }
 
     private async Task<(RetryPlan Plan, TaskRequest Request)> PrepareAsync(string taskId, RetryOptions options, CancellationToken cancellationToken)

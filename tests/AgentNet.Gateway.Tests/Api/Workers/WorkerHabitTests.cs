@@ -149,7 +149,7 @@ public sealed class WorkerHabitTests(WorkerHabitTests.Node node) : IClassFixture
         await node.UntilAsleepAsync(worker.Id, after: attempt);
         (await worker.WaitAsync()).ShouldEndWith("(uses-ambiguous)");
 
-        await node.SendAsync($"/v1/tasks/{worker.Id}/retry", new { reuse = true });
+        await node.SendAsync($"/v1/tasks/{worker.Id}/retry", new { reuse = true, confirm = true });
 
         await Wait.UntilAsync(() => node.GetSubTasksAsync(worker.Id), questions => questions.Count == 2);
         worker.Effects.ShouldBe(["pack"]);
