@@ -47,6 +47,11 @@ public sealed partial class Problem
     internal static Problem OfHeldUndo(string code, string cause) =>
         new(Held, $"{Texts.Shorten(cause, 600).TrimEnd('.')}. Correct the cause and run `agentnet retry ID`, or add --skip-undo. ({code})");
 
+    /// <summary>Creates the warning about a step or call that was running when its task began to undo its work.</summary>
+    internal static Problem OfWorkWithoutUndo(string name, bool hasFinished) => hasFinished
+        ? new("undo-missing", $"'{name}' has finished while the task was being stopped. It has no undo, so it stays done. Take it back by hand if needed.")
+        : new("undo-uncertain", $"'{name}' was stopped before it had a result, and has no undo. Check whether it has had its effect, which stays done.");
+
     /// <summary>Converts an exception to a problem for clients.</summary>
     internal static Problem Of(Exception error) => error switch
     {

@@ -266,6 +266,7 @@ public sealed partial class TaskQueue
         ended.Version = task.Attempt.Version;
         Decide(task.Id, task.Attempt.Token, new TaskEvent { AttemptEnded = ended });
         if (task.IsStopping) Advance(task);
+        else if (task is { Info.Undo.MayFinish: true, Request.HasUndo: false }) EndAsDecided(task);
         else if (slept is not null) DecideSleep(task, slept);
         else Wait(task);
     }

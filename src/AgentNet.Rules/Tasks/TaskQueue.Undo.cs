@@ -43,7 +43,8 @@ public sealed partial class TaskQueue
     {
         if (task.IsEnding) return;
 
-        var mayFinish = task is { Request.HasUndo: true, Info.Undo: null, HasSubTasks: false } && (task.Attempt is not null || WasInterrupted(task));
+        var isAwaited = task.Request.HasUndo ? task.Attempt is not null || WasInterrupted(task) : task.Attempt is not null && IsBeforeUndos(task.Parent);
+        var mayFinish = isAwaited && task is { Info.Undo: null, HasSubTasks: false, IsQuestion: false };
         var ending = new TaskEnded { State = TaskState.Cancelled, Problem = reason };
         if (mayFinish) Stop(task, new TaskUndo { Ending = ending, MayFinish = true }, endsAttempt: false);
         else if (task.Info.Undo is { Pool: not "" } undo) Stop(task, new TaskUndo { Pool = undo.Pool, Ending = ending }, endsAttempt: false);
@@ -64,6 +65,9 @@ public sealed partial class TaskQueue
 
     /// <summary>Whether it is unknown what the last attempt has done. Only another one can tell.</summary>
     private static bool WasInterrupted(OpenTask task) => task.Info.Attempts is [.., { IsLost: true }];
+
+    /// <summary>Whether a task will undo all its work once its sub-tasks have ended.</summary>
+    private static bool IsBeforeUndos(OpenTask? task) => task?.Info.Undo is { Pool: not "", HasBegun: false, Ending.State: not TaskState.Completed };
 
     /// <summary>Records the end, unless one is decided already, and cancels the sub-tasks.</summary>
     private void Stop(OpenTask task, TaskUndo undo, bool endsAttempt)
@@ -145,8 +149,27 @@ public sealed partial class TaskQueue
 
     private void EndForGood(OpenTask task, TaskState state, Problem? problem, Payload? result)
     {
+        WarnOfWorkThatStays(task, state);
         EndWithOthers(task, state, problem, result);
         if (task.Parent is { } parent) Advance(parent);
+    }
+
+    /// <summary>Tells a parent that undoes its work about a sub-task without an undo that has completed, or was stopped in the middle of its work.</summary>
+    private void WarnOfWorkThatStays(OpenTask task, TaskState state)
+    {
+        if (task is not { Request.HasUndo: false, IsQuestion: false, Parent: { Info.Undo: { Pool: not "", HasBegun: false } } parent }) return;
+
+        // A deadline may end the sub-task before its parent.
+        if (!IsOpen(parent) || !(IsBeforeUndos(parent) || (!parent.IsEnding && parent.Deadline > 0 && parent.Deadline <= Now))) return;
+
+        var hasFinished = state == TaskState.Completed;
+        var wasWorking = task.Info.Undo is null or { MayFinish: true }
+            && task.Descendants.Prepend(task).Any(work => work.Attempt is not null || WasInterrupted(work));
+        if (!hasFinished && !wasWorking) return;
+
+        var step = TaskStep.OfWarning(Problem.OfWorkWithoutUndo(task.Request.Capability, hasFinished), task.Request.Capability, Now);
+        step.Token = new Token();
+        Decide(parent.Id, null, new TaskEvent { Step = step });
     }
 
     /// <summary>The event is a step, which timelines show, and which clients of earlier releases know.</summary>

@@ -7,6 +7,7 @@ internal static class CodeWarnings
 {
     public const string CallChangedCode = "call-changed";
     public const string MismatchCode = "stored-data-mismatch";
+    public const string UnreadableCode = "result-unreadable";
 
     /// <summary>Returns why a task is held, and what lets it go on. A correction of the code cannot take back a call that is stored.</summary>
     public static Problem ExplainHold(CodeWarning warning) => new(Problem.Held, warning.Code == CallChangedCode
@@ -55,13 +56,13 @@ internal static class CodeWarnings
         $"The step '{step}' is used twice, and runs only the first time. Give each step a name of its own, or use context.Steps.EachAsync.");
 
     public static CodeWarning ResultUnreadable(string step, string loss) => new(
-        "result-unreadable",
+        UnreadableCode,
         step,
         $"The result of '{step}' is not the same when it is read from JSON: {loss} "
         + "Return a record as its own type, or give the properties setters.");
 
     public static CodeWarning ResultDiffers(string step, string difference) => new(
-        "result-unreadable",
+        UnreadableCode,
         step,
         $"The result of '{step}' is not the same in a replay: {difference} "
         + "Declare the exact type or list it with [JsonDerivedType], keep data in properties, and mark what a replay does not need with [JsonIgnore].");

@@ -285,6 +285,7 @@ internal sealed partial class TaskHistory
         if (!await MayGoOnAsync(operation))
         {
             lock (Lock) Steps.NoteRefused(operation);
+            if (operation is StepOperation refused) Undos?.NoteEnd(refused, outcome: null);
             return;
         }
 
@@ -300,7 +301,7 @@ internal sealed partial class TaskHistory
         }
 
         if (outcome is not null) await ArriveAsync(operation, outcome, isRecalled: end is not null);
-        if (operation is StepOperation { Undo: not null } step) Undos?.NoteEnd(step, outcome);
+        if (operation is StepOperation step) Undos?.NoteEnd(step, outcome);
     }
 
     /// <summary>What has led the code here is stored before the effect begins.</summary>

@@ -163,6 +163,27 @@ public sealed class UndoTests : TaskQueueTest
         TakeAttempt().TaskId.ShouldBe("1");
     }
 
+    [Theory]
+    [InlineData(true, TaskState.Completed, "warning undo-missing")]
+    [InlineData(false, TaskState.Cancelled, "warning undo-uncertain")]
+    public void A_running_sub_task_without_an_undo_is_awaited_and_never_begun_again(bool finishes, TaskState state, string warning)
+    {
+        var root = StartWithUndo("1");
+        Submit("1.a", configure: task => task.ParentId = "1");
+        var subTask = TakeAttempt();
+        Cancel("1");
+        Complete(root);
+        TakeOver(fromSnapshot: false);
+        Queue.FindOpen("1")!.IsUndoing.ShouldBeFalse();
+
+        if (finishes) Complete(subTask);
+        else Crash(subTask);
+
+        StateOf("1.a").ShouldBe(state);
+        Queue.FindOpen("1")!.Info.Steps.ShouldContain(step => step.Name.StartsWith(warning, StringComparison.Ordinal));
+        Queue.FindOpen("1")!.IsUndoing.ShouldBeTrue();
+    }
+
     [Fact]
     public void A_budget_and_a_full_queue_do_not_stop_an_undo()
     {

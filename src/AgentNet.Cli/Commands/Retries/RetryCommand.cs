@@ -72,7 +72,7 @@ internal static class RetryCommand
         var plan = await context.RetryAsync(id, body);
         if (waits)
         {
-            if (!context.WantsJson) context.Tell(RetryOutput.Describe(plan, isDryRun: false));
+            if (!context.WantsJson) context.Tell(RetryOutput.Describe(plan, isDryRun: false, body.GiveUp));
             return await context.PrintEndAsync(await context.WaitForEndAsync(await context.GetAsync<TaskResource>($"/v1/tasks/{plan.RetryId}")));
         }
 
@@ -80,9 +80,9 @@ internal static class RetryCommand
         context.Print(plan, () =>
         {
             if (body.DryRun) RetryOutput.ListOperations(plan, withKept: true).ForEach(context.Out.WriteLine);
-            context.Out.WriteLine(RetryOutput.Describe(plan, body.DryRun));
+            context.Out.WriteLine(RetryOutput.Describe(plan, body.DryRun, body.GiveUp));
             if (retry is not null && TaskOutput.SuggestRetry(retry) is { } next) context.Tell($"That task has not completed either. {next}");
-            else if (!body.DryRun) context.Tell($"See its result with: agentnet task {plan.RetryId} --wait");
+            else if (!body.DryRun && !body.GiveUp) context.Tell($"See its result with: agentnet task {plan.RetryId} --wait");
         });
         return retry is not null && TaskOutput.HasFailed(retry) ? ExitCode.Failed : ExitCode.Done;
     }

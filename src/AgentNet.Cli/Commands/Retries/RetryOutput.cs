@@ -38,10 +38,11 @@ internal static class RetryOutput
         }
     }
 
-    public static string Describe(RetryPlan plan, bool isDryRun) => plan switch
+    public static string Describe(RetryPlan plan, bool isDryRun, bool givesUp = false) => plan switch
     {
         { Existing: true } => $"{plan.TaskId} was retried already, as {plan.RetryId}.",
         { FailedDependencies: [_, ..] failed } => $"{plan.TaskId} depends on {string.Join(", ", failed)}, which must be retried first.",
+        _ when givesUp => isDryRun ? $"{plan.TaskId} would end without any more undos." : $"{plan.TaskId} has ended without any more undos.",
         { IsHeld: true } => isDryRun ? $"{plan.TaskId} would go on." : $"{plan.TaskId} goes on.",
         _ => isDryRun ? $"{plan.TaskId} would continue as {plan.RetryId}." : $"{plan.TaskId} continues as {plan.RetryId}.",
     };

@@ -115,7 +115,7 @@ internal static class TaskCommand
         ("refused", RefusalsOf(task)),
         .. WarningsOf(task).Where(step => task.IsHeld != true || task.Problem?.Message.StartsWith(step.What, StringComparison.Ordinal) != true)
             .Select(step => ("warning", (string?)$"{step.What} ({TaskStep.FindWarningCode(step.Name)})")).Distinct(),
-        ("attempts", task.Attempt > 1 ? $"{task.Attempt}, of which {task.Failures} failed and {task.Crashes} died with their process" : null),
+        ("attempts", task.Attempt > 1 ? $"{task.Attempt}, of which {CountFailures(task)} failed and {task.Crashes} died with their process" : null),
         ("next attempt", task.RetryAt is null || task.AsleepSince is not null ? null : Format.Time(task.RetryAt)),
         ("submitted", Format.Time(task.SubmittedAt)),
         ("finished", task.FinishedAt is null ? null : $"{Format.Time(task.FinishedAt)}, after {Format.Duration((task.FinishedAt - task.SubmittedAt)!.Value.TotalMilliseconds)}"),
@@ -140,6 +140,10 @@ internal static class TaskCommand
             _ => null,
         }),
     ];
+
+    /// <summary>Undos have retries of their own, so the counter of a task begins again with them. The last attempt has the state of its task.</summary>
+    private static int CountFailures(TaskResource task) =>
+        Math.Max(task.Failures, task.Attempts.SkipLast(task.FinishedAt is null ? 0 : 1).Count(run => run.Outcome is TaskState.Failed or TaskState.TimedOut));
 
     private static string? InputOf(TaskResource task) =>
         task.Input is { Utf8.Length: <= MaxInputLength } input ? Encoding.UTF8.GetString(input.Utf8.Span)

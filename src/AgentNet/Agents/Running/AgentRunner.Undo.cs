@@ -8,7 +8,7 @@ namespace AgentNet.Agents;
 /// <summary>Attempts at tasks that have an undo.</summary>
 public sealed partial class AgentRunner
 {
-    /// <summary>Stops the work of a task whose end is decided. Its attempt reports when its steps with an undo have ended.</summary>
+    /// <summary>Stops the work of a task whose end is decided. Its attempt reports when its steps have ended.</summary>
     internal void Stop(string taskId) => Histories.Stoppable.GetValueOrDefault(taskId)?.Stop();
 
     /// <summary>Returns null for a method without a context.</summary>

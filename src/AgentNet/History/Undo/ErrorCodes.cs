@@ -4,8 +4,10 @@ using AgentNet;
     "Correct the cause, and run `agentnet retry ID`. With --skip-undo the task goes on without this undo, and with --give-up it ends without any more.")]
 [assembly: ErrorCode("undo-crashed", 200, "The process has crashed several times while it ran an undo, so its task is held",
     "Look for the cause in the log. Then run `agentnet retry ID`, with --skip-undo or --give-up if the undo must not run again.")]
-[assembly: ErrorCode("undo-uncertain", 200, "A step with an undo was stopped before it had a result, and is not undone",
+[assembly: ErrorCode("undo-uncertain", 200, "A step or call of a saga was stopped before it had a result, and is not undone",
     "Check whether it has had its effect. Give each effect a step of its own, and pass no cancellation token to a request that must be undone.")]
+[assembly: ErrorCode("undo-missing", 200, "A step or call without an undo has finished while its saga was being stopped, and stays done",
+    "Take it back by hand, or complete the task with `agentnet retry ID`, which keeps this work. Give it an undo if it can have one.")]
 [assembly: ErrorCode("undo-dropped", 200, "A task has started over before the losers of its races were undone, so their work stays done",
     "Run a FirstAsync whose branches have undos in a sub-task, which undoes the losers before it ends.")]
 [assembly: ErrorCode("undo-unfinished", 409, "A task that is to be forgotten is held while it undoes its work",

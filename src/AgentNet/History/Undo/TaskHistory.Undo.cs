@@ -1,4 +1,5 @@
 using AgentNet.History.Operations;
+using AgentNet.Messages;
 
 namespace AgentNet.History;
 
@@ -38,6 +39,18 @@ internal sealed partial class TaskHistory
         // A later attempt has begun to undo the task.
         if (_stored.UndoEntries is not null) Abandon();
         else if (Run.Undo is { Pool: not "" }) Undos = new UndoRecorder(this, _stored.UndoLog);
+    }
+
+    /// <summary>Whether an operator has accepted this with --reuse. Otherwise it is noted as what the next --reuse accepts.</summary>
+    public bool IsAccepted(CodeWarning warning)
+    {
+        lock (Lock)
+        {
+            if (Observer?.IgnoresHolds == true || _stored.FindDecision(warning.Code, warning.Subject) is not null) return true;
+
+            Recorder.Append(new HistoryEntry { Held = $"{warning.Code} {warning.Subject}" });
+            return false;
+        }
     }
 
     /// <summary>Cancels the <see cref="CancellationToken"/>.</summary>

@@ -47,7 +47,8 @@ internal sealed class UndoFinder
         catch (TaskSleepsException) when (History.Pause is { } pause)
         {
             if (pause.Result.Problem?.Code == TaskPostponedException.Code) Undos.Abandon();
-            _obstacle = pause.Result.Problem?.Message ?? _obstacle;
+            if (pause.Result.Problem is { } reason)
+                _obstacle = CodeWarnings.IsHeldFor(reason, CodeWarnings.UnreadableCode) ? $"{UndoRunner.ReuseAdvice} {reason.Message}" : reason.Message;
         }
         catch (Exception error) when (!History.CancellationToken.IsCancellationRequested)
         {
@@ -123,6 +124,14 @@ internal sealed class UndoFinder
         var calls = stored.Operations.Where(operation => operation.Begun.Kind == OperationKind.Call).Select(call => call.Begun.Name);
         foreach (var capability in calls.Except(wanted.Select(work => work.Name)))
             entries.AddRange([new HistoryEntry { Held = $"{CodeWarnings.CallChangedCode} {capability}" }, new HistoryEntry { Reuse = true }]);
+
+        // After --reuse, the replay goes on with changed copies. Each undo that would get one is still held by itself.
+        if (stored.UndoEntries!.Any(entry => entry.Reuse))
+        {
+            foreach (var name in stored.Operations.Select(operation => operation.Begun.Name).Distinct())
+                entries.AddRange([new HistoryEntry { Held = $"{CodeWarnings.UnreadableCode} {name}" }, new HistoryEntry { Reuse = true }]);
+        }
+
         return new StoredHistory(entries, values, stored.NextRow);
     }
 

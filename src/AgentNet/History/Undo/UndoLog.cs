@@ -12,10 +12,14 @@ internal sealed class UndoLog
     /// <summary>The content of the payload of a run that was stopped, and may have had its effect.</summary>
     public static readonly byte[] Unfinished = [.. "\"unfinished\""u8];
 
+    /// <summary>The content of the payload of a run without an undo that has finished while its task was being stopped.</summary>
+    public static readonly byte[] Late = [.. "\"late\""u8];
+
     private static readonly string Prefix = $"round {Round} ";
 
     private readonly StoredHistory _stored;
     private readonly Dictionary<int, Runs> _runs = [];
+    private readonly HashSet<int> _withUndo = [];
     private readonly Dictionary<int, LostRace> _races = [];
     private readonly HashSet<string> _undoneTasks = [];
     private readonly Dictionary<int, Undoable> _byNumber;
@@ -31,7 +35,7 @@ internal sealed class UndoLog
             .Select(inner => inner.Parent).ToHashSet();
         All =
         [
-            .. from number in _runs.Keys
+            .. from number in _withUndo
                let operation = stored.Operations[number - 1]
                where !operation.IsDropped
                orderby operation.End is { Failure: null } ? operation.EndPosition : int.MaxValue descending, number descending
@@ -49,6 +53,9 @@ internal sealed class UndoLog
     /// <summary>Returns the slot that says that a run has ended without a result.</summary>
     public static string SlotOfRun(string id) => $"run {id}";
 
+    /// <summary>Returns the content of the payload of a run whose result was stored after its attempt, and differs from its copy.</summary>
+    public static byte[] MarkOfDifference(string difference) => JsonSerializer.SerializeToUtf8Bytes<string[]>([difference], AgentJson.Options);
+
     /// <summary>Returns the name of the payload with the <see cref="UndoResult"/> of an operation.</summary>
     public static string NameOfResult(int operation) => Prefix + Slots.OfStep(Undoable.StepOf(operation));
 
@@ -61,6 +68,25 @@ internal sealed class UndoLog
     /// <summary>Returns the work to undo before the task ends, in the order of its undos. A task that has completed keeps all but that of losers.</summary>
     public List<Undoable> Plan(TaskState ending) =>
         [.. All.Where(work => work.State != Undoable.Work.NotDone && (work.HasLost || ending != TaskState.Completed))];
+
+    /// <summary>Returns the steps without an undo that have finished while the task was being stopped, or whose outcome is unknown.</summary>
+    public IEnumerable<RecordedOperation> FindStaying()
+    {
+        var asking = _stored.Operations.Where(inner => inner is { Begun.Name: Tasks.OpenTask.QuestionCapability, End: null })
+            .Select(question => question.Parent).ToHashSet();
+        return _runs.Keys.Except(_withUndo).Select(number => _stored.Operations[number - 1]).Where(step => !step.IsDropped && (step.IsCompleted
+            ? _runs[step.Number].All.Exists(id => FindLateEnd(id).AsSpan().SequenceEqual(Late))
+            : !asking.Contains(step) && StateOf(step, hasInner: false) != Undoable.Work.NotDone));
+    }
+
+    /// <summary>Returns how the stored result of a step differs from the object that it has returned, or null.</summary>
+    public string? FindDifference(RecordedOperation step)
+    {
+        if (step.End is { Failure: null } end) return end.Difference == "" ? null : end.Difference;
+
+        var mark = _runs[step.Number].All.Select(FindLateEnd).LastOrDefault(content => content is [(byte)'[', ..]);
+        return mark is null ? null : JsonSerializer.Deserialize<string[]>(mark, AgentJson.Options)![0];
+    }
 
     public Undoable? Find(int operation) => _byNumber.GetValueOrDefault(operation);
 
@@ -80,16 +106,19 @@ internal sealed class UndoLog
         {
             case { Named: > 0 and var operation }:
                 _runs.TryAdd(operation, new Runs());
+                _withUndo.Add(operation);
                 break;
             case { Run: { } run }:
                 _runs.TryAdd(run.Operation, new Runs());
                 _runs[run.Operation].Add(run.Id);
+                if (!run.HasNoUndo) _withUndo.Add(run.Operation);
                 break;
             case { Lost: { } lost }:
                 _races[lost.Race] = lost;
                 break;
             case { Redo: { } redo }:
                 _runs.Remove(redo.Operation);
+                _withUndo.Remove(redo.Operation);
                 _undoneTasks.Add(redo.TaskId);
                 break;
         }

@@ -6,8 +6,8 @@ using AgentNet.Tasks;
 namespace AgentNet.History;
 
 /// <summary>
-/// Makes sure that work with an undo is known before it begins, and that its outcome is stored even if its attempt has ended. An attempt has one from
-/// its first undo on.
+/// Makes sure that steps, and calls with an undo, are known before they begin, and that their outcomes are stored even if their attempt has ended. An
+/// attempt has one from its first undo on.
 /// </summary>
 internal sealed class UndoRecorder
 {
@@ -21,12 +21,13 @@ internal sealed class UndoRecorder
     private readonly Dictionary<StepOperation, Run> _running = [];
     private readonly List<ITimer> _timers = [];
     private bool _isKnown;
+    private bool _knowsAllSteps;
 
     public UndoRecorder(TaskHistory history, UndoLog log)
     {
         _history = history;
         _named = [.. log.All.Select(work => work.Operation.Number)];
-        _isKnown = history.Run.Undo is { Pool: not "" };
+        _isKnown = _knowsAllSteps = history.Run.Undo is { Pool: not "" };
         HasLosers = log.All.Any(work => work.HasLost);
         history.Services.Stoppable[history.TaskId] = this;
     }
@@ -54,24 +55,26 @@ internal sealed class UndoRecorder
         var record = operation.Record!;
         var isNew = record.End is null && operation is not WaitOperation;
         if ((isNew || (operation.Undo is not null && !_isKnown)) && !await AskAsync()) return false;
-        if (operation.Undo is null) return true;
+        if (operation.Undo is null && !IsStepWithoutUndo(operation)) return true;
 
         lock (_history.Lock)
         {
-            _live.Add(operation);
-            if (!_named.Add(record.Number) && !isNew) return true;
-            if (!_history.End.IsRunning || operation.Scope.IsWithdrawn) return false;
+            if (operation.Undo is not null)
+            {
+                _live.Add(operation);
+                if (!_named.Add(record.Number) && !isNew) return true;
+            }
 
-            var id = Guid.NewGuid().ToString("n");
-            var entry = isNew ? new UndoEntry { Run = new UndoableRun { Operation = record.Number, Id = id } } : new UndoEntry { Named = record.Number };
-            _history.Recorder.Append(new HistoryEntry { Undo = entry });
-            if (isNew && operation is StepOperation step) _running[step] = new Run(id);
+            // An attempt that drains still runs the inner steps of its running steps.
+            var mayBegin = operation.Undo is null ? _history.End.DeliversOutcomes : _history.End.IsRunning;
+            if (!mayBegin || operation.Scope.IsWithdrawn) return false;
+
+            if (isNew) AddRun(operation);
+            else _history.Recorder.Append(new HistoryEntry { Undo = new UndoEntry { Named = record.Number } });
+            AddEarlierSteps();
         }
 
-        if (await _history.WriteAsync()) return true;
-
-        if (operation is StepOperation unstarted) NoteEnd(unstarted, outcome: null);
-        return false;
+        return await _history.WriteAsync();
     }
 
     /// <summary>Stores how a step has ended if the history has not.</summary>
@@ -106,7 +109,7 @@ internal sealed class UndoRecorder
         bool HasLost(CodeScope scope) => scope.Step is { } step && (step == race ? scope != winner : HasLost(step.Scope));
     }
 
-    /// <summary>Leaves the code where it is, and cancels the attempt once its steps with an undo have ended.</summary>
+    /// <summary>Leaves the code where it is, and cancels the attempt once its steps have ended.</summary>
     public void Stop()
     {
         lock (_history.Lock)
@@ -121,7 +124,7 @@ internal sealed class UndoRecorder
         CancelWhenStepsHaveEnded();
     }
 
-    /// <summary>Waits for the steps with an undo that are still running, so that no later attempt has to run them again.</summary>
+    /// <summary>Waits for the steps that are still running, so that no later attempt has to run them again.</summary>
     /// <param name="unwanted">Cancelled when the coordinator no longer waits for this attempt.</param>
     public async Task FinishAsync(CancellationToken unwanted)
     {
@@ -129,6 +132,11 @@ internal sealed class UndoRecorder
         lock (_history.Lock)
         {
             IsFinished = true;
+
+            // An attempt that ends by itself does not wait for a step without an undo, such as the loser of a race.
+            if (!IsStopped && !_history.CancellationToken.IsCancellationRequested)
+                foreach (var step in _running.Keys.Where(step => step.Undo is null && !_running[step].HasEnded).ToList()) _running.Remove(step);
+
             stored = Task.WhenAll(Ending.Where(run => run.HasEnded || IsStopped || _history.Pause is null).Select(run => run.Stored.Task));
             if (!stored.IsCompleted) CancelAfterGrace();
         }
@@ -145,6 +153,28 @@ internal sealed class UndoRecorder
         await _history.Warnings.Reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    /// <summary>Whether it is a step without an undo that has effects of its own, and no result yet.</summary>
+    private static bool IsStepWithoutUndo(Operation operation) =>
+        operation is StepOperation { Undo: null, MayRunAgain: false, Earlier: null, Outcome: null, Record: { End: null, HasResult: false } };
+
+    private void AddRun(Operation operation)
+    {
+        var run = new UndoableRun { Operation = operation.Record!.Number, Id = Guid.NewGuid().ToString("n"), HasNoUndo = operation.Undo is null };
+        if (operation is StepOperation step && !_running.TryAdd(step, new Run(run.Id))) return;
+
+        _history.Recorder.Append(new HistoryEntry { Undo = new UndoEntry { Run = run } });
+    }
+
+    /// <summary>Adds the steps that have begun before the first undo, and still run beside it.</summary>
+    private void AddEarlierSteps()
+    {
+        if (_knowsAllSteps) return;
+
+        _knowsAllSteps = true;
+        foreach (var step in _history.Open.Where(IsStepWithoutUndo).Cast<StepOperation>())
+            if (step.Branches is not [{ Running.IsCompleted: true }] && step.Running is { IsCompleted: false }) AddRun(step);
+    }
+
     private async Task<bool> AskAsync()
     {
         var token = _history.CancellationToken;
@@ -158,8 +188,7 @@ internal sealed class UndoRecorder
                 return false;
             }
 
-            var effect = new BeginEffect { TaskId = _history.TaskId, Pool = _history.Pool };
-            if ((await Retry.WhileUnavailableAsync(() => Services.Tasks.AskAsync<EffectAllowed>(effect, token), token)).IsAllowed) return _isKnown = true;
+            if (await IsUndecidedAsync(token)) return _isKnown = true;
 
             Stop();
         }
@@ -169,6 +198,13 @@ internal sealed class UndoRecorder
         }
 
         return false;
+    }
+
+    /// <summary>Asks the coordinator whether the end of the task is still open.</summary>
+    private async Task<bool> IsUndecidedAsync(CancellationToken token)
+    {
+        var effect = new BeginEffect { TaskId = _history.TaskId, Pool = _history.Pool };
+        return (await Retry.WhileUnavailableAsync(() => Services.Tasks.AskAsync<EffectAllowed>(effect, token), token)).IsAllowed;
     }
 
     private void End(StepOperation step, Outcome? outcome, bool isUnfinished)
@@ -185,11 +221,12 @@ internal sealed class UndoRecorder
             try
             {
                 await StoreAsync(step, run, outcome, isUnfinished);
+                if (step.Undo is null && outcome?.SlotContent is not null) await MarkIfLateAsync(run);
             }
             catch (Exception error)
             {
                 Services.Logger.LogWarning(
-                    error, "The end of step {Step} of task {TaskId} was not stored. It runs again before it is undone.", step.Begun.Name, _history.TaskId);
+                    error, "The end of step {Step} of task {TaskId} was not stored, so the step may run again.", step.Begun.Name, _history.TaskId);
             }
 
             lock (_history.Lock) _running.Remove(step);
@@ -214,6 +251,19 @@ internal sealed class UndoRecorder
             : (UndoLog.SlotOfRun(run.Id), isUnfinished ? UndoLog.Unfinished : Failed);
         using var time = new CancellationTokenSource(LateWriteTimeout);
         await Services.Payloads.AddAsync(_history.TaskId, _history.NameOf(slot), content, time.Token);
+        if (step.Undo is null || outcome is not { SlotContent: not null, End: { } end } || end is { IsLossy: false, Difference: "" }) return;
+
+        // The entry that says how the copy differs is not stored.
+        var difference = UndoLog.MarkOfDifference(end.Loss != "" ? end.Loss : end.IsLossy ? "a part of it cannot be read back." : end.Difference);
+        await Services.Payloads.AddAsync(_history.TaskId, _history.NameOf(UndoLog.SlotOfRun(run.Id)), difference, time.Token);
+    }
+
+    /// <summary>A node learns of a cancel only when it renews its leases, so it asks whether the step has finished in time.</summary>
+    private async Task MarkIfLateAsync(Run run)
+    {
+        using var time = new CancellationTokenSource(LateWriteTimeout);
+        if (IsStopped || _history.CancellationToken.IsCancellationRequested || !await IsUndecidedAsync(time.Token))
+            await Services.Payloads.AddAsync(_history.TaskId, _history.NameOf(UndoLog.SlotOfRun(run.Id)), UndoLog.Late, time.Token);
     }
 
     private void CancelWhenStepsHaveEnded()
@@ -239,7 +289,7 @@ internal sealed class UndoRecorder
     private AttemptPause Postponement(string reason, TimeSpan delay) =>
         new(Services.Clock.GetUtcNow() + delay, new AttemptResult { Problem = new Problem(TaskPostponedException.Code, reason) });
 
-    /// <summary>One run of a step with an undo, until its end is stored.</summary>
+    /// <summary>One run of a step, until its end is stored.</summary>
     private sealed record Run(string Id)
     {
         public bool HasEnded { get; set; }

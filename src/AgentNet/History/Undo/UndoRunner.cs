@@ -8,12 +8,17 @@ namespace AgentNet.History;
 /// </summary>
 internal sealed class UndoRunner
 {
+    /// <summary>Begins the reason of a hold that `agentnet retry ID --reuse` ends.</summary>
+    public const string ReuseAdvice = "If the code can work with the stored copy, add --reuse to the retry.";
+
+    private readonly UndoLog _log;
     private readonly List<Undoable> _plan;
     private (StepOperation Again, int Operation)? _finishing;
 
     private UndoRunner(TaskHistories services, RunAttempt run, StoredHistory stored, uint version, CancellationToken cancellationToken)
     {
-        _plan = stored.UndoLog.Plan(run.Undo.Ending.State);
+        _log = stored.UndoLog;
+        _plan = _log.Plan(run.Undo.Ending.State);
         var round = new HistoryEntry { Round = new RoundBegun { Number = UndoLog.Round } };
         History = new TaskHistory(services, run, new StoredHistory([round, .. stored.UndoEntries!], stored.Values, stored.NextRow), version, cancellationToken)
         {
@@ -49,6 +54,7 @@ internal sealed class UndoRunner
         History.Observer?.Opened(History);
         return History.RunMethodAsync(async () =>
         {
+            if (History.Run.Undo.Ending.State != TaskState.Completed) WarnOfStepsThatStay();
             foreach (var work in _plan) await RunStepAsync(work);
             return true;
         });
@@ -61,6 +67,16 @@ internal sealed class UndoRunner
 
         var value = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = operation };
         lock (Finder.History.Lock) return Finder.History.Replay.TakeValue(value);
+    }
+
+    /// <summary>The coordinator does the same for sub-tasks. Correct code gets these warnings too, so they fail no crash test.</summary>
+    private void WarnOfStepsThatStay()
+    {
+        foreach (var step in _log.FindStaying())
+        {
+            var problem = Problem.OfWorkWithoutUndo(step.Begun.Name, step.IsCompleted);
+            lock (History.Lock) History.Warnings.Report(new CodeWarning(problem.Code, step.Begun.Name, problem.Message), isCertain: false);
+        }
     }
 
     private async Task RunStepAsync(Undoable work)
@@ -103,8 +119,20 @@ internal sealed class UndoRunner
         if (outcome.IsMismatch) throw new PermanentTaskException(Problem.UndoFailed, outcome.Warning!.Message);
         if (outcome.Error is { } unreadable) throw new PermanentTaskException(Problem.UndoFailed, unreadable.Message, unreadable);
 
+        if (_log.FindDifference(work.Operation) is { } difference)
+            CheckCopy(CodeWarnings.ResultDiffers(work.Name, difference), holds: History.Holds && History.Services.Options.HoldChangedValues);
+        if (outcome.Warning is { } loss) CheckCopy(loss, History.Holds);
+
         await operation.Undo!(outcome.Value);
         return new UndoResult(UndoResult.Undone, (operation as CallOperation)?.SubTaskId ?? "");
+    }
+
+    /// <summary>An undo that gets a changed copy of its result may do nothing, and would count as done.</summary>
+    private void CheckCopy(CodeWarning change, bool holds)
+    {
+        if (holds && !History.IsAccepted(change)) throw new PermanentTaskException(Problem.UndoFailed, $"{ReuseAdvice} {change.Message}");
+
+        History.Advise(change);
     }
 
     /// <summary>Runs a step again whose process has died, as any later attempt would. Returns null if it is refused for good.</summary>

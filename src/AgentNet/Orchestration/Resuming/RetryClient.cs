@@ -112,7 +112,8 @@ public sealed partial class RetryClient
         if (!string.IsNullOrEmpty(options.From) || options.Budget is not null)
             throw new AgentNetException("invalid-request", $"Task '{id}' is held. Leave out 'from' and 'budget', which are for failed tasks.");
 
-        if ((options.Reuse || options.Again) && ((string[])[Problem.UndoFailed, Problem.UndoCrashed]).Any(code => CodeWarnings.IsHeldFor(task.Problem, code)))
+        var isAtUndo = CodeWarnings.IsHeldFor(task.Problem, Problem.UndoFailed) || CodeWarnings.IsHeldFor(task.Problem, Problem.UndoCrashed);
+        if (isAtUndo && (options.Again || (options.Reuse && !task.Problem.Message.Contains(UndoRunner.ReuseAdvice, StringComparison.Ordinal))))
             throw new AgentNetException("invalid-request", $"Task '{id}' is held at an undo. Leave out 'reuse' and 'again', or use 'skipUndo'.");
         if ((options.Reuse || options.Again) && CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.MismatchCode))
             throw new AgentNetException("invalid-request", $"Task '{id}' cannot go on with this version of its code. {task.Problem.Message}");

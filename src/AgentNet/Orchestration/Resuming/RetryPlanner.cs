@@ -17,7 +17,7 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
     {
         if (await WorkflowPlanner.CreateAsync(task, tasks, payloads, clock.GetUtcNow(), cancellationToken) is { } workflow) return await workflow.ListAsync();
 
-        return (await ReadHistoryAsync(task, cancellationToken)).Summarize() is { Count: > 0 } operations
+        return await SummarizeAsync(task, await ReadHistoryAsync(task, cancellationToken), cancellationToken) is { Count: > 0 } operations
             ? [.. operations.Select(Describe)]
             : await ListSubTasksAsync(task, cancellationToken);
     }
@@ -48,6 +48,24 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
 
     private static TaskOperation Describe(OperationSummary operation) =>
         new(operation.Number, operation.Kind, operation.Name, operation.State, operation.TaskId is { } id ? Tenant.Current.Leave(id) : null, operation.Undo);
+
+    /// <summary>A task that undoes its work has let its sub-tasks finish, but has not stored their outcomes.</summary>
+    private async Task<IReadOnlyList<OperationSummary>> SummarizeAsync(TaskInfo task, StoredHistory history, CancellationToken cancellationToken)
+    {
+        if (history.UndoEntries is null) return history.Summarize();
+
+        var completed = new Dictionary<int, string>();
+        foreach (var calls in history.Operations.Where(call => call is { Begun.Kind: OperationKind.Call, IsCompleted: false }).Chunk(QuerySize))
+        {
+            var numbers = calls.ToLookup(call => TaskIds.OfCall(Tenant.Current.Enter(task.Request.Id), call.Begun.Slot, 1), call => call.Number);
+            var query = new FindTasks { Ids = { numbers.Select(call => call.Key) }, Limit = numbers.Count };
+            foreach (var subTask in (await tasks.FindAsync(query, cancellationToken)).Where(subTask => subTask.State == TaskState.Completed))
+                foreach (var number in numbers[Tenant.Current.Enter(subTask.Request.Id)]) completed[number] = subTask.Request.Id;
+        }
+
+        return [.. history.Summarize().Select(call =>
+            completed.TryGetValue(call.Number, out var id) ? call with { State = TaskOperation.Completed, TaskId = id } : call)];
+    }
 
     private async Task<Effects> PlanMethodAsync(TaskInfo failed, string from, CancellationToken cancellationToken)
     {

@@ -34,7 +34,9 @@ public sealed class UndoCommandTests(ShopNode node) : IClassFixture<ShopNode>
         await HoldAsync("given-up");
 
         (await node.RunAsync("retry", "given-up", "--give-up", "--skip-undo")).Error.ShouldContain("Use either --skip-undo or --give-up");
-        (await node.RunAsync("retry", "given-up", "--give-up", "--yes")).ExitCode.ShouldBe(ExitCode.Done);
+        var givenUp = await node.RunAsync("retry", "given-up", "--give-up", "--yes");
+        givenUp.ExitCode.ShouldBe(ExitCode.Done);
+        givenUp.Output.ShouldContain("given-up has ended without any more undos.");
 
         (await Tasks.GetAsync("given-up")).State.ShouldBe(TaskState.Cancelled);
         node.Effects.ShouldNotContain("release given-up");
