@@ -83,8 +83,13 @@ public sealed class RandomProgramTests(ITestOutputHelper output)
 
         // On a busy machine, a task can fall asleep during a pause in its code. If the wait that throws has lost a race, nothing awaits it.
         // And a contender that has lost may still be open when the method returns.
+        // A cancelled saga names the work without an undo that was running.
         foreach (var warning in program.BreaksRules ? [] : await task.GetWarningsAsync())
-            if (warning.Split(':')[0] is not ("sleep-swallowed" or "work-unawaited")) program.Faults.Enqueue(warning);
+        {
+            var staysDone = isCancelled && warning.Contains("has no undo", StringComparison.Ordinal);
+            if (!staysDone && warning.Split(':')[0] is not ("sleep-swallowed" or "work-unawaited")) program.Faults.Enqueue(warning);
+        }
+
         return new Report(program.Faults.FirstOrDefault(), task.Runs, program.Crashes, IsHeld: false);
     }
 
