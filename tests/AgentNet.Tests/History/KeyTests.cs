@@ -194,7 +194,12 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode, KeyTests
         var seen = new HashSet<string>();
         var task = await patientNode.StartAsync(async (context, task) =>
         {
-            foreach (var person in People) await PayAfterPauseAsync($"in turn {person}");
+            foreach (var person in People)
+            {
+                await Task.Yield();
+                await PayAndPauseAsync($"in turn {person}");
+            }
+
             await Task.WhenAll(People.Select(async person =>
             {
                 await PayAsync($"first {person}");
@@ -210,16 +215,17 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode, KeyTests
                 (await context.Steps.EachAsync("pay", () => task.DoAsync(what))).ShouldBe($"{what} done");
             }
 
-            async Task PayAfterPauseAsync(string what)
+            // If it paused first, it could end on another thread before its caller awaits it, which is a race.
+            async Task PayAndPauseAsync(string what)
             {
-                await Task.Yield();
                 await PayAsync(what);
                 await Task.Yield();
             }
 
             async Task PayAndSleepAsync(string person)
             {
-                await PayAfterPauseAsync($"inside {person}");
+                await Task.Yield();
+                await PayAndPauseAsync($"inside {person}");
                 await context.WaitForAsync(person, task.Id);
             }
         });
