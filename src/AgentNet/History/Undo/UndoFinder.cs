@@ -138,7 +138,10 @@ internal sealed class UndoFinder
     private void LeaveIfQuiet()
     {
         lock (History.Lock)
-            if (History.Activity.QuietTime >= _quietLimit && !TryReleaseItems()) Leave();
+        {
+            var quietTime = History.Activity.QuietTime;
+            if (quietTime >= _quietLimit && !TryReleaseItems() && quietTime >= History.Services.Times.ReplayTimeout) Leave();
+        }
     }
 
     /// <summary>Cancels the items that will never end. In a throttled loop, they may hold the places for which items with an undo wait.</summary>
