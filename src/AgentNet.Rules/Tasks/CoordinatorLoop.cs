@@ -13,6 +13,9 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     // A turn travels to every node in one message, which must fit a frame, see node.conf.
     private const int MaxTurnBytes = 1 << 20;
 
+    // A replay builds and stores each tree again, while a snapshot leaves it out. So such trees make the next snapshot come sooner.
+    private const int EventsPerStoredTree = 40;
+
     private List<Action> _answers = [];
     private int _eventsSinceSnapshot;
     private long _writtenTurn;
@@ -43,7 +46,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         unstored.Add(turn.Sequence, tasks.TakeSlept());
         unstored.Add(turn.Sequence, tasks.TakeEnded());
         UnstoredCosts.EndTurn(turn.Sequence);
-        _eventsSinceSnapshot += turn.Events.Count;
+        _eventsSinceSnapshot += WeightOf(turn.Events);
         return unknown;
     }
 
@@ -91,7 +94,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
 
         // The snapshot and the ended tasks are taken now: they belong to exactly these decisions.
         IsWriting = true;
-        _eventsSinceSnapshot += decisions.Count;
+        _eventsSinceSnapshot += WeightOf(decisions);
         var snapshot = _eventsSinceSnapshot > eventsPerSnapshot ? tasks.ToSnapshot() : null;
         if (snapshot is not null) _eventsSinceSnapshot = 0;
         var (turns, ended) = (ToTurns(decisions), tasks.TakeEnded());
@@ -260,4 +263,6 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             Undo = task.Info.Undo, Origin = tasks.DescribeOrigin(task), RenewedAt = tasks.Uptime - Math.Max(0, tasks.Now - task.RenewedAt), ClockEpoch = tasks.Epoch,
         });
     }
+
+    private static int WeightOf(IEnumerable<TaskEvent> events) => events.Sum(happened => happened.HasTreeStored ? EventsPerStoredTree : 1);
 }
