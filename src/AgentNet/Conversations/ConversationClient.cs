@@ -153,7 +153,7 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
         }
     }
 
-    /// <summary>Forgetting waits for undos, which need the content of their tasks. One that is held would keep it waiting for ever.</summary>
+    /// <summary>Forgetting waits for undos, which need the content of their tasks. One that is held would keep it waiting forever.</summary>
     private async Task RefuseHeldUndoAsync(IEnumerable<TaskInfo> open, CancellationToken cancellationToken)
     {
         foreach (var task in open.Where(task => task.IsUndoing))

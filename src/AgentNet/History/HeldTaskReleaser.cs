@@ -63,7 +63,7 @@ internal sealed class HeldTaskReleaser(
         var (query, woken) = (new FindTasks { Held = true, Limit = PageSize }, 0);
         while (await tasks.FindAsync(query, cancellationToken) is [.., var last] page)
         {
-            // An undo that crashes its process changes the nodes itself, and would be released for ever.
+            // An undo that crashes its process changes the nodes itself, and would be released forever.
             var own = page.Where(task => offered.Contains(task.Request.Capability) && !CodeWarnings.IsHeldFor(task.Problem, Problem.UndoCrashed)).ToList();
             if (own.Count > 0) await WaitForRoomAsync(cancellationToken);
             woken += (await Task.WhenAll(own.Select(task => TryWakeAsync(task.Request.Id, cancellationToken)))).Count(hasWoken => hasWoken);

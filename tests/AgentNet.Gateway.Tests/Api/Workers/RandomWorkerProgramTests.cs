@@ -78,7 +78,7 @@ public sealed class RandomWorkerProgramTests(ITestOutputHelper output) : IAsyncL
             await _node.SendAsync($"/v1/signals/{signal.Name}/{id}", "1");
         }));
 
-        // A parent waits for a held sub-task for ever.
+        // A parent waits for a held sub-task forever.
         var (task, _) = await Wait.UntilAsync(
             async () => (Task: await FindHeldAsync(id) ?? await _node.SendAsync($"/v1/tasks/{id}?wait=1"), Log: FindLog(id)),
             seen => $"{seen.Task["state"]}" is "completed" or "failed" || (bool?)seen.Task["isHeld"] == true,

@@ -96,7 +96,7 @@ internal sealed class WorkerProgram
     /// <summary>A loop that draws a ticket for each item and pays it, for two items at a time.</summary>
     private Part Throttled(string place)
     {
-        // A parent would wait for a held sub-task for ever.
+        // A parent would wait for a held sub-task forever.
         var hasKeys = _shape.Next(3) > 0 || _nesting > 0;
         HasEqualCalls |= !hasKeys;
         return new("throttled", place, Time: _shape.Next(2) * 30) { Items = _shape.Next(4, 7), HasKeys = hasKeys };
