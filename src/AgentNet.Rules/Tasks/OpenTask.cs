@@ -34,7 +34,7 @@ public sealed class OpenTask(TaskInfo info)
 
     public bool IsConversation { get; } = AgentId.IsConversation(info.Request.Agent);
 
-    /// <summary>The name of the agents that must continue the task, since others would not understand its memory or have its undos. Null for any agent.</summary>
+    /// <summary>The pool that must continue the task, since others would not understand its memory or have its undos. Null for any agent.</summary>
     internal string? Worker => IsUndoing ? Info.Undo.Pool : Info.Memory?.Worker;
 
     /// <summary>Whether the end of the task is decided, and waits for undos.</summary>

@@ -70,7 +70,9 @@ public sealed class TaskOptions
     /// <summary>Whether a task sleeps while it only waits for sub-tasks that sleep. Its method then runs again when one of them has ended.</summary>
     public bool SleepOnCalls { get; set; }
 
-    /// <summary>Whether ChangedCalls=hold also holds a replay that gets a result or an exception with other types, fields or comparers than the first run.</summary>
+    /// <summary>
+    /// Whether ChangedCalls=hold also holds a replay that gets a result or an exception with other types, fields or comparers than the first run.
+    /// </summary>
     public bool HoldChangedValues { get; set; }
 
     /// <summary>Whether a question that has lost a Task.WhenAny is withdrawn when its task falls asleep without awaiting it.</summary>

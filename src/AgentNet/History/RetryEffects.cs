@@ -6,4 +6,5 @@ namespace AgentNet.History;
 /// <param name="AfterFailure">Kept work that followed the failure, such as a refund in a catch block. The retry does not undo it.</param>
 /// <param name="Undone">Work that the task has undone, and that is done again.</param>
 internal sealed record RetryEffects(
-    IReadOnlyList<OperationSummary> Kept, IReadOnlyList<OperationSummary> Again, IReadOnlyList<OperationSummary> AfterFailure, IReadOnlyList<OperationSummary> Undone);
+    IReadOnlyList<OperationSummary> Kept, IReadOnlyList<OperationSummary> Again, IReadOnlyList<OperationSummary> AfterFailure,
+    IReadOnlyList<OperationSummary> Undone);

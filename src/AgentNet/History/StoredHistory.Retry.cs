@@ -36,7 +36,10 @@ internal sealed partial class StoredHistory
         // The attempts of the new task are counted from the beginning.
         var redone = UndoLog.Undone.Select(work => new UndoEntry { Redo = new Redo { Operation = work.Operation.Number, TaskId = work.Result!.TaskId } });
         return new StoredHistory(
-            [.. _entries, .. redone.Select(entry => new HistoryEntry { Undo = entry }), new HistoryEntry { Amended = amendment }, new HistoryEntry { ClosedAttempt = 0 }],
+            [
+                .. _entries, .. redone.Select(entry => new HistoryEntry { Undo = entry }),
+                new HistoryEntry { Amended = amendment }, new HistoryEntry { ClosedAttempt = 0 },
+            ],
             values,
             nextRow: 0);
     }
@@ -44,7 +47,8 @@ internal sealed partial class StoredHistory
     private static IEnumerable<RecordedOperation> WithOuter(RecordedOperation operation) =>
         operation.Parent is { } outer ? WithOuter(outer).Append(operation) : [operation];
 
-    private IEnumerable<RecordedOperation> WithInner(RecordedOperation step) => Operations.Skip(step.Number - 1).Where(inner => WithOuter(inner).Contains(step));
+    private IEnumerable<RecordedOperation> WithInner(RecordedOperation step) =>
+        Operations.Skip(step.Number - 1).Where(inner => WithOuter(inner).Contains(step));
 
     private Amendment AmendForRetry(string from)
     {

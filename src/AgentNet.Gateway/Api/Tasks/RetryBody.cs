@@ -11,9 +11,9 @@ namespace AgentNet.Gateway.Tasks;
 public sealed record RetryBody(
     string? From = null, bool Reuse = false, bool Again = false, bool Confirm = false, bool DryRun = false, BudgetBody? Budget = null)
 {
-    /// <summary>For a task that is held at an undo: it goes on without that one.</summary>
+    /// <summary>Skips the undo at which the task is held, and runs the others.</summary>
     public bool SkipUndo { get; init; }
 
-    /// <summary>For a task that is undoing its work: it ends without any more undos.</summary>
+    /// <summary>Ends a task that is undoing its work, without any more undos.</summary>
     public bool GiveUp { get; init; }
 }

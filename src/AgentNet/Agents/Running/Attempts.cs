@@ -191,7 +191,8 @@ public sealed class Attempts : ReceiveActor, IWithTimers
 
     /// <summary>Whether an attempt follows a result of which this node does not know yet that it is stored: the last agent has declined or postponed the task.</summary>
     private static bool IsNext(Attempt running, RunAttempt next) => running.Result is { } last
-        && ((last.Declined && last.AgentId != next.AgentId) || ((last.RetryAfter > 0 || next.Undo is { HasBegun: true }) && next.Attempt.Token.IsNewerThan(running.Id.Token)));
+        && ((last.Declined && last.AgentId != next.AgentId)
+            || ((last.RetryAfter > 0 || next.Undo is { HasBegun: true }) && next.Attempt.Token.IsNewerThan(running.Id.Token)));
 
     private void Note(string taskId, Action<Attempt> change)
     {

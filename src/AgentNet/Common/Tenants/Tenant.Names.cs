@@ -31,7 +31,7 @@ public sealed partial class Tenant
 
     private static (string Tenant, string Mark) OwnerOf(string conversation) => (TenantId.TenantOf(conversation), PersonId.FindInAgent(conversation));
 
-    /// <summary>For a person without a tenant, the id of a tenant becomes one that does not exist. Their agent gets an error.</summary>
+    /// <summary>Adds the tenant to an id. A person without a tenant cannot reach a tenant's id: they find nothing, and their agent gets an error.</summary>
     private string AddTenant(string id)
     {
         if (Name != "" || id.IndexOf('~') is not (> 0 and var end)) return TenantId.Add(Name, id);

@@ -130,7 +130,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         return answer;
     }
 
-    /// <summary>For a question that has ended, it matters more that it is closed than that the answer does not fit.</summary>
+    /// <summary>A question that has ended is reported as closed, even if the answer does not fit.</summary>
     private static string ReadTyped(TaskInfo question, string text)
     {
         try

@@ -71,7 +71,7 @@ public sealed class AnswerFormTests
         static void Refuse<T>(string text) => Should.Throw<AgentNetException>(() => Read<T>(text), text).Code.ShouldBe("invalid-answer");
     }
 
-    /// <summary>Also checks that the agent can read what the form accepts.</summary>
+    /// <summary>Checks that the agent can read what the form accepts.</summary>
     private static string Read<T>(string text) => new StoredAnswer<T>(new AnswerForm(StoredAnswer<T>.Form.Schema).Read(text)).Text;
 
     private sealed record Refund([Range(1, 500)] decimal Amount, Way Way, string? Note = null, bool Urgent = false, DateOnly? Until = null);
