@@ -18,7 +18,7 @@ public sealed class GatewayOptions : IValidatableObject
     /// </summary>
     public string[] ApiKeys { get; set; } = [];
 
-    /// <summary>The keys of clients that can read everything, but change nothing.</summary>
+    /// <summary>The keys of clients that can change nothing, and read all but steps, transcripts, the audit log and the list of clients.</summary>
     public string[] ReadOnlyKeys { get; set; } = [];
 
     /// <summary>

@@ -9,7 +9,7 @@ public static class Roles
     /// <summary>All permissions. The role of Gateway:ApiKeys.</summary>
     public const string Full = "full";
 
-    /// <summary>Can read everything, but change nothing. The role of Gateway:ReadOnlyKeys.</summary>
+    /// <summary>Can change nothing, and read all but steps, transcripts, the audit log and the list of clients. The role of Gateway:ReadOnlyKeys.</summary>
     public const string ReadOnly = "read-only";
 
     public const string User = "user";
