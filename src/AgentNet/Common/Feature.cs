@@ -50,7 +50,7 @@ public static class Feature
     internal const int Places = 11;      // earlier coordinators would not tell a task that it may continue after its sub-tasks
 }
 
-/// <summary>The list of formats. A test compares the constants in this file with it, and docs/upgrading.md tells how to add one.</summary>
+/// <summary>The list of formats. A test compares the constants in this file with it, and CONTRIBUTING.md tells how to add one.</summary>
 internal static class Formats
 {
     /// <summary>The last format in the list. It is a constant, because a public one repeats it.</summary>

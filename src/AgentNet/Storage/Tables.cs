@@ -6,7 +6,7 @@ namespace AgentNet.Storage;
 
 /// <summary>
 /// Creates the tables of all features from the steps of the schema: files such as 012-schedules.sql, each in the folder of its feature. Earlier releases
-/// use the store at the same time and record no steps, so a node looks at what exists and adds the rest. docs/upgrading.md has the rules for a new step.
+/// use the store at the same time and record no steps, so a node looks at what exists and adds the rest. CONTRIBUTING.md has the rules for a new step.
 /// </summary>
 internal static class Tables
 {

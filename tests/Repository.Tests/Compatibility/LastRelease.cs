@@ -2,7 +2,7 @@ namespace AgentNet.Repository.Tests.Compatibility;
 
 /// <summary>
 /// The files of each release in tests/Compatibility: one line for each thing that programs may use. "SUBJECT requires X" is what the subject demands of its caller.
-/// docs/upgrading.md tells how to add a release.
+/// CONTRIBUTING.md tells how to add a release.
 /// </summary>
 internal static class LastRelease
 {
