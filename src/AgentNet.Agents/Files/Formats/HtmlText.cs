@@ -28,7 +28,7 @@ internal static class HtmlText
     [
         "address", "article", "aside", "blockquote", "body", "caption", "dd", "details", "dialog", "div", "dl", "dt", "fieldset", "figcaption", "figure",
         "footer", "form", "h1", "h2", "h3", "h4", "h5", "h6", "header", "hr", "legend", "li", "main", "nav", "ol", "option", "p", "pre", "section",
-        "summary", "table", "title", "tr", "ul",
+        "summary", "title", "ul",
     ];
 
     public static string Read(string html, int maxLength)
@@ -37,6 +37,7 @@ internal static class HtmlText
         var isPreformatted = false;
         string? hidden = null;
         string? ended = null;
+        var tables = new Stack<HtmlTable>();
         using var tokenizer = new HtmlTokenizer(new TextSource(html), HtmlEntityProvider.Resolver) { SkipComments = true };
         while (tokenizer.Get() is { Type: not HtmlTokenType.EndOfFile } token)
         {
@@ -49,7 +50,7 @@ internal static class HtmlText
             else if (token.Type == HtmlTokenType.StartTag && Hidden.TryGetValue(name, out var mode)) (hidden, tokenizer.State) = (name, mode);
             else if (name is "title" or "textarea" && token.Type == HtmlTokenType.StartTag) tokenizer.State = HtmlParseMode.RCData;
             else if (name == "br") text.EndLine();
-            else if (name is "td" or "th" && token.Type == HtmlTokenType.EndTag) text.EndCell();
+            else if (name is "table" or "tr" or "td" or "th" && token is HtmlTagToken tag) AddTableTag(text, tables, tag);
             else if (Blocks.Contains(name)) text.EndParagraph();
             else if (name == "a" && ended == "a") text.EndWord();
 
@@ -58,6 +59,18 @@ internal static class HtmlText
         }
 
         return text.ToString();
+    }
+
+    /// <summary>Cells and rows count from their start tags, since their end tags are optional.</summary>
+    private static void AddTableTag(PlainText text, Stack<HtmlTable> tables, HtmlTagToken tag)
+    {
+        var isStart = tag.Type == HtmlTokenType.StartTag;
+        if (tag.Name is "table" or "tr") text.EndRow();
+        if (tag.Name == "table" && isStart) tables.Push(new HtmlTable());
+        else if (tag.Name == "table") tables.TryPop(out _);
+        else if (!isStart || !tables.TryPeek(out var table)) text.EndWord();
+        else if (tag.Name == "tr") table.BeginRow();
+        else text.EndCell(table.BeginCell(tag));
     }
 
     private static void Append(PlainText text, string data, bool isPreformatted)

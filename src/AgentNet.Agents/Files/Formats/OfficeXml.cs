@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Xml;
 
@@ -13,6 +14,16 @@ internal static class OfficeXml
             if (xml is { LocalName: "id", NamespaceURI: not "" }) id = xml.Value;
         xml.MoveToElement();
         return id;
+    }
+
+    /// <summary>Returns the number in an attribute of any namespace that counts columns or rows, or 1 without one.</summary>
+    public static int CountIn(XmlReader xml, string name)
+    {
+        var count = 1;
+        for (var more = xml.MoveToFirstAttribute(); more; more = xml.MoveToNextAttribute())
+            if (xml.LocalName == name && int.TryParse(xml.Value, CultureInfo.InvariantCulture, out var number)) count = Math.Max(number, 0);
+        xml.MoveToElement();
+        return count;
     }
 
     /// <summary>Returns all text inside an element, and moves the reader past its end.</summary>

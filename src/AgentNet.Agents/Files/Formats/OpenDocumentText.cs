@@ -14,7 +14,10 @@ internal static class OpenDocumentText
 
         var text = new PlainText(maxLength);
         using var xml = OfficePackage.Open(archive.GetEntry("content.xml")!.Open());
-        var (paragraphs, cells) = (0, 0);
+        var paragraphs = 0;
+
+        // Equal neighbours are stored once, with their number. These are the numbers of the open cells and rows.
+        var (cells, rows) = (new Stack<int>(), new Stack<int>());
         while (!xml.EOF)
         {
             // This element holds deleted text.
@@ -32,6 +35,7 @@ internal static class OpenDocumentText
                     if (char.IsWhiteSpace(xml.Value[^1])) text.EndWord();
                     break;
                 case (XmlNodeType.Element, "s" or "tab"):
+                case (XmlNodeType.Element, "line-break") when cells.Count > 0:
                     text.EndWord();
                     break;
                 case (XmlNodeType.Element, "line-break"):
@@ -42,18 +46,22 @@ internal static class OpenDocumentText
                     break;
                 case (XmlNodeType.EndElement, "p" or "h"):
                     paragraphs--;
-                    if (cells > 0) text.EndWord();
+                    if (cells.Count > 0) text.EndWord();
                     else text.EndParagraph();
                     break;
-                case (XmlNodeType.Element, "table-cell") when !xml.IsEmptyElement:
-                    cells++;
+                case (XmlNodeType.Element, "table-cell" or "covered-table-cell"):
+                    cells.Push(OfficeXml.CountIn(xml, "number-columns-repeated"));
+                    if (xml.IsEmptyElement) text.EndCell(cells.Pop());
                     break;
-                case (XmlNodeType.EndElement, "table-cell"):
-                    cells--;
-                    text.EndCell();
+                case (XmlNodeType.EndElement, "table-cell" or "covered-table-cell"):
+                    text.RepeatCell(cells.Pop());
+                    break;
+                case (XmlNodeType.Element, "table-row") when !xml.IsEmptyElement:
+                    rows.Push(OfficeXml.CountIn(xml, "number-rows-repeated"));
+                    text.EndRow();
                     break;
                 case (XmlNodeType.EndElement, "table-row"):
-                    text.EndParagraph();
+                    text.EndRow(rows.Pop());
                     break;
             }
 

@@ -32,16 +32,36 @@ internal static class PresentationText
     private static void Add(PlainText text, PackagePart part)
     {
         using var xml = OfficePackage.Open(part);
+        var isInTable = false;
         while (!xml.EOF)
         {
-            if (xml is { NodeType: XmlNodeType.Element, LocalName: "t" }) text.Append(OfficeXml.ReadText(xml));
-            else if (xml is { NodeType: XmlNodeType.Element, LocalName: "Fallback" }) xml.Skip();
-            else
+            switch (xml.NodeType, xml.LocalName)
             {
-                if (xml is { NodeType: XmlNodeType.Element, LocalName: "br" }) text.EndLine();
-                else if (xml is { NodeType: XmlNodeType.EndElement, LocalName: "p" }) text.EndParagraph();
-                xml.Read();
+                case (XmlNodeType.Element, "t"):
+                    text.Append(OfficeXml.ReadText(xml));
+                    continue;
+                case (XmlNodeType.Element, "Fallback"):
+                    xml.Skip();
+                    continue;
+                case (XmlNodeType.Element, "br") or (XmlNodeType.EndElement, "p") when isInTable:
+                    text.EndWord();
+                    break;
+                case (XmlNodeType.Element, "br"):
+                    text.EndLine();
+                    break;
+                case (XmlNodeType.EndElement, "p"):
+                    text.EndParagraph();
+                    break;
+                case (var node, "tc") when node == XmlNodeType.EndElement || xml.IsEmptyElement:
+                    text.EndCell();
+                    break;
+                case (var node, "tr"):
+                    isInTable = node == XmlNodeType.Element && !xml.IsEmptyElement;
+                    text.EndRow();
+                    break;
             }
+
+            xml.Read();
         }
     }
 }

@@ -64,10 +64,14 @@ internal static class SpreadsheetText
         }
     }
 
+    /// <summary>Returns 28 for the cell AB7, and 0 for a cell without an address.</summary>
+    private static int ColumnOf(string? cell) =>
+        (cell ?? "").TakeWhile(char.IsAsciiLetter).Take(3).Aggregate(0, (column, letter) => (column * 26) + char.ToUpperInvariant(letter) - 'A' + 1);
+
     private static void Add(PlainText text, PackagePart sheet, List<string> strings, CellFormats formats)
     {
         using var xml = OfficePackage.Open(sheet);
-        var (type, style) = ("", 0);
+        var (type, style, column) = ("", 0, 0);
         while (!xml.EOF)
         {
             if (xml is { NodeType: XmlNodeType.Element, LocalName: "v" or "t" })
@@ -85,11 +89,18 @@ internal static class SpreadsheetText
 
             if (xml is { NodeType: XmlNodeType.Element, LocalName: "c" })
             {
-                text.EndCell();
+                // Empty cells are missing from the file.
+                var next = Math.Max(ColumnOf(xml.GetAttribute("r")), column + 1);
+                text.EndCell(next - Math.Max(column, 1));
+                column = next;
                 type = xml.GetAttribute("t") ?? "";
                 style = int.TryParse(xml.GetAttribute("s"), CultureInfo.InvariantCulture, out var index) ? index : 0;
             }
-            else if (xml is { NodeType: XmlNodeType.EndElement, LocalName: "row" }) text.EndParagraph();
+            else if (xml.LocalName == "row")
+            {
+                text.EndRow();
+                column = 0;
+            }
 
             xml.Read();
         }

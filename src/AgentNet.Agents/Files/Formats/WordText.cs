@@ -20,11 +20,13 @@ internal static class WordText
     {
         text.EndParagraph();
         using var xml = OfficePackage.Open(part);
-        var cells = 0;
+
+        // The number of columns of each open cell. Tables may be nested.
+        var cells = new Stack<int>();
         while (!xml.EOF)
         {
-            // "Fallback" repeats a drawing for older programs, and "moveFrom" holds moved text at its old place.
-            if (xml.NodeType == XmlNodeType.Element && xml.LocalName is "Fallback" or "moveFrom")
+            // "Fallback" repeats a drawing for older programs, and "moveFrom" holds moved text at its old place. The others are earlier layouts.
+            if (xml.NodeType == XmlNodeType.Element && xml.LocalName is "Fallback" or "moveFrom" or "tcPrChange" or "trPrChange")
             {
                 xml.Skip();
                 continue;
@@ -39,6 +41,7 @@ internal static class WordText
             switch (xml.NodeType, xml.LocalName)
             {
                 case (XmlNodeType.Element, "tab"):
+                case (XmlNodeType.Element, "br" or "cr") or (XmlNodeType.EndElement, "p") when cells.Count > 0:
                     text.EndWord();
                     break;
                 case (XmlNodeType.Element, "noBreakHyphen"):
@@ -48,16 +51,21 @@ internal static class WordText
                     text.EndLine();
                     break;
                 case (XmlNodeType.Element, "tc") when !xml.IsEmptyElement:
-                    cells++;
+                    cells.Push(1);
                     break;
-                case (XmlNodeType.EndElement, "tc"):
-                    cells--;
-                    text.EndCell();
+                case (XmlNodeType.Element, "gridSpan") when cells.TryPop(out _):
+                    cells.Push(OfficeXml.CountIn(xml, "val"));
                     break;
-                case (XmlNodeType.EndElement, "p") when cells > 0:
-                    text.EndWord();
+                case (XmlNodeType.Element, "gridBefore"):
+                    text.EndCell(OfficeXml.CountIn(xml, "val"));
                     break;
-                case (XmlNodeType.EndElement, "p" or "tr"):
+                case (_, "tc"):
+                    text.EndCell(xml.IsEmptyElement ? 1 : cells.Pop());
+                    break;
+                case (_, "tr"):
+                    text.EndRow();
+                    break;
+                case (XmlNodeType.EndElement, "p"):
                     text.EndParagraph();
                     break;
             }

@@ -82,6 +82,49 @@ public sealed class DocumentFormatsTests : IDisposable
     }
 
     [Fact]
+    public void Empty_cells_of_a_workbook_keep_their_columns()
+    {
+        var file = OfficeFile.Create("spreadsheetml.sheet", "<sheets><sheet name='A' r:id='r0'/></sheets>", ("worksheet", """
+            <row><c r="A1"><v>1</v></c><c r="C1"><v>3</v></c><c r="XFD1"/></row>
+            <row><c r="B2"/><c><v>3</v></c></row><row><c r="B3"/></row>
+            <row><c r="Z4"><v>26</v></c><c r="AB4"><v>28</v></c></row>
+            """));
+
+        Read("a.xlsx", file).Text.ShouldBe($"A\n\n1 | | 3\n\n| | 3\n\n{string.Concat(Enumerable.Repeat("| ", 25))}26 | | 28");
+    }
+
+    [Fact]
+    public void Empty_and_merged_cells_keep_their_columns_in_all_tables()
+    {
+        const string Rows = "a | | c d\n\n| | e";
+        const string Slide = """
+            <a:tbl><a:tr><a:tc><a:p><a:t>a</a:t></a:p></a:tc><a:tc hMerge="1"/><a:tc><a:p><a:t>c</a:t></a:p><a:p><a:t>d</a:t></a:p></a:tc></a:tr>
+            <a:tr><a:tc><a:p/></a:tc><a:tc><a:p></a:p></a:tc><a:tc><a:p><a:t>e</a:t></a:p></a:tc></a:tr></a:tbl>
+            """;
+        const string Word = """
+            <w:tbl><w:tr><w:tc><w:tcPr><w:gridSpan w:val="2"/></w:tcPr><w:p><w:t>a</w:t></w:p></w:tc><w:tc><w:p><w:t>c</w:t><w:br/><w:t>d</w:t></w:p></w:tc></w:tr>
+            <w:tr><w:trPr><w:gridBefore w:val="1"/></w:trPr><w:tc><w:p/></w:tc><w:tc><w:p><w:t>e</w:t></w:p></w:tc></w:tr></w:tbl>
+            """;
+        const string Sheet = """
+            <x><table-row><table-cell><p>a</p></table-cell><covered-table-cell/><table-cell><p>c</p><p>d</p></table-cell></table-row>
+            <table-row><table-cell number-columns-repeated="2"/><table-cell><p>e</p></table-cell><table-cell number-columns-repeated="16000"/></table-row>
+            <table-row number-rows-repeated="1000000"><table-cell number-columns-repeated="2000000000"/></table-row>
+            <table-row number-rows-repeated="2"><table-cell/><table-cell number-columns-repeated="2"><p>0</p></table-cell></table-row></x>
+            """;
+
+        Read("a.docx", OfficeFile.Create("wordprocessingml.document", Word)).Text.ShouldBe(Rows);
+        Read("a.pptx", OfficeFile.Create("presentationml.presentation", "<sldId r:id='r0'/>", ("slide", Slide))).Text
+            .ShouldBe(Rows.Replace('\n', DocumentText.LineWithinPage));
+        Read("a.ods", Zip("content.xml", Sheet)).Text.ShouldBe($"{Rows}\n\n| 0 | 0\n\n| 0 | 0");
+        Read("a.html", "<table><tr><th colspan=2 rowspan=2><p>a</p> <td>\n<p>c d</p><tr><td>e</table>"u8.ToArray()).Text.ShouldBe(Rows);
+        Read("a.html", "<table><tr><td>a</td><td></td><td>c d</td></tr><tr><td>&nbsp;</td><td></td><td>e</td></tr></table>"u8.ToArray()).Text.ShouldBe(Rows);
+    }
+
+    [Fact]
+    public void Repeated_cells_cannot_unpack_to_a_huge_text() =>
+        ReasonAgainst("a.ods", Zip("content.xml", "<table-cell number-columns-repeated='2000000000'><p>a</p></table-cell>")).ShouldStartWith("its text is longer");
+
+    [Fact]
     public void A_text_about_pdf_is_a_text() => Read("a.txt", "A PDF begins with %PDF-1.7."u8.ToArray()).Format.ShouldBe("utf-8");
 
     [Fact]
