@@ -1,3 +1,4 @@
+using System.Net.Mime;
 using System.Net.ServerSentEvents;
 using System.Text;
 using Microsoft.AspNetCore.Http.Features;
@@ -7,6 +8,8 @@ namespace AgentNet.Gateway;
 /// <summary>Answers with server-sent events until the client disconnects or the node stops.</summary>
 internal static class EventStream
 {
+    public const string CacheControl = "no-cache,no-store,no-transform";
+
     // Proxies and load balancers close a connection that is silent, many of them after 60 s.
     private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(15);
     private static readonly byte[] Comment = ":\n\n"u8.ToArray();
@@ -67,6 +70,16 @@ internal static class EventStream
         }
     }
 
+    /// <summary>Keeps proxies and middleware from holding events back, to compress them or to send them together.</summary>
+    private static void KeepUnbuffered(HttpContext http)
+    {
+        // The first is for proxies in Node.js and CDNs, the second for ASP.NET Core, and the third for nginx.
+        http.Response.Headers.CacheControl = CacheControl;
+        http.Response.Headers.ContentEncoding = "identity";
+        http.Response.Headers["X-Accel-Buffering"] = "no";
+        http.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
+    }
+
     private static string Format(SseItem<string> item)
     {
         var text = new StringBuilder();
@@ -80,12 +93,8 @@ internal static class EventStream
     {
         public Task ExecuteAsync(HttpContext http)
         {
-            http.Response.ContentType = "text/event-stream";
-            http.Response.Headers.CacheControl = "no-cache,no-store";
-
-            // Without this, nginx would buffer the events and send them together.
-            http.Response.Headers["X-Accel-Buffering"] = "no";
-            http.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
+            http.Response.ContentType = MediaTypeNames.Text.EventStream;
+            KeepUnbuffered(http);
             return WriteAsync(events, http.Response.Body, TimeProvider.System, stop);
         }
     }

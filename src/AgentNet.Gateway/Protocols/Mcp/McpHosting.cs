@@ -53,7 +53,16 @@ internal static class McpHosting
         endpoints.Finally(endpoint =>
         {
             var next = endpoint.RequestDelegate!;
-            endpoint.RequestDelegate = http => http.RequestServices.GetRequiredService<McpSessions>().AnswerAsync(http, next);
+            endpoint.RequestDelegate = http =>
+            {
+                // The SDK sets its own value, which lets proxies compress the stream and hold it back.
+                http.Response.OnStarting(() =>
+                {
+                    http.Response.Headers.CacheControl = EventStream.CacheControl;
+                    return Task.CompletedTask;
+                });
+                return http.RequestServices.GetRequiredService<McpSessions>().AnswerAsync(http, next);
+            };
         });
     }
 
