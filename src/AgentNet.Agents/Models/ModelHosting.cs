@@ -76,7 +76,7 @@ internal static class ModelHosting
             ? new OpenAIClient(new ApiKeyCredential(key), settings)
             : new OpenAIClient(new BearerTokenPolicy(tokens, options.TokenScope), settings);
 #pragma warning restore OPENAI001
-        var client = AnswerReader.Over(new ToolPictures(new OpenAIModel(server, options)))
+        var client = AnswerReader.Over(new OpenAIModel(server, options))
             .AsBuilder().UseOpenTelemetry(sourceName: AgentNetMetrics.Name).Build();
         return new ConfiguredModel(client, options, new ContextWindow(options, tokens is null ? network : null, key));
     }

@@ -107,6 +107,7 @@ internal sealed record Recording(
         var last = next.Messages.Reverse().Select(Read<ChatMessage>).TakeWhile(message => message.Role == ChatRole.Tool).Reverse();
         var results = ContentsOf(last).OfType<FunctionResultContent>().ToList();
         if (results.Count == 0) throw new NotReplayableException("A later message has steered its answer.");
+        if (results.Exists(ModelFiles.IsRecordedFile)) throw new NotReplayableException("A tool has returned files.");
 
         foreach (var call in CallsOf(answer))
         {

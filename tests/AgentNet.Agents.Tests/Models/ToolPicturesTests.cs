@@ -44,6 +44,18 @@ public sealed class ToolPicturesTests
         ((FunctionResultContent)model.Requests[1][1].Contents[0]).Result.ShouldBe("Here it is.\n[A picture, which you cannot see.]");
     }
 
+    [Fact]
+    public async Task An_earlier_picture_that_the_model_refuses_does_not_hide_the_newest()
+    {
+        var model = new Model(takesPictures: true) { MaxPictures = 1 };
+        using var client = new ToolPictures(model);
+
+        await client.GetResponseAsync([.. Conversation, .. Conversation]);
+
+        model.Requests[^1].SelectMany(message => message.Contents).OfType<FunctionResultContent>().Select(result => $"{result.Result}")
+            .ShouldBe(["Here it is.\n[A picture, which you cannot see.]", "3", "Here it is.\n[Picture 1, see below.]", "3"]);
+    }
+
     private static async Task AskAsync(Model model, bool isStreamed)
     {
         using var client = new ToolPictures(model);
@@ -55,10 +67,12 @@ public sealed class ToolPicturesTests
     {
         public List<List<ChatMessage>> Requests { get; } = [];
 
+        public int MaxPictures { get; init; } = takesPictures ? int.MaxValue : 0;
+
         public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
         {
             Requests.Add([.. messages]);
-            return takesPictures || !Requests[^1].Exists(message => message.Contents.Any(content => content is DataContent))
+            return Requests[^1].Sum(message => message.Contents.OfType<DataContent>().Count()) <= MaxPictures
                 ? Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, "I see.")))
                 : throw new ClientResultException("This model takes no pictures.", new Refusal());
         }

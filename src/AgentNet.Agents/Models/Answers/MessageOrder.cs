@@ -25,7 +25,7 @@ internal sealed class MessageOrder(string taskId)
     {
         if (update.RawRepresentation is ExecutorCompletedEvent done)
             End(open => open.Executor == LettersOf(done.ExecutorId) && (!IsAnswer(open) || _answers.ContainsKey(open.Id!)));
-        if (update.Contents.All(content => content is UsageContent or TextContent { Text: "" })) return;
+        if (update.Contents.All(content => content is UsageContent or TextContent { Text: "", Annotations: null or [] })) return;
 
         // The outputs of a workflow arrive whole.
         var isOutput = update.RawRepresentation is WorkflowEvent;

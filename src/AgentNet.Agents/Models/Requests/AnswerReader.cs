@@ -24,7 +24,8 @@ internal sealed partial class AnswerReader : DelegatingChatClient
         _beginsInTemplate = BeginsInTemplate().IsMatch(metadata?.DefaultModelId ?? "");
     }
 
-    public static IChatClient Over(IChatClient model) => model.GetService<AnswerReader>() is null ? new AnswerReader(model) : model;
+    /// <summary>Wraps a client once, together with the layer that prepares the results of tools for it.</summary>
+    public static IChatClient Over(IChatClient model) => model.GetService<AnswerReader>() is null ? new AnswerReader(new ToolPictures(model)) : model;
 
     public override async Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -76,9 +77,21 @@ internal sealed partial class AnswerReader : DelegatingChatClient
     [GeneratedRegex(@"\br1\b|qwq|thinking", RegexOptions.IgnoreCase)]
     private static partial Regex BeginsInTemplate();
 
+    private static IEnumerable<AIContent> Split(TextContent text, ThinkingSplitter thinking)
+    {
+        var parts = thinking.Split(text);
+        if (text.Annotations is not { Count: > 0 }) return parts;
+
+        // Citations must not get lost with a text that is empty, changed or held back.
+        List<AIContent> cited = [.. parts];
+        if (cited is not [.., TextContent]) cited.Add(new TextContent(""));
+        cited[^1].Annotations = text.Annotations;
+        return cited;
+    }
+
     private IEnumerable<AIContent> Read(AIContent content, ThinkingSplitter thinking)
     {
-        if (content is TextContent text) return thinking.Split(text);
+        if (content is TextContent text) return Split(text, thinking);
         if (content is TextReasoningContent) return [.. thinking.Pass(), content];
 
         // The program's own client of the Responses API reports errors as content.

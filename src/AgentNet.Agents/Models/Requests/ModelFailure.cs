@@ -1,5 +1,6 @@
 using System.ClientModel;
 using System.Text.Json;
+using AgentNet.Exchanges;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 
@@ -13,6 +14,7 @@ internal static class ModelFailure
     /// <summary>Returns the exception that the task fails with. The task is retried only if that may help.</summary>
     public static Exception Of(Exception error) => Refusal.Of(error) switch
     {
+        { IsAboutFileSize: true } refusal => FileRules.TooLargeForModel(refusal.MaxFileBytes),
         { Kind: RefusalKind.TooLong } refusal => new PermanentTaskException(
             "context-exceeded", $"The text is too long for the language model{DetailsOf(refusal)}. Send a shorter one, or use a model with a larger context."),
         { Kind: RefusalKind.NoCredit } => Refused(error, "Add credit, or raise the spending limit of the account."),

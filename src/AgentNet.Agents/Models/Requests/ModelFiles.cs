@@ -10,6 +10,8 @@ namespace AgentNet.ReadyAgents.Models;
 /// <summary>Puts the files of a conversation into a request to its model. The session has only references to them.</summary>
 internal sealed class ModelFiles(ExchangeWriter? exchange)
 {
+    private const string LeftOut = "is left out here";
+
     // Providers refuse larger requests, in which a file takes a third more.
     private const int MaxEarlierBytes = 15 << 20;
 
@@ -19,41 +21,53 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
     private static readonly ByteBudget Memory = new(Heap.Bytes / 8);
 
     private readonly Dictionary<string, DataContent?> _loaded = [];
-    private readonly ConditionalWeakTable<AIContent, HostedFileContent> _references = [];
+    private readonly ConditionalWeakTable<AIContent, AIContent> _references = [];
     private Holding? _holding;
 
     /// <summary>Counts the files of one request against the memory of the node, until the result is disposed. Loading them may then have to wait.</summary>
     public IDisposable Hold(CancellationToken cancellationToken) => _holding = new Holding(this, cancellationToken);
 
     /// <summary>Returns the messages with their files. Earlier files are left out beyond a limit, the oldest first.</summary>
-    /// <param name="hasEarlier">False leaves out all files of earlier messages, since the model has refused one.</param>
+    /// <param name="hasEarlier">False leaves out all files of the user's earlier messages, since the model has refused one.</param>
     public async Task<IReadOnlyList<ChatMessage>> LoadAsync(IReadOnlyList<ChatMessage> messages, bool hasEarlier = true)
     {
         var (loaded, bytes) = (messages.ToArray(), 0L);
         for (var index = loaded.Length - 1; index >= 0; index--)
         {
             var message = loaded[index];
-            if (!message.Contents.Any(MessageFiles.IsStored)) continue;
+            if (!message.Contents.Any(RefersToFiles)) continue;
 
             List<AIContent> contents = [];
-            foreach (var content in message.Contents)
-                contents.Add(MessageFiles.IsStored(content) ? await LoadAsync(message.Role, (HostedFileContent)content) : content);
+            foreach (var content in message.Contents) contents.Add(RefersToFiles(content) ? await LoadContentAsync(message.Role, content) : content);
             loaded[index] = message.Clone();
             loaded[index].Contents = contents;
         }
 
         return loaded;
 
-        async Task<AIContent> LoadAsync(ChatRole role, HostedFileContent reference)
+        async Task<AIContent> LoadContentAsync(ChatRole role, AIContent content)
         {
-            // Providers take files only from the user.
-            if (role != ChatRole.User) return Describe(reference, "was given to the user");
-            if (!IsCurrent(reference) && (!hasEarlier || bytes > MaxEarlierBytes)) return Describe(reference, "is left out here");
+            // Providers take files only from the user and from tools.
+            var filled = content switch
+            {
+                FunctionResultContent result => result.With(await ToolResult.ReplaceAsync<HostedFileContent>(result.Result, LoadFileAsync)),
+                HostedFileContent file when role != ChatRole.User => Describe(file, "was given to the user"),
+                HostedFileContent file when !hasEarlier && !IsCurrent(file) => Describe(file, LeftOut),
+                _ => await LoadFileAsync((HostedFileContent)content),
+            };
+            if (content is FunctionResultContent) _references.AddOrUpdate(filled, content);
+            return filled;
+        }
+
+        async Task<AIContent> LoadFileAsync(HostedFileContent reference)
+        {
+            if (bytes > MaxEarlierBytes && !IsCurrent(reference)) return Describe(reference, LeftOut);
             if (!_loaded.TryGetValue(reference.FileId, out var file)) _loaded[reference.FileId] = file = await ReadAsync(reference.FileId);
             if (file is null) return Describe(reference, "no longer exists");
 
             bytes += file.Data.Length;
-            AIContent content = file.HasTopLevelMediaType("text") ? new TextContent($"{Describe(reference, "contains:").Text}\n{Decode(file)}") : file;
+            NameIfNeeded(file);
+            AIContent content = FileType.IsText(file.MediaType) ? new TextContent($"{Describe(reference, "contains:").Text}\n{Decode(file)}") : file;
             _references.AddOrUpdate(content, reference);
             return content;
         }
@@ -63,8 +77,12 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
     public AIContent ToReference(AIContent content) => _references.TryGetValue(content, out var reference) ? reference : content;
 
     /// <summary>Whether a content of a recorded prompt stands for a file.</summary>
-    public static bool IsRecordedFile(AIContent content) =>
-        content is HostedFileContent || (content is TextContent text && text.Text.EndsWith(PromptRecorder.NotRecorded, StringComparison.Ordinal));
+    public static bool IsRecordedFile(AIContent content) => content switch
+    {
+        TextContent text => text.Text.EndsWith(PromptRecorder.NotRecorded, StringComparison.Ordinal),
+        FunctionResultContent result => ToolResult.PartsOf(result.Result)?.Exists(IsRecordedFile) == true,
+        _ => content is HostedFileContent,
+    };
 
     public bool HasEarlier(IEnumerable<ChatMessage> messages) => messages.Where(message => message.Role == ChatRole.User)
         .Any(message => message.Contents.Any(content => MessageFiles.IsStored(content) && !IsCurrent((HostedFileContent)content)));
@@ -80,6 +98,15 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
                 : await exchange.StoreFileAsync(file);
         }
     }
+
+    /// <summary>OpenAI's client makes up a name for a PDF in each request, which would defeat the provider's cache.</summary>
+    public static void NameIfNeeded(DataContent file)
+    {
+        if (file.MediaType == FileType.Pdf) file.Name ??= "document.pdf";
+    }
+
+    private static bool RefersToFiles(AIContent content) =>
+        MessageFiles.IsStored(content) || (content is FunctionResultContent result && ToolResult.HasStoredFiles(result.Result));
 
     private static string Decode(DataContent file) => TextDecoder.Decode(file.Data.Span)?.Text ?? "[It cannot be read as text.]";
 

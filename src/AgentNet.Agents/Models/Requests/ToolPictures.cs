@@ -1,94 +1,110 @@
 using System.Text.Json;
+using AgentNet.Exchanges;
+using AgentNet.ReadyAgents.Files;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
+
+// OpenAI's library marks the Responses API as experimental.
+#pragma warning disable OPENAI001
 
 namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>
-/// Shows a model the pictures that tools return. The protocol allows only text as the result of a tool, so the pictures follow in a message
-/// of the user. A model that does not accept pictures gets a note for each instead.
+/// Gives a model the results of tools as texts, pictures and PDFs, in whatever form they were stored. Most clients would send a file in a result as
+/// Base64 text, so for them the files follow in a message of the user. A model that refuses the files gets a note for each instead.
 /// </summary>
 internal sealed class ToolPictures(IChatClient model) : DelegatingChatClient(model)
 {
+    private readonly bool _takesFilesInResults =
+        model.GetService<ChatClientMetadata>()?.ProviderName == "anthropic" || model.GetService<OpenAI.Responses.ResponsesClient>() is not null;
+
     public override Task<ChatResponse> GetResponseAsync(
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var request = new Request([.. messages]);
-        return Resend.WholeAsync(() => base.GetResponseAsync(request.Messages, options, cancellationToken), request.RemovePicturesAsync);
+        var request = new Request([.. messages], _takesFilesInResults);
+        return Resend.WholeAsync(() => base.GetResponseAsync(request.Build(), options, cancellationToken), request.RemoveFilesAsync);
     }
 
     public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var request = new Request([.. messages]);
+        var request = new Request([.. messages], _takesFilesInResults);
         return Resend.StreamAsync(
-            () => base.GetStreamingResponseAsync(request.Messages, options, cancellationToken), request.RemovePicturesAsync, cancellationToken);
+            () => base.GetStreamingResponseAsync(request.Build(), options, cancellationToken), request.RemoveFilesAsync, cancellationToken);
     }
 
-    private static (List<ChatMessage> Messages, bool HasPictures) Show(List<ChatMessage> messages, bool areSent)
+    private sealed class Request(List<ChatMessage> messages, bool takesFilesInResults)
     {
-        var (shown, pictures, hasPictures) = (new List<ChatMessage>(), new List<AIContent>(), false);
-        foreach (var message in messages)
+        // The indexes of the messages whose files were sent.
+        private readonly List<int> _sent = [];
+        private readonly List<AIContent> _following = [];
+        private int _firstWithFiles;
+
+        public List<ChatMessage> Build()
         {
-            // The pictures follow after the results of all calls.
-            if (message.Role != ChatRole.Tool) Flush();
-            if (message.Role != ChatRole.Tool || !message.Contents.Any(content => HasPicture(content)))
+            List<ChatMessage> built = [];
+            _sent.Clear();
+            foreach (var (index, message) in messages.Index())
             {
-                shown.Add(message);
-                continue;
+                if (message.Role != ChatRole.Tool)
+                {
+                    // Nothing may come between the results of the calls of one answer.
+                    AddFollowing(built);
+                    built.Add(message);
+                    continue;
+                }
+
+                built.Add(message.Clone());
+                built[^1].Contents = [.. message.Contents.Select(content => content is FunctionResultContent result ? Convert(result, index) : content)];
             }
 
-            var changed = message.Clone();
-            changed.Contents = [.. message.Contents.Select(content => HasPicture(content) ? Take((FunctionResultContent)content) : content)];
-            shown.Add(changed);
+            AddFollowing(built);
+            return built;
         }
 
-        Flush();
-        return (shown, hasPictures);
-
-        FunctionResultContent Take(FunctionResultContent result)
+        /// <summary>The newest files get a chance of their own, so that one earlier file does not hide all later ones.</summary>
+        public ValueTask<bool> RemoveFilesAsync(Exception error, Refusal refusal)
         {
-            var text = ((JsonElement)result.Result!).EnumerateArray().Select(part =>
-            {
-                if (!IsPicture(part)) return part.TryGetProperty("text", out var words) && words.ValueKind == JsonValueKind.String ? words.GetString()! : part.GetRawText();
-                if (!areSent) return "[A picture, which you cannot see.]";
-                pictures.Add(new DataContent(part.GetProperty("data").GetBytesFromBase64(), part.GetProperty("mimeType").GetString()!));
-                return $"[Picture {pictures.Count}, see below.]";
-            });
-            return new FunctionResultContent(result.CallId, string.Join('\n', text));
-        }
-
-        void Flush()
-        {
-            if (pictures.Count == 0) return;
-            hasPictures = true;
-            shown.Add(new ChatMessage(ChatRole.User, [new TextContent("The pictures that the tools have returned, in order:"), .. pictures]));
-            pictures = [];
-        }
-    }
-
-    private static bool HasPicture(AIContent content) => content is FunctionResultContent { Result: JsonElement { ValueKind: JsonValueKind.Array } parts } && parts.EnumerateArray().Any(IsPicture);
-
-    /// <summary>Whether a part of a result is a picture in the format of MCP.</summary>
-    private static bool IsPicture(JsonElement part) =>
-        part.ValueKind == JsonValueKind.Object
-        && part.TryGetProperty("type", out var type) && type.ValueKind == JsonValueKind.String && type.ValueEquals("image")
-        && part.TryGetProperty("mimeType", out var mime) && mime.ValueKind == JsonValueKind.String && mime.GetString()!.StartsWith("image/", StringComparison.Ordinal)
-        && part.TryGetProperty("data", out var data) && data.ValueKind == JsonValueKind.String && data.TryGetBytesFromBase64(out _);
-
-    private sealed class Request(List<ChatMessage> messages)
-    {
-        private (List<ChatMessage> Messages, bool HasPictures) _shown = Show(messages, areSent: true);
-
-        public List<ChatMessage> Messages => _shown.Messages;
-
-        public ValueTask<bool> RemovePicturesAsync(Exception error, Refusal refusal)
-        {
-            if (!_shown.HasPictures || refusal is not ({ Status: 400 or 404 or 413 or 415 or 422 } or { Status: 500, Kind: RefusalKind.Invalid }))
+            if (_sent is not [var first, ..] || refusal is not ({ Status: 400 or 404 or 413 or 415 or 422 } or { Status: 500, Kind: RefusalKind.Invalid }))
                 return new(false);
 
-            _shown = Show(messages, areSent: false);
+            _firstWithFiles = first < _sent[^1] ? _sent[^1] : messages.Count;
             return new(true);
+        }
+
+        private FunctionResultContent Convert(FunctionResultContent content, int index)
+        {
+            // A stored session has turned the text into JSON, which clients would send with quotation marks and escapes.
+            if (content.Result is JsonElement { ValueKind: JsonValueKind.String } text) return content.With(text.GetString());
+            if (ToolResult.PartsOf(content.Result) is not { } parts) return content;
+
+            // Anthropic refuses an empty text beside a file.
+            parts = [.. parts.Where(part => part is not TextContent { Text: "" }).Select(part => part is DataContent file ? Convert(file, index) : part)];
+            return content.With(parts.Exists(part => part is DataContent) ? parts : ToolResult.TextOf(parts));
+        }
+
+        private AIContent Convert(DataContent file, int index)
+        {
+            if (FileType.IsText(file.MediaType) && TextDecoder.Decode(file.Data.Span) is { } text) return new TextContent(text.Text);
+            if (!FileType.IsPictureOrPdf(file.MediaType)) return new TextContent($"[A file of the type {file.MediaType}, which you cannot read.]");
+
+            var isPdf = file.MediaType == FileType.Pdf;
+            if (index < _firstWithFiles) return new TextContent(isPdf ? "[A PDF, which you cannot read.]" : "[A picture, which you cannot see.]");
+
+            _sent.Add(index);
+            ModelFiles.NameIfNeeded(file);
+            if (takesFilesInResults) return file;
+
+            _following.Add(file);
+            return new TextContent($"[{(isPdf ? "File" : "Picture")} {_following.Count}, see below.]");
+        }
+
+        private void AddFollowing(List<ChatMessage> built)
+        {
+            if (_following.Count == 0) return;
+
+            built.Add(new ChatMessage(ChatRole.User, [new TextContent("The pictures and files that the tools have returned, in order:"), .. _following]));
+            _following.Clear();
         }
     }
 }

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using A2A;
+using AgentNet.Exchanges;
 using AgentNet.Gateway.A2A;
+using Microsoft.Extensions.AI;
 using ModelContextProtocol.Protocol;
 using Role = A2A.Role;
 
@@ -50,7 +52,7 @@ internal sealed class A2AConnection(Uri address, HttpClient http) : IToolServer
     }
 
     /// <summary>Starts a task at the agent and polls it. The task continues there when a connection breaks.</summary>
-    public async Task<byte[]> CallAsync(string skill, ToolCall call, CancellationToken cancellationToken)
+    public async Task<ToolAnswer> CallAsync(string skill, ToolCall call, CancellationToken cancellationToken)
     {
         if (_peer is null) await ListToolsAsync(cancellationToken);
 
@@ -58,7 +60,7 @@ internal sealed class A2AConnection(Uri address, HttpClient http) : IToolServer
         var answer = await SendAsync(skill, call.TaskId, call.Input, cancellationToken);
         for (var number = 2; number <= call.Attempt && answer.Task?.Status.State == A2AState.Canceled; number++)
             answer = await SendAsync(skill, $"{call.TaskId}-{number}", call.Input, cancellationToken);
-        if (answer.Message is { } message) return Write(message.Parts);
+        if (answer.Message is { } message) return AnswerOf(message.Parts);
 
         var task = answer.Task ?? throw new PermanentTaskException("tool-failed", $"{address.Host} answered with neither a task nor a message, which is an error of that agent.");
         try
@@ -70,7 +72,7 @@ internal sealed class A2AConnection(Uri address, HttpClient http) : IToolServer
             }
 
             return task.Status.State == A2AState.Completed
-                ? Write(ResultOf(task))
+                ? AnswerOf(ResultOf(task))
                 : throw new PermanentTaskException("tool-failed", task.Status.Message?.Parts.Find(part => part.Text is not null)?.Text ?? $"The agent ended the task as {task.Status.State}.");
         }
         catch (OperationCanceledException)
@@ -125,6 +127,13 @@ internal sealed class A2AConnection(Uri address, HttpClient http) : IToolServer
         var schema = ((extension?["params"] as JsonObject)?["inputSchemas"] as JsonObject)?[skill] as JsonObject;
         return $"{schema?["type"]}" == "object" ? JsonSerializer.SerializeToElement(schema) : null;
     }
+
+    private static ToolAnswer AnswerOf(List<Part> parts) =>
+        new(Write(parts), parts.Exists(part => part.Raw is not null) ? JsonSerializer.SerializeToUtf8Bytes(ToolResult.Write(parts.Select(ContentOf))) : null);
+
+    private static AIContent ContentOf(Part part) => part.Raw is { } content
+        ? new DataContent(content, FileType.Parse(part.MediaType)) { Name = part.Filename }
+        : new TextContent(part.Text ?? JsonSerializer.Serialize(part, A2AJson.Options));
 
     private static byte[] Write(List<Part> parts) => parts switch
     {

@@ -53,7 +53,7 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
         var known = await FindAsync(name, cancellationToken);
         var connection = approved is null ? known : new Connection(url ?? known?.Url, approved);
         await using var server = await OpenAsync(name, url ?? known?.Url, cancellationToken);
-        var tools = await server.ListToolsAsync(cancellationToken);
+        var tools = await ListToolsAsync(name, server, cancellationToken);
 
         // This fails if an agent has the name. Tools that have changed are no longer offered.
         if (connection is not null && (url is null || url == connection.Url)) await OfferAsync(name, connection, server.Kind, tools, cancellationToken);
@@ -67,8 +67,23 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
         if (await FindAsync(name, cancellationToken) is null) throw new AgentNetException("unknown-connection", $"There is no connection '{name}'. See `agentnet connect`.");
 
         await state.DeleteFieldAsync(StateKey, name, cancellationToken: cancellationToken);
-        foreach (var agent in registry.View.GetPool(name).Where(agent => agent.IsWorker).ToList()) await workers.LeaveAsync(agent.Id, cancellationToken);
+        foreach (var agent in GetAgents(name)) await workers.LeaveAsync(agent, cancellationToken);
     }
+
+    internal static async Task<IReadOnlyList<Tool>> ListToolsAsync(string name, IToolServer server, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await server.ListToolsAsync(cancellationToken);
+        }
+        catch (Exception failure) when (KeyRefusals.Describe(failure, name) is { } message)
+        {
+            throw new AgentNetException("connection-failed", message, failure);
+        }
+    }
+
+    /// <summary>Returns the ids of the agents that offer the tools of a connection.</summary>
+    internal List<string> GetAgents(string name) => [.. registry.View.GetPool(name).Where(agent => agent.IsWorker).Select(agent => agent.Id)];
 
     internal async Task<IToolServer> OpenAsync(string name, CancellationToken cancellationToken) =>
         await OpenAsync(name, (await FindAsync(name, cancellationToken))?.Url, cancellationToken);
@@ -106,7 +121,7 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
             agents.Add(agent);
         }
 
-        foreach (var agent in registry.View.GetPool(name).Where(agent => agent.IsWorker && !agents.Contains(agent.Id)).ToList()) await workers.LeaveAsync(agent.Id, cancellationToken);
+        foreach (var agent in GetAgents(name).Except(agents)) await workers.LeaveAsync(agent, cancellationToken);
         return agents;
     }
 
@@ -145,13 +160,14 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
 
             var address = settings?.Url ?? url ?? throw new AgentNetException("invalid-request", "Say where the server is: agentnet connect https://example.com/mcp");
             if (!isTrusted) await guard.CheckAsync(address, cancellationToken);
-            var http = new HttpClient(isTrusted ? new SocketsHttpHandler() : guard.CreateHandler()) { Timeout = Timeout.InfiniteTimeSpan };
+            var http = new HttpClient(new KeyRefusals(isTrusted ? new SocketsHttpHandler() : guard.CreateHandler())) { Timeout = Timeout.InfiniteTimeSpan };
             if (settings?.Key is { } key) http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key);
             return await A2AConnection.TryOpenAsync(address, http, cancellationToken) ?? (IToolServer)await McpConnection.OpenAsync(address, http, cancellationToken);
         }
         catch (Exception failure) when (failure is not (AgentNetException or OperationCanceledException))
         {
-            throw new AgentNetException("connection-failed", $"'{name}' answers neither as an MCP server nor as an A2A agent: {failure.Message}", failure);
+            var message = KeyRefusals.Describe(failure, name) ?? $"'{name}' answers neither as an MCP server nor as an A2A agent: {failure.Message}";
+            throw new AgentNetException("connection-failed", message, failure);
         }
     }
 }

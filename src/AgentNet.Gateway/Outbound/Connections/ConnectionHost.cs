@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AgentNet.Exchanges;
 using AgentNet.Workers;
 using Microsoft.Extensions.Logging;
 
@@ -12,6 +13,7 @@ internal sealed class ConnectionHost(
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RenewAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RefusalInterval = TimeSpan.FromSeconds(0.5);
 
     private delegate Task<byte[]> Call(RunAttempt run, ReadOnlyMemory<byte> input, CancellationToken stop);
 
@@ -67,19 +69,55 @@ internal sealed class ConnectionHost(
 
     private async Task ServeConnectionAsync(string name, CancellationToken stop)
     {
-        await using var server = await connections.OpenAsync(name, stop);
-        var tools = new Dictionary<string, string>();
-        while (true)
+        try
         {
-            var listed = await server.ListToolsAsync(stop);
-            tools = ConnectedTool.NameCapabilities(listed, name).ToDictionary(one => one.Value, one => one.Key);
-            var agents = await connections.OfferAsync(name, server.Kind, listed, stop);
-            await (agents.Count > 0 ? Task.WhenAll(agents.Select(agent => FetchAsync(agent, CallAsync, stop))) : Task.Delay(LookAgainAfter, stop));
+            await using var server = await connections.OpenAsync(name, stop);
+            while (true)
+            {
+                var listed = await ConnectionClient.ListToolsAsync(name, server, stop);
+                var tools = ConnectedTool.NameCapabilities(listed, name).ToDictionary(one => one.Value, one => one.Key);
+                var agents = await connections.OfferAsync(name, server.Kind, listed, stop);
+                Call call = (run, input, end) => CallAsync(name, server, tools.GetValueOrDefault(run.Task.Capability), run, input, end);
+                await (agents.Count > 0 ? Task.WhenAll(agents.Select(agent => FetchAsync(agent, call, stop))) : Task.Delay(LookAgainAfter, stop));
+            }
         }
+        catch (AgentNetException failure) when (KeyRefusals.Describe(failure, name) is { } message)
+        {
+            logger.LogWarning("{Reason} The calls of its tools fail until then.", message);
+            await FailCallsAsync(name, message, stop);
+        }
+    }
 
-        Task<byte[]> CallAsync(RunAttempt run, ReadOnlyMemory<byte> input, CancellationToken end) => tools.TryGetValue(run.Task.Capability, out var tool)
-            ? server.CallAsync(tool, new ToolCall(run.Task.Id, input, run.Number), end)
-            : throw new PermanentTaskException("tool-failed", $"'{name}' no longer offers the tool of '{run.Task.Capability}'.");
+    private async Task<byte[]> CallAsync(string name, IToolServer server, string? tool, RunAttempt run, ReadOnlyMemory<byte> input, CancellationToken stop)
+    {
+        if (tool is null) throw new PermanentTaskException("tool-failed", $"'{name}' no longer offers the tool of '{run.Task.Capability}'.");
+
+        try
+        {
+            var answer = await server.CallAsync(tool, new ToolCall(run.Task.Id, input, run.Number), stop);
+            if (answer.Parts is { } parts) await payloads.Patient.AddAsync(run.Attempt.TaskId, ToolResult.NameOfParts(answer.Result), parts, stop);
+            return answer.Result;
+        }
+        catch (Exception failure) when (KeyRefusals.Describe(failure, name) is { } message)
+        {
+            throw new HttpRequestException(message, failure);
+        }
+    }
+
+    /// <summary>
+    /// Fails the calls for a while, since waiting does not mend a key. Another node may have a valid one already, so this takes only the calls for which no
+    /// node is waiting, and leaves them their retries.
+    /// </summary>
+    private async Task FailCallsAsync(string name, string message, CancellationToken stop)
+    {
+        for (var started = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(started) < LookAgainAfter; await Task.Delay(RefusalInterval, stop))
+        {
+            foreach (var agent in connections.GetAgents(name))
+            {
+                while (await workers.FetchAsync(agent, TimeSpan.Zero, stop) is { } run)
+                    await workers.FailAsync(new WorkToken(run.AgentId, run.Attempt), new Problem("connection-failed", message), isPermanent: false, stop);
+            }
+        }
     }
 
     private async Task ServeServiceAsync(string id, CancellationToken stop)

@@ -10,9 +10,12 @@ internal interface IToolServer : IAsyncDisposable
 
     Task<IReadOnlyList<Tool>> ListToolsAsync(CancellationToken cancellationToken);
 
-    /// <summary>Calls a tool and returns its result as JSON.</summary>
-    Task<byte[]> CallAsync(string tool, ToolCall call, CancellationToken cancellationToken);
+    Task<ToolAnswer> CallAsync(string tool, ToolCall call, CancellationToken cancellationToken);
 }
+
+/// <param name="Result">The result of the task, as JSON.</param>
+/// <param name="Parts">The JSON that a model reads instead, if the result lacks parts of the answer or has them in a form that a model cannot read.</param>
+internal sealed record ToolAnswer(byte[] Result, byte[]? Parts = null);
 
 /// <param name="TaskId">The id of the task. It is the same for each attempt, so that the server can recognize a retry.</param>
 /// <param name="Attempt">1 for the first attempt.</param>

@@ -52,22 +52,52 @@ internal sealed class McpConnection(McpClient client) : IToolServer
     }
 
     /// <summary>Returns the result as JSON: the structured content if there is any, else the text, or all content blocks if some are not text.</summary>
-    public async Task<byte[]> CallAsync(string tool, ToolCall call, CancellationToken cancellationToken)
+    public async Task<ToolAnswer> CallAsync(string tool, ToolCall call, CancellationToken cancellationToken)
     {
         var request = new CallToolRequestParams { Name = tool, Arguments = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(call.Input.Span) };
         var result = await CallAsync(request, cancellationToken);
-        var text = string.Join('\n', result.Content.OfType<TextContentBlock>().Select(block => block.Text));
-        if (result.IsError == true) throw new PermanentTaskException("tool-failed", text == "" ? $"{tool} failed, and {Name} gave no reason." : text);
+        if (result.IsError == true)
+            throw new PermanentTaskException("tool-failed", TextOf(result.Content) is { Length: > 0 } text ? text : $"{tool} failed, and {Name} gave no reason.");
+        if (result.StructuredContent is not { } structured) return new ToolAnswer(Write(result.Content));
 
-        // Structured content has no images. Beside some, it is used only if the tool has an output schema, since it may just repeat the text.
+        // Structured content has no images. Beside some, it is the result only if the tool has an output schema, since it may just repeat the text.
         var hasMedia = result.Content.Any(block => block is ImageContentBlock or AudioContentBlock);
-        if (result.StructuredContent is { } content && (!hasMedia || _withOutputSchema.Contains(tool))) return JsonSerializer.SerializeToUtf8Bytes(content);
-        return result.Content.All(block => block is TextContentBlock)
-            ? JsonSerializer.SerializeToUtf8Bytes(text, AgentJson.Options)
-            : JsonSerializer.SerializeToUtf8Bytes(result.Content, McpJsonUtilities.DefaultOptions);
+        var others = WithoutRepetitions(result.Content, structured);
+        return new ToolAnswer(
+            hasMedia && !_withOutputSchema.Contains(tool) ? Write(result.Content) : JsonSerializer.SerializeToUtf8Bytes(structured),
+            others.Count == 0 ? null : Write([.. others, new TextContentBlock { Text = JsonSerializer.Serialize(structured, AgentJson.Options) }]));
     }
 
     public ValueTask DisposeAsync() => client.DisposeAsync();
+
+    private static byte[] Write(IList<ContentBlock> blocks) => blocks.All(block => block is TextContentBlock)
+        ? JsonSerializer.SerializeToUtf8Bytes(TextOf(blocks), AgentJson.Options)
+        : JsonSerializer.SerializeToUtf8Bytes(blocks, McpJsonUtilities.DefaultOptions);
+
+    private static string TextOf(IList<ContentBlock> blocks) => string.Join('\n', blocks.OfType<TextContentBlock>().Select(block => block.Text));
+
+    /// <summary>Leaves out the texts in which servers repeat structured content: as a whole, as its only field, or item by item.</summary>
+    private static List<ContentBlock> WithoutRepetitions(IList<ContentBlock> blocks, JsonElement structured)
+    {
+        var hasOneField = structured.ValueKind == JsonValueKind.Object && structured.GetPropertyCount() == 1;
+        var inner = hasOneField ? structured.EnumerateObject().First().Value : structured;
+        var isItemByItem = inner.ValueKind == JsonValueKind.Array && blocks.Zip(inner.EnumerateArray(), Repeats).Count(repeats => repeats) == blocks.Count;
+        return isItemByItem ? [] : [.. blocks.Where(block => !Repeats(block, structured) && !Repeats(block, inner))];
+
+        static bool Repeats(ContentBlock block, JsonElement value)
+        {
+            if (block is not TextContentBlock { Text: var text }) return false;
+
+            try
+            {
+                return (value.ValueKind == JsonValueKind.String && value.ValueEquals(text)) || JsonElement.DeepEquals(JsonElement.Parse(text), value);
+            }
+            catch (JsonException)
+            {
+                return false;
+            }
+        }
+    }
 
     private async Task<CallToolResult> CallAsync(CallToolRequestParams request, CancellationToken cancellationToken)
     {

@@ -38,7 +38,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call =>
             [new { type = "TOOL_CALL_RESULT", messageId = AgUiMessages.ResultId(call), toolCallId = call.Id, content = AgUiMessages.ResultOf(call) }],
         ExchangeUpdate.StepFinished => Close(),
-        ExchangeUpdate.StepRetracted or ExchangeUpdate.FileAdded => [.. Close(), Snapshot()],
+        ExchangeUpdate.StepRetracted or ExchangeUpdate.FileAdded or ExchangeUpdate.SourcesAdded => [.. Close(), Snapshot()],
         ExchangeUpdate.Paused when view.Questions.Count > 0 => Finish(new { type = "interrupt", interrupts = view.Questions.Select(InterruptOf) }),
         ExchangeUpdate.Paused => Finish(new { type = "success" }),
         ExchangeUpdate.Ended ended => Finish(new { type = ended.State == ExchangeState.Stopped ? "cancelled" : "success" }, ended),

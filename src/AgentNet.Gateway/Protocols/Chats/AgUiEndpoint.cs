@@ -31,7 +31,7 @@ internal static class AgUiEndpoint
         var resume = body.Items("resume");
         var last = history.LastOrDefault(one => one.Text("role") == "user");
         var isNew = history is [.., var final] && final.Text("role") == "user" && await thread.FindSentAsync(final.Text("id")) is null;
-        var message = isNew ? Read(last, request) : null;
+        var message = isNew ? Read(last, body, request) : null;
         await RestoreFilesAsync(thread, history);
 
         var run = await AnswerAsync(thread, resume, stopsIfCancelled: !isNew);
@@ -83,7 +83,7 @@ internal static class AgUiEndpoint
                 "invalid-request", """An interrupt is 'cancelled', or 'resolved' with a payload such as { "approved": true } or { "answer": "..." }.""");
     }
 
-    private static ChatMessage Read(JsonElement message, ChatRequest request)
+    private static ChatMessage Read(JsonElement message, JsonElement body, ChatRequest request)
     {
         var read = new NewMessage(request);
         if (message.Text("content") is { } text) read.AddText(text);
@@ -115,6 +115,8 @@ internal static class AgUiEndpoint
             }
         }
 
+        PageContext.ReportTools(request, body);
+        PageContext.AddTo(read, request, ("context", body.Field("context")), ("state", body.Field("state")));
         return read.Build(message.Text("id")!);
     }
 }

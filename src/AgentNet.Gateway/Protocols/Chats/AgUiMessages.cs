@@ -22,7 +22,7 @@ internal static class AgUiMessages
                 toolCalls = step.Calls.Count == 0 ? null : calls,
 
                 // The content of an assistant's message can only be text.
-                metadata = step.Files.Count == 0 ? null : new { step.Files },
+                metadata = step.Files.Count + step.Sources.Count == 0 ? null : new { step.Files, step.Sources },
             };
             foreach (var call in step.Calls.Where(call => call.Result is not null))
                 yield return new { id = ResultId(call), role = "tool", toolCallId = call.Id, content = ResultOf(call) };

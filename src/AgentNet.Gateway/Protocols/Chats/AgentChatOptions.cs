@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace AgentNet;
 
 /// <summary>The options of <c>MapAgentChat</c>.</summary>
@@ -12,6 +14,9 @@ public sealed class AgentChatOptions
     /// <summary>Whether people see the calls of tools, with their arguments and results.</summary>
     public bool ShowToolCalls { get; set; } = true;
 
+    /// <summary>Whether the agent gets the context and state of AG-UI, and the data parts of the AI SDK, as a text file of the message.</summary>
+    public bool AttachPageContext { get; set; }
+
     /// <summary>The major version of the npm package "ai" that the page uses: 6 or 7. Version 6 cannot take text back.</summary>
     public int AiSdkVersion { get; set; } = 7;
 
@@ -23,6 +28,9 @@ public sealed class AgentChatOptions
 
     /// <summary>The number of bytes that a request may have beyond that, for the files of earlier messages. Most clients send these each time.</summary>
     public int MaxHistorySize { get; set; } = 500_000_000;
+
+    /// <summary>The ignored fields of requests that the log has named already.</summary>
+    internal ConcurrentDictionary<string, bool> ReportedFields { get; } = [];
 
     internal void Validate()
     {

@@ -78,6 +78,7 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         ExchangeUpdate.StepStarted => [new { type = "start-step" }],
         ExchangeUpdate.ReasoningAdded added => Add("reasoning", added.Text),
         ExchangeUpdate.TextAdded added => Add("text", added.Text),
+        ExchangeUpdate.SourcesAdded => [.. Close(), .. AiSdkMessages.SourcesOf(view.Step)],
         ExchangeUpdate.FileAdded => [.. Close(), AiSdkMessages.PartOf(view.Step.Files[^1])],
         ExchangeUpdate.ToolCalled => [.. Close(), .. Show(AiSdkMessages.BegunCallsOf(view.Step))],
         ExchangeUpdate.StepFinished => [.. Close(), new { type = "finish-step" }],

@@ -81,13 +81,16 @@ internal static class AiSdkEndpoints
     private static ChatMessage Read(JsonElement message, string id, ChatRequest request)
     {
         var read = new NewMessage(request);
+        List<JsonElement> data = [];
         foreach (var part in message.Items("parts"))
         {
             if (part.Text("type") == "text") read.AddText(part.Text("text"));
             else if (part.Text("type") == "file") read.AddDataUrl(part.Field("url"), part.Text("mediaType"), part.Text("filename"));
+            else if (part.Text("type")?.StartsWith("data-", StringComparison.Ordinal) == true) data.Add(part);
             else throw NewMessage.UnknownPart();
         }
 
+        PageContext.AddTo(read, request, ("data", data));
         return read.Build(id);
     }
 }

@@ -50,12 +50,17 @@ internal static class AiSdkMessages
 
     public static object PartOf(FileView file) => new { type = "file", file.Url, file.MediaType, filename = file.Name };
 
+    public static IEnumerable<object> SourcesOf(StepView step) => step.Sources.Select(object (source, index) => source.Url is null
+        ? new { type = "source-document", sourceId = $"{step.Id}-source-{index + 1}", mediaType = FileType.Unknown, source.Title }
+        : new { type = "source-url", sourceId = $"{step.Id}-source-{index + 1}", source.Url, source.Title });
+
     private static IEnumerable<object> PartsOf(StepView step)
     {
         var providerMetadata = MetadataOf(step.Member);
         yield return new { type = "step-start" };
         if (step.Reasoning != "") yield return new { type = "reasoning", text = step.Reasoning, state = "done", providerMetadata };
         if (step.Text != "") yield return new { type = "text", step.Text, state = "done", providerMetadata };
+        foreach (var source in SourcesOf(step)) yield return source;
         foreach (var file in step.Files) yield return PartOf(file);
     }
 

@@ -72,6 +72,9 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
             case ExchangeUpdate.TextAdded added:
                 Step.AddText(added.Text);
                 break;
+            case ExchangeUpdate.SourcesAdded added:
+                Step.Sources.AddRange(SourceView.Of(added.Citations));
+                break;
             case ExchangeUpdate.FileAdded added:
                 Step.Files.Add(ViewOf(added.File));
                 break;
@@ -87,7 +90,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
                 _isStepOpen = false;
                 break;
             case ExchangeUpdate.ToolReturned returned:
-                FindCall(returned.Result.CallId)?.Result = ToJson(returned.Result.Result);
+                if (FindCall(returned.Result.CallId) is { } answered) (answered.Result, answered.Files) = ViewOf(returned.Result);
                 break;
             case ExchangeUpdate.Paused paused:
                 State = ExchangeState.Paused;
@@ -117,9 +120,19 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
             FunctionResultContent result => new ExchangeUpdate.ToolReturned(result),
             _ => null,
         })).OfType<ExchangeUpdate>();
+        if (Citations.Of(message) is [_, ..] citations) updates = updates.Append(new ExchangeUpdate.SourcesAdded(citations));
         return message.Role == ChatRole.Assistant
             ? [new ExchangeUpdate.StepStarted("", message.AuthorName), .. updates, new ExchangeUpdate.StepFinished()]
             : updates;
+    }
+
+    /// <summary>Files that the conversation has not stored have no address, and stay in the result.</summary>
+    private (JsonElement Result, List<FileView>? Files) ViewOf(FunctionResultContent content)
+    {
+        if (ToolResult.PartsOf(content.Result) is not { } parts || parts.Exists(part => part is DataContent)) return (ToJson(content.Result), null);
+
+        var files = parts.OfType<HostedFileContent>().Select(ViewOf).ToList();
+        return (ToJson(ToolResult.TextOf(parts)), files.Count == 0 ? null : files);
     }
 
     private FileView ViewOf(HostedFileContent file) =>

@@ -1,6 +1,6 @@
 using System.Buffers.Text;
-using System.Net.Http.Headers;
 using System.Text;
+using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Gateway.Chats;
@@ -50,6 +50,8 @@ internal sealed class NewMessage(ChatRequest request)
 
     public void AddBase64(JsonElement data, string? mediaType, string? name) => AddFile(request.Files.Read(data), mediaType, name);
 
+    public void AddTextFile(string name, byte[] content) => Add(new DataContent(content, "text/plain") { Name = name });
+
     public ChatMessage Build(string id) => _contents.Exists(content => content is not TextContent text || !string.IsNullOrWhiteSpace(text.Text))
         ? new ChatMessage(ChatRole.User, _contents) { MessageId = id }
         : throw Invalid("The message is empty. Write something, or attach a file.");
@@ -59,14 +61,12 @@ internal sealed class NewMessage(ChatRequest request)
     /// <summary>Decodes the file in place. As a string, it would take almost three times its size.</summary>
     private void AddFile(Memory<byte> base64, string? mediaType, string? name)
     {
-        if (mediaType is not { Length: <= MaxNameLength } || !MediaTypeHeaderValue.TryParse(mediaType, out var type) || mediaType.Contains('*'))
-            throw Invalid("A file has no media type, such as image/png.");
         if (name is not null && (name.Length > MaxNameLength || name.Any(char.IsControl)))
             throw Invalid($"The name of a file is too long or has control characters. Use at most {MaxNameLength} characters.");
         if (!Base64.IsValid(base64.Span, out var length) || length == 0) throw Unreadable();
 
         Base64.DecodeFromUtf8InPlace(base64.Span, out length);
-        Add(new DataContent(base64[..length], type.MediaType!.ToLowerInvariant()) { Name = name });
+        Add(new DataContent(base64[..length], FileType.Parse(mediaType)) { Name = name });
     }
 
     private void Add(AIContent content)

@@ -13,7 +13,7 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
     private const string Done = "[DONE]";
     private const string Break = "\n\n";
 
-    private bool _hasText;
+    private int _length;
     private bool _needsBreak;
 
     public bool CanRetract => false;
@@ -35,6 +35,7 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
         {
             ExchangeUpdate.ReasoningAdded added => [Chunk(new { reasoning_content = added.Text })],
             ExchangeUpdate.TextAdded added => [Content(added.Text)],
+            ExchangeUpdate.SourcesAdded when AnnotationsOf(view.Step, _length) is [_, ..] annotations => [Chunk(new { annotations })],
             ExchangeUpdate.FileAdded => [Paragraph(LinkTo(view.Step.Files[^1]))],
             ExchangeUpdate.Paused or ExchangeUpdate.Ended => Finish(update),
             _ => [],
@@ -51,13 +52,28 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
         var texts = last is ExchangeUpdate.Ended { IsJoined: true } joined ? [joined.Answer]
             : steps.SelectMany(step => step.Files.Select(LinkTo).Prepend(step.Text));
         var reasoning = string.Concat(steps.Select(step => step.Reasoning));
+        var content = string.Join(Break, texts.Concat(Notes()).Where(text => text != ""));
+        var annotations = steps.SelectMany(step => AnnotationsOf(step, content.IndexOf(step.Text, StringComparison.Ordinal) + step.Text.Length)).ToList();
         var message = new
         {
             role = "assistant",
-            content = string.Join(Break, texts.Concat(Notes()).Where(text => text != "")),
+            content,
+            annotations = annotations.Count == 0 ? null : annotations,
             reasoning_content = reasoning == "" ? null : reasoning,
         };
         return Envelope("chat.completion", [new { index = 0, message, finish_reason = "stop" }], UsageOf(last));
+    }
+
+    /// <summary>The protocol has only citations of the web. One whose place is unknown stands at the end of its step.</summary>
+    /// <param name="end">Where the text of the step ends in the completion.</param>
+    private static List<object> AnnotationsOf(StepView step, int end)
+    {
+        var length = step.Text.Length;
+        return [.. step.Sources.Where(source => source.Url is not null).Select(source =>
+        {
+            var (first, last) = source.Span is { Start: >= 0 } span && span.Start <= span.End && span.End <= length ? span : (length, length);
+            return new { type = "url_citation", url_citation = new { source.Url, source.Title, start_index = end - length + first, end_index = end - length + last } };
+        })];
     }
 
     private static string LinkTo(FileView file)
@@ -101,8 +117,8 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
 
     private object Content(string text)
     {
-        var content = _hasText && _needsBreak ? Break + text : text;
-        _hasText = true;
+        var content = _length > 0 && _needsBreak ? Break + text : text;
+        _length += content.Length;
         _needsBreak = false;
         return Chunk(new { content });
     }

@@ -31,6 +31,7 @@ internal static class OpenAIEndpoints
             throw new AgentNetException("unknown-agent", $"This chat has only the model '{request.Agent}'.");
         if (body.Items("messages") is not [.., var last] || last.Text("role") != "user") throw NewMessage.Missing();
 
+        PageContext.ReportTools(request, body);
         var isStreamed = body.Flag("stream") == true;
         var key = request.Header("X-Message-Id") ?? (IdempotencyKey.Of(request.Http.Request) is { Length: > 0 } header ? header : null);
         var message = Read(last, NewMessage.CheckId(key ?? Guid.NewGuid().ToString("N")), request);

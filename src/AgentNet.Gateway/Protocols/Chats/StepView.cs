@@ -21,6 +21,8 @@ internal sealed class StepView(string id, string? member)
 
     public List<FileView> Files { get; } = [];
 
+    public List<SourceView> Sources { get; } = [];
+
     public List<CallView> Calls { get; } = [];
 
     public void AddReasoning(string text) => _reasoning.Append(text);
@@ -32,6 +34,9 @@ internal sealed class StepView(string id, string? member)
 internal sealed record CallView(string Id, string Name, JsonElement Arguments, [property: JsonIgnore] string ModelId, [property: JsonIgnore] string? Member)
 {
     public JsonElement? Result { get; set; }
+
+    /// <summary>The pictures and documents of the result. Null if it has none.</summary>
+    public List<FileView>? Files { get; set; }
 }
 
 internal sealed record FileView(string Url, string MediaType, string? Name);

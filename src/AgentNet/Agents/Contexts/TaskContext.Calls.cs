@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.Exchanges;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
 using AgentNet.Storage;
@@ -36,6 +38,21 @@ public sealed partial class TaskContext
     [OverloadResolutionPriority(-1)]
     public Task<TResult> CallAsync<TResult>(string capability, object? input, TaskCallOptions? options, string? key = null) =>
         RunCallAsync<TResult>(capability, input, key, options is null ? null : options.ApplyTo);
+
+    /// <summary>Runs a sub-task for a model, which also gets the parts of a connected tool's answer that its result lacks.</summary>
+    internal async Task<JsonElement> CallToolAsync(string capability, object? input)
+    {
+        CallOperation? call = null;
+        var result = await RunCallAsync<JsonElement>(capability, input, key: null, configure: null, created: one => call = one);
+
+        // The capabilities of a connection have its name before a dot.
+        if (!capability.Contains('.') || result.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array)) return result;
+
+        using var awake = TaskHistory.KeepAwake(endsByItself: true);
+        var name = ToolResult.NameOfParts(JsonMarshal.GetRawUtf8Value(result));
+        var parts = await _payloads.Patient.FindAsync(call!.SubTaskId ?? call.Record!.End!.TaskId, name, CancellationToken);
+        return parts is null ? result : JsonElement.Parse(parts);
+    }
 
     /// <summary>Runs a sub-task whose request differs from attempt to attempt. This also works in a method without a history.</summary>
     /// <param name="identity">The JSON by which the call is recognized, instead of its input.</param>

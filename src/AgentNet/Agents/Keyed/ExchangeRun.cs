@@ -20,11 +20,12 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
 
     private async Task ReadWholeAsync(string taskId, CancellationToken stop)
     {
-        List<AIContent> files = [];
+        List<AIContent> others = [];
         await foreach (var update in exchanges.FollowAsync(taskId, stop))
         {
-            if (update is FileAdded added) files.Add(await OpenAsync(added, stop));
-            if (update is Ended ended) Write($"{taskId}-1", ChatRole.Assistant, [new TextContent(ended.Answer), .. files, new UsageContent(ended.Usage)]);
+            if (update is SourcesAdded sources) others.Add(Citations.ToContent(sources.Citations));
+            if (update is FileAdded added) others.Add(await OpenAsync(added.File, stop));
+            if (update is Ended ended) Write($"{taskId}-1", ChatRole.Assistant, [new TextContent(ended.Answer), .. others, new UsageContent(ended.Usage)]);
         }
     }
 
@@ -44,8 +45,11 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                 case ReasoningAdded reasoning:
                     Add(new TextReasoningContent(reasoning.Text));
                     break;
+                case SourcesAdded sources:
+                    Add(Citations.ToContent(sources.Citations));
+                    break;
                 case FileAdded added:
-                    Add(await OpenAsync(added, stop));
+                    Add(await OpenAsync(added.File, stop));
                     break;
                 case StepFinished:
                     finished = text.Length;
@@ -97,8 +101,11 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                 case ReasoningAdded reasoning:
                     Write(id, role, new TextReasoningContent(reasoning.Text));
                     break;
+                case SourcesAdded sources:
+                    Write(id, role, Citations.ToContent(sources.Citations));
+                    break;
                 case FileAdded added:
-                    files.Add(await OpenAsync(added, stop));
+                    files.Add(await OpenAsync(added.File, stop));
                     break;
                 case ToolCalled called:
                     calls.Add(called.Call);
@@ -106,7 +113,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                 case ToolReturned { Result: var returned }:
                     if (role != ChatRole.Tool) (id, role) = ($"{id}-results", ChatRole.Tool);
                     isRetracted = false;
-                    Write(id, role, returned);
+                    Write(id, role, await OpenAsync(returned, stop));
                     break;
                 case Ended { State: ExchangeState.Completed } ended:
                     if (ended.IsJoined) Write(id, role, new TextContent(ended.Answer));
@@ -116,6 +123,10 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
         }
     }
 
-    private Task<AIContent> OpenAsync(FileAdded added, CancellationToken stop) =>
-        Retry.WhileUnavailableAsync(() => exchanges.OpenAsync(Request, added.File, stop), stop);
+    private Task<AIContent> OpenAsync(HostedFileContent file, CancellationToken stop) =>
+        Retry.WhileUnavailableAsync(() => exchanges.OpenAsync(Request, file, stop), stop);
+
+    /// <summary>The caller's conversation cannot read the files of this one.</summary>
+    private async Task<AIContent> OpenAsync(FunctionResultContent content, CancellationToken stop) =>
+        await ToolResult.ReplaceAsync<HostedFileContent>(content.Result, file => OpenAsync(file, stop)) is { } parts ? content.With(parts) : content;
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Metering;
@@ -50,6 +51,7 @@ internal static class TokenEstimate
         TextReasoningContent => 0,
         FunctionCallContent { Arguments: Dictionary<string, object?> arguments } call =>
             BytesPerCall + call.Name.Length + call.CallId.Length + BytesOf(arguments),
+        FunctionResultContent result when ToolResult.PartsOf(result.Result) is { } parts => parts.Sum(BytesOf),
         FunctionResultContent { Result: JsonElement json } => BytesOf(json),
         FunctionResultContent result => Encoding.UTF8.GetByteCount($"{result.Result}"),
         DataContent or UriContent or HostedFileContent => BytesPerPicture,

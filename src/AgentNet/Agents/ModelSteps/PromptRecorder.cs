@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Steps;
@@ -75,8 +76,12 @@ internal sealed class PromptRecorder(TaskContext context)
         return Write(new Settings(tools is [] ? null : tools, others is null || json.GetPropertyCount() == 0 ? null : json));
     }
 
-    private static AIContent WithoutBytes(AIContent content) =>
-        content is DataContent file ? new TextContent($"[A file of the type {file.MediaType} with {file.Data.Length} bytes, {NotRecorded}") : content;
+    private static AIContent WithoutBytes(AIContent content) => content switch
+    {
+        DataContent file => new TextContent($"[A file of the type {file.MediaType} with {file.Data.Length} bytes, {NotRecorded}"),
+        FunctionResultContent { Result: IEnumerable<AIContent> parts } result => result.With(parts.Select(WithoutBytes).ToList()),
+        _ => content,
+    };
 
     private PromptWriter.Part GetPart<T>(T source, Func<T, byte[]> write)
         where T : class => _parts.GetValue(source, _ => _writer!.CreatePart(write(source)));

@@ -66,6 +66,7 @@ internal sealed class AnswerProgress(string taskId)
         BeginDraft();
         var reasoning = string.Concat(message.Contents.OfType<TextReasoningContent>().Select(content => content.Text));
         var updates = Append(message.AuthorName, reasoning, message.Text, isWhole: true);
+        if (Citations.Of(message) is [_, ..] citations) updates.Add(new SourcesAdded(citations));
         updates.AddRange(message.Contents.Select(Describe).OfType<ExchangeUpdate>());
         updates.Add(new StepFinished());
         Clear();

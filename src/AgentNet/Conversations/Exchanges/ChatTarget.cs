@@ -24,6 +24,7 @@ internal sealed record ChatTarget(string Name, AgentDescriptor Agent, Capability
     /// <param name="sendsMessages">Whether the input keeps its messages. Otherwise it is their text, and files are refused.</param>
     public NewExchange CreateRequest(ChatInput input, string? thread, bool sendsMessages)
     {
+        input = input with { Messages = [.. input.Messages.Select(message => FileRules.Recognize(message, Capability))] };
         FileRules.Check(input.Messages, Capability);
         if (!sendsMessages && input.Messages.Any(message => message.Contents.Any(content => content is DataContent or UriContent or HostedFileContent)))
             throw new AgentNetException("update-unfinished", "Files cannot be sent while the network is being updated. Try again later.");

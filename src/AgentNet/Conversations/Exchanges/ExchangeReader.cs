@@ -58,7 +58,7 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
     private static Problem ForPerson(Problem? problem) => new(problem?.Code ?? Problem.AgentError, problem?.Code switch
     {
         "budget-exceeded" => "This answer would take more than is allowed. Ask for less.",
-        Problem.CapReached => problem.Message,
+        Problem.CapReached or "file-too-large" => problem.Message,
         "context-exceeded" => "The message is too long. Send a shorter one.",
         "answer-cut-off" => "The answer was too long. Ask for a shorter one.",
         "model-refused" => "The assistant could not answer this message. Ask in other words, or without files.",

@@ -20,6 +20,9 @@ internal abstract record ExchangeUpdate
 
     public sealed record FileAdded(HostedFileContent File) : ExchangeUpdate;
 
+    /// <summary>All that a step cites, after its text.</summary>
+    public sealed record SourcesAdded(IReadOnlyList<CitationAnnotation> Citations) : ExchangeUpdate;
+
     public sealed record ToolCalled(FunctionCallContent Call) : ExchangeUpdate;
 
     public sealed record StepFinished : ExchangeUpdate;

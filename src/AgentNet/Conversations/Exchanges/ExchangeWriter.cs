@@ -102,7 +102,8 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
         {
             if (content is FunctionCallContent call && IsRepeated(call, messageId, member)) continue;
             if (content is FunctionResultContent result) await AddStreamedResultAsync(member, result);
-            else if (content is not (UsageContent or TextContent { Text: "" })) await AddToDraftAsync(messageId, member, role ?? ChatRole.Assistant, content);
+            else if (content is not (UsageContent or TextContent { Text: "", Annotations: null or [] }))
+                await AddToDraftAsync(messageId, member, role ?? ChatRole.Assistant, content);
         }
     });
 
@@ -214,6 +215,7 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
     {
         // Signatures and encrypted reasoning are of no use to readers, and stay in the session.
         TextReasoningContent reasoning => new TextReasoningContent(reasoning.Text),
+        TextContent { Text: "", Annotations: { } citations } => Citations.ToContent(citations),
         FunctionCallContent call => WithUniqueId(call, _messageId, _member),
         _ => content,
     };

@@ -10,6 +10,16 @@ internal static class FileRules
     private const int MaxFiles = 10;
     private const int MaxNameLength = 255;
 
+    /// <summary>Returns the message with each file under the type that its content has, preferring one that the agent takes.</summary>
+    public static ChatMessage Recognize(ChatMessage message, Capability capability)
+    {
+        if (!message.Contents.Any(content => content is DataContent)) return message;
+
+        var recognized = message.Clone();
+        recognized.Contents = [.. message.Contents.Select(content => content is DataContent file ? Recognize(file, capability) : content)];
+        return recognized;
+    }
+
     public static void Check(IEnumerable<ChatMessage> messages, Capability capability)
     {
         foreach (var message in messages)
@@ -18,6 +28,18 @@ internal static class FileRules
                 throw new AgentNetException("file-too-large", $"The message has {count} files. Send at most {MaxFiles} at a time.");
             foreach (var content in message.Contents) Check(content, capability);
         }
+    }
+
+    /// <summary>Returns the failure for a file that the provider of a model has refused, although the agent takes it.</summary>
+    public static PermanentTaskException TooLargeForModel(long? maxBytes) => new(
+        "file-too-large",
+        $"A file is too large for the language model. Send {(maxBytes is { } most ? $"one of at most {Describe(most, Math.Floor)}" : "a smaller one")}.");
+
+    private static DataContent Recognize(DataContent file, Capability capability)
+    {
+        var types = FileType.FindAll(file.Data.Span, file.MediaType, file.Name);
+        var type = types.Find(one => capability.FileTypes.Any(accepted => Matches(one, accepted))) ?? types[0];
+        return type == file.MediaType ? file : new DataContent(file.Data, type) { Name = file.Name, AdditionalProperties = file.AdditionalProperties };
     }
 
     private static void Check(AIContent content, Capability capability)

@@ -27,7 +27,10 @@ public sealed class A2APeerTests
         (await connection.ListToolsAsync(default)).Select(tool => tool.Name).ShouldBe(["say"]);
 
         for (var attempt = 0; attempt < 2; attempt++)
-            Encoding.UTF8.GetString(await connection.CallAsync("say", new ToolCall("task-1", """{"message":"Hi"}"""u8.ToArray()), default)).ShouldBe("\"Hello\"");
+        {
+            var answer = await connection.CallAsync("say", new ToolCall("task-1", """{"message":"Hi"}"""u8.ToArray()), default);
+            Encoding.UTF8.GetString(answer.Result).ShouldBe("\"Hello\"");
+        }
 
         // Both attempts are the same message, so the agent can tell a repetition.
         agent.Requests.Select(request => $"{request["params"]!["message"]!["messageId"]}").ShouldBe(["task-1", "task-1"]);

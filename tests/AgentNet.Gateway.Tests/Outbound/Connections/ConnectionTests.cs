@@ -31,6 +31,32 @@ public sealed class ConnectionTests(GatewayNode node)
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
+    public async Task Calls_fail_clearly_while_a_server_refuses_its_key()
+    {
+        await using var server = await ToolServer.StartAsync(() => "Adds.");
+        var tools = await ConnectAsync("locked", new { url = server.Url });
+        await ConnectAsync("locked", new { url = server.Url, approve = tools.ToDictionary(tool => $"{tool!["name"]}", tool => $"{tool!["fingerprint"]}") });
+        await UntilOffersAsync(2);
+        var call = new { capability = "locked.add", input = new { a = 1, b = 2 }, maxRetries = 0 };
+        $"{(await node.PostAsync("/v1/tasks?wait=true", call))["state"]}".ShouldBe("completed");
+
+        server.HasKeyExpired = true;
+
+        // The node first learns of it in a call, then when it lists the tools again, and at last when it connects anew.
+        await Wait.UntilAsync(
+            async () =>
+            {
+                var hasReconnected = server.HasRefusedProbe;
+                $"{(await node.PostAsync("/v1/tasks?wait=true", call))["problem"]?["message"]}".ShouldContain("Set Connections:locked:Key");
+                return hasReconnected;
+            },
+            hasReconnected => hasReconnected);
+        (await (await node.Http.PutAsJsonAsync("/v1/connections/locked", new { })).Content.ReadAsStringAsync()).ShouldContain("refuses access (HTTP 401)");
+        (await node.Http.DeleteAsync("/v1/connections/locked")).IsSuccessStatusCode.ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task Skills_of_an_agent_of_A2A_are_used_like_tools()
     {
         // The network itself serves as the A2A agent.

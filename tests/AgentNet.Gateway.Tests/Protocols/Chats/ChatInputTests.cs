@@ -59,7 +59,7 @@ public sealed class ChatInputTests(ChatApplication app)
         await RefusedAsync($"{app.Url}/photo.png", "image/png", "422 invalid-message", "Links to files are not opened");
         await RefusedAsync("data:image/png;base64,###", "image/png", "422 invalid-message", "cannot be read");
         await RefusedAsync("data:image/png;base64,", "image/png", "422 invalid-message", "is empty");
-        await RefusedAsync("data:;base64,AQID", "", "422 invalid-message", "no media type");
+        await RefusedAsync("data:;base64,AQID", "", "415 file-unsupported", "cannot read");
         await RefusedAsync("data:application/zip;base64,AQID", "application/zip", "415 file-unsupported", "cannot read");
         await RefusedAsync($"data:image/png;base64,{large}", "image/png", "413 file-too-large", "at most");
         (await page.GetExchangesAsync()).ShouldBeEmpty();

@@ -12,6 +12,7 @@ internal static class FunctionResult
     private const string Text = "text";
     private const string Content = "content";
     private const string Contents = "contents";
+    private const string McpTool = "ModelContextProtocol.Client.McpClientTool, ModelContextProtocol.Core";
 
     public static FunctionOutcome Write(object? result, ModelCall call) =>
         TryWrite(result, call.Content.Name) is not { } json ? new FunctionOutcome(JsonSerializer.SerializeToElement($"{result}"))
@@ -41,6 +42,13 @@ internal static class FunctionResult
             TaskContext.Current!.TaskHistory.Advise(CodeWarnings.ResultUnreadable(name, $"it cannot be stored. {wrong.Message}"));
             return null;
         }
+    }
+
+    /// <summary>Returns what the model reads about a file for the person. A tool of an MCP server means its file for the model too.</summary>
+    public static object Describe(HostedFileContent file, AIFunction function)
+    {
+        var note = MessageFiles.Describe(file, "was given to the user");
+        return Type.GetType(McpTool) is { } tool && function.GetService(tool) is not null ? ToolResult.Write([note, file]) : note.Text;
     }
 
     /// <summary>Returns the stored file to which a result refers, or null.</summary>

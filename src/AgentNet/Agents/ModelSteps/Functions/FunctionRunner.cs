@@ -52,15 +52,28 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
     private static bool EndsAttempt(Exception error) =>
         error is TaskSleepsException or TaskPostponedException or PermanentTaskException { Code: "signal-mismatch" };
 
-    /// <summary>Adds a result to the transcript, and returns it for the model. A file goes to the person, and the model learns only that.</summary>
+    /// <summary>Adds a result to the transcript, and returns it for the model. A single file goes to the person.</summary>
     private async Task<object?> KeepAsync(object? result)
     {
         if (call.Run.Host is not { } host) return result;
 
         var file = _context.Exchange is null ? null : FunctionResult.FindFile(result);
-        if (file is not null) result = MessageFiles.Describe(file, "was given to the user").Text;
-        await host.Calls.AddResultAsync(call, result, file);
-        return result;
+        var stored = file is null ? await StoreFilesAsync(result) : result = FunctionResult.Describe(file, invocation.Function);
+        await host.Calls.AddResultAsync(call, stored, file);
+        return call.IsOwn ? stored : result;
+    }
+
+    /// <summary>Replaces the files among the parts of a result by references. Releases without the log of a conversation would not load them.</summary>
+    private async Task<object?> StoreFilesAsync(object? result)
+    {
+        if (_context is not { Log: not null, Exchange: { } exchange, CancellationToken.IsCancellationRequested: false } || call.IsNested) return result;
+
+        var parts = await ToolResult.ReplaceAsync<DataContent>(result, async file =>
+        {
+            using var awake = History.KeepAwake(endsByItself: true);
+            return await exchange.StoreFileAsync(file);
+        });
+        return parts is null ? result : ToolResult.Write(parts);
     }
 
     private async ValueTask<object?> GetResultAsync(CancellationToken cancellationToken)

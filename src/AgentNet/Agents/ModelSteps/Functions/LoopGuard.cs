@@ -1,6 +1,8 @@
 using System.Text;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
 
 namespace AgentNet.ModelSteps;
 
@@ -33,8 +35,9 @@ internal sealed class LoopGuard
         if (last != answer) _repeated[call] = (++times, answer);
         if (times >= EndAfter)
             Failure = new PermanentTaskException("agent-loops", $"The language model called {function} {times} times with the same arguments, and got the same result each time. It made no new call in between. Correct the agent's instructions, or the function.");
-        return times < WarnAfter
-            ? result
-            : $"{result}\n\n[You have made this call {times} times in a row, always with this result. Do something else, or answer with what you have.]";
+        if (times < WarnAfter) return result;
+
+        var warning = $"[You have made this call {times} times in a row, always with this result. Do something else, or answer with what you have.]";
+        return ToolResult.PartsOf(result) is { } parts ? ToolResult.Write([.. parts, new TextContent(warning)]) : $"{result}\n\n{warning}";
     }
 }

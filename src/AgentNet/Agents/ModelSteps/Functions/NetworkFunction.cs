@@ -23,7 +23,7 @@ internal sealed class NetworkFunction(Capability capability, TaskContext context
         try
         {
             await waitForAgent();
-            var result = await context.CallAsync<JsonElement>(capability.Name, _function.InputOf(arguments));
+            var result = await context.CallToolAsync(capability.Name, _function.InputOf(arguments));
             return result.ValueKind == JsonValueKind.String ? result.GetString() : result;
         }
         catch (Exception failed) when (failed is SubTaskException or AgentNetException)
