@@ -1,17 +1,15 @@
-using System.Text.RegularExpressions;
-
 namespace AgentNet.Repository.Tests.Docs;
 
 /// <summary>Tests docs/agents/agents.md against the sample whose code it shows.</summary>
-public sealed partial class AgentGuideTests
+public sealed class AgentGuideTests
 {
     private readonly Page _guide = new("docs/agents/agents.md");
 
     [Fact]
     public void The_code_is_that_of_the_sample()
     {
-        var files = Directory.GetFiles(Path.Combine(RepositoryRoot.Path, "src/samples/Bookshop"), "*.cs").Select(File.ReadAllText).Select(Unindent).ToList();
-        var blocks = _guide.Blocks("csharp").Select(Unindent).ToList();
+        var files = Directory.GetFiles(Path.Combine(RepositoryRoot.Path, "src/samples/Bookshop"), "*.cs").Select(File.ReadAllText).Select(Page.Unindent).ToList();
+        var blocks = _guide.Blocks("csharp").Select(Page.Unindent).ToList();
 
         blocks.ShouldNotBeEmpty();
         blocks.Where(block => !files.Exists(file => file.Contains(block, StringComparison.Ordinal))).ShouldBeEmpty();
@@ -28,9 +26,4 @@ public sealed partial class AgentGuideTests
         await terminal.TypeAsync($"{commands[0].Command} -- --AgentNet:DataFolder=.", []);
         foreach (var (command, output) in commands.Skip(1)) await terminal.TypeAsync(command, output);
     }
-
-    private static string Unindent(string code) => Indent().Replace(code, "");
-
-    [GeneratedRegex("^ +", RegexOptions.Multiline)]
-    private static partial Regex Indent();
 }

@@ -8,12 +8,22 @@ namespace AgentNet.Repository.Tests.Docs;
 /// <summary>Tests that the commands in the documentation work, and print what the page shows.</summary>
 public sealed partial class DocsTests
 {
-    private static readonly string[] Pages =
+    /// <summary>The commands of these pages are only parsed. Those of all others are typed, also if the page is new.</summary>
+    private static readonly string[] NotTyped =
     [
-        "docs/start/tutorial.md", "docs/agents/connect.md", "docs/agents/workers.md", "docs/deploy/uplink.md", "docs/durable/waiting.md", "docs/reference/pbm.md", "docs/internals/architecture.md",
-        "docs/deploy/balancing.md", "docs/agents/dependencies.md", "docs/agents/messages.md", "docs/start/compare.md", "docs/operations.md", "docs/security.md", "docs/secure/audit.md",
-        "docs/durable/durable-code.md", "docs/durable/retrying.md", "docs/secure/threats.md", "docs/upgrading.md", "docs/deploy/observability/README.md", "k8s/README.md", "src/AgentNet.Agents/README.md",
-        "docs/ai/model-agents.md", "docs/durable/workflows.md", "docs/deploy/resources.md", "README.md",
+        // These need the agents of a sample or of the template.
+        "docs/agents/agents.md", "docs/start/support-desk.md", "docs/ai/chat.md", "docs/ai/network-teams.md", "src/samples/FederatedLearning/README.md",
+        "src/AgentNet.Templates/README.md", "src/AgentNet.Templates/templates/agentnet/README.md",
+
+        // These set up other nodes, versions, keys or tenants.
+        "docs/deploy/production.md", "docs/deploy/replicated.md", "docs/deploy/standby.md", "docs/deploy/versions.md", "docs/secure/sealed-values.md",
+        "docs/secure/tenants.md",
+
+        // These need a certain task or question.
+        "docs/ai/replay.md", "docs/ai/steps.md", "docs/durable/questions.md", "docs/durable/testing.md",
+
+        // These repeat the README and the help.
+        "docs/README.zh-CN.md", "docs/reference/commands.md", "docs/reference/errors.md", "docs/reference/settings.md", "src/samples/documents/README.md",
     ];
 
     // These commands run until they are stopped, break what the others need, or need a failed task or a standby. Each has its own tests.
@@ -21,7 +31,7 @@ public sealed partial class DocsTests
     [
         "agentnet node", "agentnet dev --join", "agentnet logs n1 --follow", "agentnet mcp", "agentnet kill", "agentnet restore",
         "agentnet audit verify --head", "agentnet connect learn", "agentnet connect --url", "agentnet clients block", "agentnet clients unblock",
-        "agentnet retry ID", "agentnet standby",
+        "agentnet retry ID", "agentnet standby", "agentnet dashboard",
     ];
 
     /// <summary>One network serves all pages, with the options of every `agentnet dev` that they show. The last page kills a node.</summary>
@@ -37,7 +47,8 @@ public sealed partial class DocsTests
             ModelServer.Say("Come to our street party on Sunday!"),
             ModelServer.Call("ask-person", new { text = "When is it?" }),
             ModelServer.Say("Come on the 3rd of May!"));
-        var pages = Pages.Append("docs/start/getting-started.md").Select(path => new Page(path)).ToList();
+        const string first = "docs/start/tutorial.md", last = "docs/start/getting-started.md";
+        var pages = Page.Paths.Except([first, last, .. NotTyped]).Prepend(first).Append(last).Select(path => new Page(path)).ToList();
         var typed = pages.SelectMany(page => page.Commands).Select(shown => shown.Command).ToHashSet();
         var named = pages.SelectMany(page => page.NamedCommands).Distinct().Except(typed).Where(command => !Apart.Any(command.StartsWith)).ToList();
 
@@ -49,6 +60,9 @@ public sealed partial class DocsTests
     }
 
     [Fact]
+    public void The_pages_that_are_not_typed_exist() => NotTyped.ShouldBeSubsetOf(Page.Paths);
+
+    [Fact]
     public void The_Chinese_page_shows_the_same_commands() =>
         new Page("docs/README.zh-CN.md").Commands.Select(shown => shown.Command.Trim()).Except(new Page("README.md").Commands.Select(shown => shown.Command.Trim())).ShouldBeEmpty();
 
@@ -56,7 +70,7 @@ public sealed partial class DocsTests
     [Fact]
     public void Every_command_that_is_named_anywhere_exists()
     {
-        var files = new[] { "README.md", "docs", "k8s", "src" }.Select(name => Path.Combine(RepositoryRoot.Path, name))
+        var files = new[] { "README.md", ".github", "docs", "k8s", "src" }.Select(name => Path.Combine(RepositoryRoot.Path, name))
             .SelectMany(path => File.Exists(path) ? [path] : Directory.GetFiles(path, "*", SearchOption.AllDirectories))
             .Where(file => Path.GetExtension(file) is ".md" or ".cs" or ".razor" or ".yaml");
         var wrong = files.SelectMany(file => Mention().Matches(File.ReadAllText(file))

@@ -6,7 +6,7 @@ public sealed partial class LinkTests
 {
     [Fact]
     public void Every_link_leads_to_a_file_and_its_heading() => (
-        from page in FindFiles("*.md", "docs", "k8s", "src", "tests").Append(PathOf("README.md"))
+        from page in Page.Paths.Select(PathOf)
         from link in LinksOf(page)
         where !Exists(link.File, link.Anchor)
         select $"{NameOf(page)}: {NameOf(link.File)}#{link.Anchor}").ShouldBeEmpty();

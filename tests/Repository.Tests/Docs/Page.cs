@@ -9,6 +9,18 @@ internal sealed partial class Page(string path)
 {
     private readonly string _text = File.ReadAllText(RepositoryRoot.Find(path));
 
+    /// <summary>The paths of all pages, from the root of the repository.</summary>
+    public static IReadOnlyList<string> Paths { get; } =
+    [
+        "README.md",
+        .. new[] { ".github", "docs", "k8s", "src", "tests" }
+            .SelectMany(folder => Directory.GetFiles(RepositoryRoot.Find(folder), "*.md", SearchOption.AllDirectories))
+            .Select(file => Path.GetRelativePath(RepositoryRoot.Path, file).Replace('\\', '/'))
+            .Where(file => !file.Contains("node_modules")).Order(StringComparer.Ordinal),
+    ];
+
+    public static string Unindent(string code) => string.Join('\n', code.Split('\n').Select(line => line.TrimStart()));
+
     public IEnumerable<string> Blocks(string language) =>
         Block().Matches(_text).Where(block => block.Groups["language"].Value == language).Select(block => block.Groups["code"].Value);
 
