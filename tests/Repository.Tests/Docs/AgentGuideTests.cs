@@ -8,7 +8,8 @@ public sealed class AgentGuideTests
     [Fact]
     public void The_code_is_that_of_the_sample()
     {
-        var files = Directory.GetFiles(Path.Combine(RepositoryRoot.Path, "src/samples/Bookshop"), "*.cs").Select(File.ReadAllText).Select(Page.Unindent).ToList();
+        var files = Directory.GetFiles(Path.Combine(RepositoryRoot.Path, "src/samples/Bookshop"), "*.cs")
+            .Select(File.ReadAllText).Select(Page.Unindent).ToList();
         var blocks = _guide.Blocks("csharp").Select(Page.Unindent).ToList();
 
         blocks.ShouldNotBeEmpty();
