@@ -22,6 +22,9 @@ public sealed record RemoteQuestion(
     /// <summary>Whether the answers are "yes" and "no".</summary>
     public bool IsApproval { get; init; }
 
+    /// <summary>The "arguments" that an approval may change, and their "schema". If this is null, an edit is refused.</summary>
+    public JsonElement? Edit { get; init; }
+
     /// <summary>The JSON Schema that the answer must fit. If this is null, the answer is a text.</summary>
     public JsonElement? Schema { get; init; }
 }

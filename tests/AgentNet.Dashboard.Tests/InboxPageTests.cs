@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using System.Text.Json;
 using AgentNet.Agents;
 using AgentNet.Dashboard.Access;
 using AgentNet.Dashboard.Layout;
@@ -39,6 +40,27 @@ public sealed class InboxPageTests(GuardedNode node) : IClassFixture<GuardedNode
         (await tasks.ReadAsync<Answer>((await tasks.GetAsync("refund")).Result))!.Text.ShouldBe("""{"amount":80,"note":"Too late"}""");
 
         Task FillInAsync(string name, string text) => page.InvokeAsync(() => page.Find($"input[name={name}]").ChangeAsync(text));
+    }
+
+    [Fact]
+    public async Task An_approval_shows_the_editable_arguments_and_sends_those_that_change()
+    {
+        var tasks = node.Services.GetRequiredService<TaskClient>();
+        var schema = JsonElement.Parse("""{"type":"object","properties":{"amount":{"type":"integer"},"note":{"type":"string"},"rush":{"type":"boolean"}}}""");
+        var edit = new ApprovalEdit(JsonElement.Parse("""{"order":17,"amount":500,"note":"Sorry","rush":true}"""), schema);
+        var input = Payload.FromObject(new { text = "Pay?", choices = (string[])["yes", "no"], edit });
+        input.ContentType = "application/vnd.agentnet.approval+json";
+        await tasks.SubmitAsync(new TaskRequest { Id = "edit", Capability = "ask-person", Input = input });
+        await using var browser = await SignInAsync();
+        var page = browser.Render<InboxPage>();
+        await Wait.UntilAsync(() => page.FindAll("input[name=amount][value='500']").Count, count => count == 1);
+
+        foreach (var (name, text) in new[] { ("amount", "50"), ("note", ""), ("answer-reason", "Used") })
+            await page.InvokeAsync(() => page.Find($"input[name={name}]").ChangeAsync(text));
+        await page.InvokeAsync(() => page.Find(".question button").ClickAsync());
+
+        var answer = (await tasks.ReadAsync<Answer>((await tasks.WaitAsync("edit")).Result))!;
+        $"{answer.Text} {answer.Arguments} {answer.Reason}".ShouldBe("""yes {"amount":50,"note":""} Used""");
     }
 
     [Fact]

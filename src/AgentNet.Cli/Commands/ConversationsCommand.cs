@@ -62,6 +62,7 @@ internal static class ConversationsCommand
     private static string Describe(ExchangePartResource part)
     {
         string?[] words = [part.Name, part.MediaType, part.FileId, part.Text, part.Value is { } value ? Encoding.UTF8.GetString(value.Utf8.Span) : null];
-        return string.Join(' ', words.Prepend(part.Member is null ? null : $"[{part.Member}]").OfType<string>());
+        var edit = part.Proposed is { } proposed ? $"(edited by a person, from {Encoding.UTF8.GetString(proposed.Utf8.Span)})" : null;
+        return string.Join(' ', words.Prepend(part.Member is null ? null : $"[{part.Member}]").Append(edit).OfType<string>());
     }
 }

@@ -15,11 +15,13 @@ internal static class InboxCommand
     private static readonly Argument<string?> Id = new("ID") { Description = "The id of the question, or a part of it that no other id has", Arity = ArgumentArity.ZeroOrOne };
     private static readonly Argument<string[]> Words = new("ANSWER")
     {
-        Description = "Your answer, or NAME=VALUE for each field of a form; without it the question is shown",
+        Description = "Your answer, or NAME=VALUE for each field of a form, or after yes for each argument to change; without it the question is shown",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
     private static readonly Option<string> As = new("--as") { HelpName = "NAME", Description = "Your name", DefaultValueFactory = _ => Environment.UserName };
+
+    private static readonly Option<string?> Reason = new("--reason") { HelpName = "TEXT", Description = "Why you say yes or no, which the model reads" };
 
     private static readonly Option<int?> Limit = new("--limit")
     {
@@ -34,7 +36,7 @@ internal static class InboxCommand
     {
         var command = new CliCommand("inbox", "Lists the questions that agents ask people, and answers them", "agentnet inbox 3f2a yes")
         {
-            Id, Words, As, Limit, Page,
+            Id, Words, As, Reason, Limit, Page,
         };
         command.SetAction(context => context.Get(Id) is { } id ? AnswerAsync(id, context) : ListAsync(context));
         return command;
@@ -68,8 +70,11 @@ internal static class InboxCommand
 
         // If the question is no longer open, the error of the node says why.
         var question = meant.FirstOrDefault()?.Id ?? id;
-        var text = ReadAnswer(words, AnswerForm.Of(meant.FirstOrDefault()?.Schema), isOpen: meant.Count > 0);
-        var answer = await context.PostAsync<Answer>($"/v1/inbox/{Uri.EscapeDataString(question)}", new AnswerBody(text, context.Get(As)));
+        var hasEdits = meant is [] or [{ IsApproval: true }] && words is [Question.Yes, _, ..] && words[1..].All(JsonInput.IsField);
+        var edits = hasEdits ? words[1..].Select(word => word.Split('=', 2)).Select(field => (field[0], field[1])) : [];
+        var text = hasEdits ? words[0] : ReadAnswer(words, AnswerForm.Of(meant.FirstOrDefault()?.Schema), isOpen: meant.Count > 0);
+        var body = new AnswerBody(text, context.Get(As)) { Arguments = ApprovalForm.Join(meant.FirstOrDefault()?.Edit, edits), Reason = context.Get(Reason) };
+        var answer = await context.PostAsync<Answer>($"/v1/inbox/{Uri.EscapeDataString(question)}", body);
         context.Print(answer, "Answered.");
     }
 
@@ -88,6 +93,12 @@ internal static class InboxCommand
     private static void Show(OpenQuestion question, CommandContext context)
     {
         context.Out.WriteLine(question.Text);
+        if (question.Edit is { } edit)
+        {
+            var edits = string.Join(' ', edit.Fields.Select(field => $"{field.Name}=VALUE"));
+            context.Out.WriteLine($"\nApprove it with other arguments: agentnet inbox {question.Id} yes {edits}");
+        }
+
         if (AnswerForm.Of(question.Schema) is not { } form) return;
 
         context.Out.WriteLine();

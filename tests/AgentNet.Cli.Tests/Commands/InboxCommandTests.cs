@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json;
 using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -42,6 +43,23 @@ public sealed class InboxCommandTests(TestNode node)
         (await node.RunAsync("inbox", "refund", "amount=80", "note=17")).ShouldBe(new Outcome(0, "Answered.\n", ""));
 
         (await tasks.ReadAsync<Answer>((await tasks.WaitAsync("refund")).Result))!.Text.ShouldBe("""{"amount":80,"note":"17"}""");
+    }
+
+    [Fact]
+    public async Task An_approval_takes_edits_and_a_reason()
+    {
+        var tasks = node.Services.GetRequiredService<TaskClient>();
+        var edit = new ApprovalEdit(JsonElement.Parse("""{"order":17,"amount":500}"""), JsonElement.Parse("""{"properties":{"amount":{"type":"integer"}}}"""));
+        var input = Payload.FromObject(new { text = "Pay?", choices = (string[])["yes", "no"], edit });
+        input.ContentType = "application/vnd.agentnet.approval+json";
+        await tasks.SubmitAsync(new TaskRequest { Id = "edit", Capability = "ask-person", Input = input });
+
+        (await node.RunAsync("inbox", "edit")).Output.ShouldEndWith("agentnet inbox edit yes amount=VALUE\n");
+        (await node.RunAsync("inbox", "edit", "yes", "order=18")).Error.ShouldContain("edit-not-allowed");
+        (await node.RunAsync("inbox", "edit", "yes", "amount=50", "--reason", "Used")).ExitCode.ShouldBe(0);
+
+        var answer = (await tasks.ReadAsync<Answer>((await tasks.WaitAsync("edit")).Result))!;
+        $"{answer.Text} {answer.Arguments} {answer.Reason}".ShouldBe("""yes {"amount":50} Used""");
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Reflection;
 using AgentNet.History;
 using AgentNet.ModelSteps;
+using AgentNet.People;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
@@ -79,14 +80,18 @@ internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext con
 
         // Members that run at the same time return their requests in any order.
         foreach (var request in requests.OrderBy(request => request.ToolCall.CallId, StringComparer.Ordinal))
-            responses.Add(request.CreateResponse(await ApproveAsync(request.ToolCall)));
+        {
+            var answer = await ApproveAsync(request.ToolCall);
+            responses.Add(request.CreateResponse(answer.Text == Question.Yes, Approval.ReasonOf(answer)));
+        }
+
         return [new ChatMessage(ChatRole.User, responses)];
     }
 
-    private Task<bool> ApproveAsync(ToolCallContent content) => content switch
+    private Task<Answer> ApproveAsync(ToolCallContent content) => content switch
     {
         FunctionCallContent call when _models.Runs.FindCall(call) is { Function: { } function } known =>
-            Approval.AskAsync(context, known, function, new AIFunctionArguments(call.Arguments)),
+            Approval.AskAsync(context, known, function, new AIFunctionArguments(call.Arguments), appliesEdits: false),
         FunctionCallContent call => Approval.AskAsync(context, call.Name, call.Arguments),
         McpServerToolCallContent call => Approval.AskAsync(context, $"{call.Name} of {call.ServerName}", call.Arguments),
         _ => Approval.AskAsync(context, content.GetType().Name, arguments: null),

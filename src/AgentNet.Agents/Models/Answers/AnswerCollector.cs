@@ -54,7 +54,8 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
 
     public Task BeginApprovalAsync(ModelCall call) => WriteAsync(call, (exchange, invocation) => exchange.BeginApprovalAsync(invocation));
 
-    public Task EndApprovalAsync(ModelCall call) => WriteAsync(call, (exchange, invocation) => exchange.EndApprovalAsync(invocation));
+    public Task EndApprovalAsync(ModelCall call) =>
+        WriteAsync(call, (exchange, invocation) => exchange.EndApprovalAsync(invocation, call.Amendment?.Arguments));
 
     public Task AddResultAsync(ModelCall call, object? result, HostedFileContent? file) =>
         WriteAsync(call, (exchange, invocation) => exchange.AddResultAsync(invocation, result, file));

@@ -38,6 +38,9 @@ public sealed record ExchangePartResource(string Role, string Type)
     /// <summary>The arguments of a call, or its result.</summary>
     public RawJson? Value { get; init; }
 
+    /// <summary>The arguments of the model, if a person has changed them with their approval.</summary>
+    public RawJson? Proposed { get; init; }
+
     public string? FileId { get; init; }
 
     public string? MediaType { get; init; }
@@ -54,7 +57,11 @@ public sealed record ExchangePartResource(string Role, string Type)
         TextReasoningContent reasoning => new(role, "reasoning") { Text = reasoning.Text },
         HostedFileContent file => new(role, "file") { Name = file.Name, FileId = file.FileId, MediaType = file.MediaType },
         UriContent link => new(role, "file") { Text = link.Uri.OriginalString, MediaType = link.MediaType },
-        FunctionCallContent call => new(role, "call") { Name = call.Name, CallId = call.CallId, Value = ToJson(call.Arguments) },
+        FunctionCallContent call => new(role, "call")
+        {
+            Name = call.Name, CallId = call.CallId, Value = ToJson(call.Arguments),
+            Proposed = call.AdditionalProperties?.GetValueOrDefault(ExchangeCall.ProposedProperty) is { } proposed ? ToJson(proposed) : null,
+        },
         FunctionResultContent result => new(role, "result") { CallId = result.CallId, Value = ToJson(result.Result) },
         _ => null,
     };

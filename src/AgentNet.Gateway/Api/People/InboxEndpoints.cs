@@ -36,6 +36,7 @@ internal static class InboxEndpoints
             { Answer: null, Value: { } value } => AnswerForm.TextOf(value),
             _ => throw new AgentNetException("invalid-request", """Send either a text as { "answer": "yes" }, or JSON as { "value": { "amount": 80 } }."""),
         };
+        text = ApprovalForm.TextOf(text, body.Arguments, body.Reason);
 
         // A person whose name is known from a token cannot answer under another name.
         return await inbox.AnswerAsync(id, text, http.User.NameInAnswers() ?? body.By, http.RequestAborted);
@@ -49,4 +50,10 @@ public sealed record AnswerBody(string? Answer = null, string? By = null)
 {
     /// <summary>Instead of a text: JSON that fits the schema of a typed question.</summary>
     public JsonElement? Value { get; init; }
+
+    /// <summary>With the answer "yes": the arguments of the call to change. The question must have an "edit".</summary>
+    public JsonElement? Arguments { get; init; }
+
+    /// <summary>With "yes" or "no": why. The model that has made the call reads it.</summary>
+    public string? Reason { get; init; }
 }

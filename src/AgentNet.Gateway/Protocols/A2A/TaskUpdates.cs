@@ -76,8 +76,9 @@ internal sealed class TaskUpdates(TaskClient tasks, TaskView view)
         async Task<TaskStatus?> AskAsync(TaskEvent happened) => happened switch
         {
             { Submitted: { Capability: Question.Capability } asked } =>
-                await tasks.ReadAsync<Question>(asked.Input, cancellationToken) is { } question
-                    ? TaskView.StatusOf(request, A2AState.InputRequired, happened.At, TaskView.Write(question.Text, question.Choices, FormOf(asked)))
+                await tasks.ReadAsync<EditableQuestion>(asked.Input, cancellationToken) is { } question
+                    ? TaskView.StatusOf(
+                        request, A2AState.InputRequired, happened.At, TaskView.Write(question.Text, question.Choices, FormOf(asked), question.Edit))
                     : null,
             { Ended: not null } when IsAsking() && (await tasks.GetAsync(taskId, cancellationToken)).AsksPersonSince == 0 =>
                 TaskView.StatusOf(request, A2AState.Working, happened.At, null),

@@ -40,8 +40,9 @@ internal sealed class TaskView(PayloadStore payloads, InboxClient inbox)
     }
 
     /// <param name="form">Null if the answer is a text.</param>
-    public static string Write(string question, IReadOnlyList<string>? choices, AnswerForm? form) =>
-        choices is { Count: > 0 } ? $"{question} ({string.Join(" or ", choices)})" : form is null ? question : $"{question}\n\n{form.Instruction}";
+    public static string Write(string question, IReadOnlyList<string>? choices, AnswerForm? form, ApprovalEdit? edit) => choices is { Count: > 0 }
+        ? $"{question} ({string.Join(" or ", choices)}){(edit is null ? "" : $"\n\n{edit.Instruction}")}"
+        : form is null ? question : $"{question}\n\n{form.Instruction}";
 
     public static TaskStatus StatusOf(TaskRequest task, A2AState state, long at, string? text) => new()
     {
@@ -68,7 +69,7 @@ internal sealed class TaskView(PayloadStore payloads, InboxClient inbox)
             Status = await FindQuestionAsync(task, cancellationToken) is { } question
                 ? StatusOf(
                     request, A2AState.InputRequired, question.AskedAt.ToUnixTimeMilliseconds(),
-                    Write(question.Text, question.Choices, AnswerForm.Of(question.Schema)))
+                    Write(question.Text, question.Choices, AnswerForm.Of(question.Schema), question.Edit))
                 : StatusOf(request, StateOf(task.State), ChangedAt(task), task.Problem?.Message ?? last?.Problem?.Message ?? task.Progress?.Message),
             History = historyLength == 0 || request.Input?.Stored is { Size: > MaxPartSize } ? null : [await DescribeInputAsync(request, address, cancellationToken)],
             Artifacts = hasArtifacts && task.Result is not null ? [await DescribeResultAsync(request.Id, task.Result, address, cancellationToken)] : null,

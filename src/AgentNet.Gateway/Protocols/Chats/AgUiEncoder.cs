@@ -38,7 +38,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call =>
             [new { type = "TOOL_CALL_RESULT", messageId = AgUiMessages.ResultId(call), toolCallId = call.Id, content = AgUiMessages.ResultOf(call) }],
         ExchangeUpdate.StepFinished => Close(),
-        ExchangeUpdate.StepRetracted or ExchangeUpdate.FileAdded or ExchangeUpdate.SourcesAdded => [.. Close(), Snapshot()],
+        ExchangeUpdate.StepRetracted or ExchangeUpdate.FileAdded or ExchangeUpdate.SourcesAdded or ExchangeUpdate.ToolEdited => [.. Close(), Snapshot()],
         ExchangeUpdate.Paused when view.Questions.Count > 0 => Finish(new { type = "interrupt", interrupts = view.Questions.Select(InterruptOf) }),
         ExchangeUpdate.Paused => Finish(new { type = "success" }),
         ExchangeUpdate.Ended ended => Finish(new { type = ended.State == ExchangeState.Stopped ? "cancelled" : "success" }, ended),
@@ -55,10 +55,17 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         reason = !question.IsApproval ? "input_required" : question.CallId is null ? "confirmation" : "tool_call",
         message = question.Text,
         toolCallId = question.IsApproval ? question.CallId : null,
-        responseSchema = question.IsApproval ? ObjectWith("approved", new { type = "boolean" })
+        responseSchema = question.IsApproval ? ApprovalSchemaOf(question)
             : question is { Schema: { } schema, Choices: null } ? ObjectWith("value", schema)
             : ObjectWith("answer", new { type = "string", @enum = question.Choices is { Count: > 0 } choices ? choices : null }),
         expiresAt = question.AnswerUntil,
+    };
+
+    private static object ApprovalSchemaOf(QuestionView question) => new
+    {
+        type = "object",
+        properties = new { approved = new { type = "boolean" }, reason = new { type = "string" }, editedArgs = question.Edit?.Schema },
+        required = (string[])["approved"],
     };
 
     private static object ObjectWith(string name, object schema) =>

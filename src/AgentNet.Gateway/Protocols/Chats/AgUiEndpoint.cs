@@ -61,8 +61,7 @@ internal static class AgUiEndpoint
     /// <summary>Answers interrupts. The client must cancel them to send a new message, so they stay open in that case.</summary>
     private static async Task<AnswerRun?> AnswerAsync(ChatThread thread, List<JsonElement> resume, bool stopsIfCancelled)
     {
-        var answers = resume.Where(entry => entry.Text("status") != "cancelled")
-            .Select(entry => (Question: entry.Text("interruptId"), Text: AnswerOf(entry))).ToList();
+        var answers = resume.Where(entry => entry.Text("status") != "cancelled").Select(AnswerOf).ToList();
         if (answers.Count > 0) return await thread.AnswerAsync(answers);
         if (resume.Count == 0 || !stopsIfCancelled) return null;
 
@@ -71,14 +70,14 @@ internal static class AgUiEndpoint
         return thread.Continue(exchange);
     }
 
-    private static string AnswerOf(JsonElement entry)
+    private static GivenAnswer AnswerOf(JsonElement entry)
     {
         var payload = entry.Field("payload");
         var answer = (payload.Flag("approved") ?? payload.AsFlag()) is { } approved
             ? ChatThread.AnswerOf(approved)
             : payload.AsAnswer() ?? payload.AsText();
         return entry.Text("status") == "resolved" && answer is not null
-            ? answer
+            ? new GivenAnswer(entry.Text("interruptId"), answer, payload.Text("reason")) { Echo = payload.AsEdits() }
             : throw new AgentNetException(
                 "invalid-request", """An interrupt is 'cancelled', or 'resolved' with a payload such as { "approved": true } or { "answer": "..." }.""");
     }

@@ -81,6 +81,8 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         ExchangeUpdate.SourcesAdded => [.. Close(), .. AiSdkMessages.SourcesOf(view.Step)],
         ExchangeUpdate.FileAdded => [.. Close(), AiSdkMessages.PartOf(view.Step.Files[^1])],
         ExchangeUpdate.ToolCalled => [.. Close(), .. Show(AiSdkMessages.BegunCallsOf(view.Step))],
+        ExchangeUpdate.ToolEdited edited when view.FindCall(edited.Call.CallId) is { } call =>
+            _shownCalls.Contains(call.Id) && !KnownResults.Contains(call.Id) ? [Input(call)] : [],
         ExchangeUpdate.StepFinished => [.. Close(), new { type = "finish-step" }],
         ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call =>
             [.. Output(call), .. Show(AiSdkMessages.BegunCallsOf(view.Step))],

@@ -53,7 +53,7 @@ internal static class AiSdkEndpoints
         var responded = parts.FindAll(part => part.Text("state") == "approval-responded" && part.Field("approval").Flag("approved") is not null);
         if (responded.Count == 0) throw NewMessage.Missing();
 
-        var run = await thread.AnswerAsync([.. responded.Select(part => (part.Field("approval").Text("id"), ChatThread.AnswerOf(IsApproved(part))))]);
+        var run = await thread.AnswerAsync([.. responded.Select(AnswerOf)]);
 
         // The client adds the stream to the message that it has.
         run.KnownSteps = parts.Count(part => part.Text("type") == "step-start");
@@ -65,6 +65,10 @@ internal static class AiSdkEndpoints
 
         static string CallIdOf(JsonElement part) => part.Text("toolCallId") ?? "";
         static bool IsApproved(JsonElement part) => part.Field("approval").Flag("approved") == true;
+
+        // A page edits a call by changing the input of its part.
+        static GivenAnswer AnswerOf(JsonElement part) =>
+            new(part.Field("approval").Text("id"), ChatThread.AnswerOf(IsApproved(part)), part.Field("approval").Text("reason")) { Echo = part.Field("input") };
     }
 
     private static async Task<IResult> ResumeAsync(ChatRequest request)

@@ -4,6 +4,7 @@ using System.Text;
 using AgentNet.Exchanges;
 using AgentNet.Gateway.Access;
 using AgentNet.People;
+using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Gateway.Chats;
@@ -15,6 +16,7 @@ internal sealed class ChatThread
 
     private const int MaxIdLength = 100;
     private const int MaxAnswers = 100;
+    private const int MaxOpenTasks = 100;
 
     private readonly ChatRequest _request;
     private byte[]? _salt;
@@ -152,21 +154,41 @@ internal sealed class ChatThread
             : throw Unknown("question");
     }
 
+    /// <summary>Returns the first open question of the newest exchange that has one for the person.</summary>
+    /// <param name="except">An exchange to leave out.</param>
+    public async Task<(Exchange Exchange, QuestionView Question)?> FindOpenQuestionAsync(string? except = null)
+    {
+        var asking = (await FindOpenTasksAsync()).Where(task => task.AsksPersonSince > 0).Select(task => Tenant.Current.LeaveId(task.Request.Id));
+        foreach (var id in asking.Where(id => id != except))
+            if (await FindAsync(id) is { } exchange && (await ShowAsync(exchange)).Questions is [var question, ..]) return (exchange, question);
+        return null;
+    }
+
+    /// <summary>Returns the open tasks of the thread with their stored ids, newest first. The coordinator has them all, also those that sleep.</summary>
+    public async Task<List<TaskInfo>> FindOpenTasksAsync()
+    {
+        var found = await Tasks.AskAsync<TasksFound>(new FindTasks { Agent = Tenant.Current.EnterReceiver(Conversation), Limit = MaxOpenTasks }, Aborted);
+        return [.. found.Tasks.Where(task => task.EndedAt == 0).OrderByDescending(task => task.Number)];
+    }
+
     /// <summary>Answers questions of one exchange, and continues it. Repeating an answer changes nothing.</summary>
-    public async Task<AnswerRun> AnswerAsync(IReadOnlyList<(string? Question, string Text)> answers)
+    public async Task<AnswerRun> AnswerAsync(IReadOnlyList<GivenAnswer> answers)
     {
         if (answers.Count > MaxAnswers) throw new AgentNetException("invalid-request", $"A request can answer at most {MaxAnswers} questions.");
 
         Exchange? asking = null;
-        foreach (var (question, text) in answers)
+        List<(string Question, string Text)> texts = [];
+        foreach (var answer in answers)
         {
-            new NewMessage(_request).AddText(text);
-            var (exchange, _) = await FindQuestionAsync(question);
+            var (exchange, isOpen) = await FindQuestionAsync(answer.Question);
+            var edits = answer.Echo.IsGiven() ? await FindEditsAsync(answer, exchange, isOpen) : answer.Edits;
+            texts.Add((answer.Question!, ApprovalForm.TextOf(answer.Text, edits, answer.Reason)));
+            new NewMessage(_request).AddText(texts[^1].Text);
             if ((asking ??= exchange).TaskId != exchange.TaskId)
                 throw new AgentNetException("invalid-request", "The questions belong to different answers. Send them separately.");
         }
 
-        foreach (var (question, text) in answers) await Inbox.AnswerAsync(question!, text, cancellationToken: Aborted);
+        foreach (var (question, text) in texts) await Inbox.AnswerAsync(question, text, cancellationToken: Aborted);
         return Continue(asking!);
     }
 
@@ -184,6 +206,16 @@ internal sealed class ChatThread
         // A message that has arrived is sent, even if the person closes the page at once.
         await request.Get<ExchangeClient>().SendAsync(exchange, CancellationToken.None);
         return id;
+    }
+
+    private async Task<JsonElement?> FindEditsAsync(GivenAnswer answer, Exchange exchange, bool isOpen)
+    {
+        var calls = exchange.Calls.All.Select(call => call.Proposed);
+        if (!isOpen) return EchoedArguments.FindRepeatedEdits(answer.Echo, calls);
+
+        var asked = await _request.Get<ExchangeQuestions>().FindAsync(exchange.TaskId, exchange.Calls, Aborted);
+        var (question, callId) = asked.FirstOrDefault(open => open.Question.Id == answer.Question);
+        return EchoedArguments.FindEdits(answer.Echo, calls.LastOrDefault(call => call.CallId == callId), question?.Edit);
     }
 
     private Task<Exchange?> FindAsync(string exchangeId) => Transcripts.FindAsync(Conversation, exchangeId, Aborted);

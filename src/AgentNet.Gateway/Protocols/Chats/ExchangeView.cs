@@ -49,7 +49,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     {
         ExchangeUpdate.ReasoningAdded added => options.ShowReasoning && added.Text != "",
         ExchangeUpdate.TextAdded added => added.Text != "",
-        ExchangeUpdate.ToolCalled or ExchangeUpdate.ToolReturned => options.ShowToolCalls,
+        ExchangeUpdate.ToolCalled or ExchangeUpdate.ToolEdited or ExchangeUpdate.ToolReturned => options.ShowToolCalls,
 
         // The message has an exchange of its own, and its sender shows it already.
         ExchangeUpdate.Steered => false,
@@ -81,6 +81,11 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
             case ExchangeUpdate.ToolCalled { Call: var call }:
                 var arguments = ToJson(call.Arguments ?? (object)new { });
                 Step.Calls.Add(new CallView($"{Step.Id}-{Step.Calls.Count + 1}", call.Name, arguments, call.CallId, Step.Member));
+                Step.Calls[^1].Proposed = ProposedOf(call);
+                break;
+            case ExchangeUpdate.ToolEdited { Call: var edited } when FindCall(edited.CallId) is { } shown:
+                shown.Arguments = ToJson(edited.Arguments);
+                shown.Proposed = ProposedOf(edited);
                 break;
             case ExchangeUpdate.StepFinished:
                 _isStepOpen = false;
@@ -108,6 +113,9 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     public CallView? FindCall(string? modelId) => Steps.SelectMany(step => step.Calls).LastOrDefault(call => call.ModelId == modelId);
 
     private static JsonElement ToJson(object? value) => JsonSerializer.SerializeToElement(value, AIJsonUtilities.DefaultOptions);
+
+    private static JsonElement? ProposedOf(FunctionCallContent call) =>
+        call.AdditionalProperties?.GetValueOrDefault(ExchangeCall.ProposedProperty) is { } proposed ? ToJson(proposed) : null;
 
     private static IEnumerable<ExchangeUpdate> UpdatesOf(ChatMessage message)
     {

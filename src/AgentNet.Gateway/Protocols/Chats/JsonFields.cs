@@ -21,7 +21,13 @@ internal static class JsonFields
 
     /// <summary>Returns the answer to a question: the text in "answer", or the JSON in "value".</summary>
     public static string? AsAnswer(this JsonElement json) => json.Text("answer")
-        ?? (json.Field("value") is { ValueKind: not (JsonValueKind.Undefined or JsonValueKind.Null) } value ? AnswerForm.TextOf(value) : null);
+        ?? (json.Field("value") is var value && value.IsGiven() ? AnswerForm.TextOf(value) : null);
+
+    /// <summary>Returns the edited arguments of an approval, for which clients have several names.</summary>
+    public static JsonElement AsEdits(this JsonElement json) =>
+        ((string[])["editedArgs", "edited_args", "arguments", "args"]).Select(name => json.Field(name)).FirstOrDefault(IsGiven);
+
+    public static bool IsGiven(this JsonElement json) => json.ValueKind is not (JsonValueKind.Undefined or JsonValueKind.Null);
 
     public static bool? AsFlag(this JsonElement json) => json.ValueKind is JsonValueKind.True or JsonValueKind.False ? json.GetBoolean() : null;
 

@@ -1,5 +1,4 @@
 using AgentNet.Exchanges;
-using AgentNet.People;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Gateway.Chats;
@@ -10,11 +9,15 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
     public const string WaitNote = "[This answer waits for a decision or an event. You can go on writing meanwhile.]";
     public const string StopNote = "[This answer was stopped.]";
 
+    private const string StillOpenNote = "[This question is still open:]";
     private const string Done = "[DONE]";
     private const string Break = "\n\n";
 
     private int _length;
     private bool _needsBreak;
+
+    /// <summary>A question of an earlier exchange. It ends each completion until it is answered, since the client has no other route.</summary>
+    public QuestionView? OpenQuestion { get; init; }
 
     public bool CanRetract => false;
 
@@ -93,13 +96,13 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
     /// <summary>Says in text what the protocol has no field for. The next message answers the first question.</summary>
     private string[] Notes() => view switch
     {
-        { Questions: [{ Choices: [_, ..] choices } question, ..] } => [question.Text, $"[Answer with {string.Join(" or ", choices)}.]"],
-        { Questions: [{ Schema: not null } question, ..] } => [question.Text, $"[{AnswerForm.Of(question.Schema)!.Instruction}]"],
-        { Questions: [var question, ..] } => [question.Text],
-        { State: ExchangeState.Paused } => [WaitNote],
-        { State: ExchangeState.Stopped } => [StopNote],
-        _ => [],
+        { Questions: [var question, ..] } => OpenAIAnswers.Ask(question),
+        { State: ExchangeState.Paused } => [WaitNote, .. Reminder()],
+        { State: ExchangeState.Stopped } => [StopNote, .. Reminder()],
+        _ => Reminder(),
     };
+
+    private string[] Reminder() => OpenQuestion is null ? [] : [StillOpenNote, .. OpenAIAnswers.Ask(OpenQuestion)];
 
     private IEnumerable<object> Finish(ExchangeUpdate last)
     {

@@ -36,20 +36,20 @@ internal static class OpenAIEndpoints
         var key = request.Header("X-Message-Id") ?? (IdempotencyKey.Of(request.Http.Request) is { Length: > 0 } header ? header : null);
         var message = Read(last, NewMessage.CheckId(key ?? Guid.NewGuid().ToString("N")), request);
 
-        // Open WebUI also asks the model for titles, tags and follow-ups. Its default prompts for these begin alike.
-        var isAside = request.Header("X-OpenWebUI-Task") is not null || (!isStreamed && message.Text.StartsWith("### Task:", StringComparison.Ordinal));
-        var run = isAside
-            ? await ChatThread.SendAsideAsync(request, message)
-            : await SendAsync(request, body, message, hasId: key is not null);
+        // Open WebUI also asks the model for titles, tags and follow-ups. Its default prompts for these begin like the one that adds documents to a message.
+        var isAside = request.Header("X-OpenWebUI-Task") is not null
+            || (!isStreamed && message.Text.StartsWith("### Task:", StringComparison.Ordinal) && !OpenAIAnswers.HasDocuments(message.Text));
+        var thread = isAside ? null : await OpenAIThreads.FindAsync(request, body, message.MessageId!);
+        var run = thread is null ? await ChatThread.SendAsideAsync(request, message) : await SendAsync(request, thread, body, message, hasId: key is not null);
+        var earlier = thread is null ? null : await thread.FindOpenQuestionAsync(except: run.View.Id);
 
         var includesUsage = body.Field("stream_options").Flag("include_usage") == true;
-        var encoder = new OpenAIEncoder(run.View, request.Agent, request.Get<TimeProvider>().GetUtcNow(), includesUsage);
+        var encoder = new OpenAIEncoder(run.View, request.Agent, request.Get<TimeProvider>().GetUtcNow(), includesUsage) { OpenQuestion = earlier?.Question };
         return isStreamed ? new AnswerStream(run, encoder) : await CollectAsync(request, run, encoder);
     }
 
-    private static async Task<AnswerRun> SendAsync(ChatRequest request, JsonElement body, ChatMessage message, bool hasId)
+    private static async Task<AnswerRun> SendAsync(ChatRequest request, ChatThread thread, JsonElement body, ChatMessage message, bool hasId)
     {
-        var thread = await OpenAIThreads.FindAsync(request, body, message.MessageId!);
         request.Http.Response.Headers["X-Thread-Id"] = thread.Id;
         if (hasId && await thread.FindRepeatedAsync(message.MessageId, message.Text) is { } known) return thread.Follow(known);
 
@@ -59,23 +59,13 @@ internal static class OpenAIEndpoints
         // A client without ids repeats its request when the connection is lost.
         if (!hasId && last.State == ExchangeState.Running && ChatThread.TextOf(last) == message.Text) return thread.Follow(last);
 
-        // Only the message right after a question answers it: a later "yes" may mean something else.
-        if ((await thread.ShowAsync(last)).Questions is not [var question, ..]) return await thread.SendAsync(message);
+        if (await thread.FindOpenQuestionAsync() is not var (asking, question) || OpenAIAnswers.Read(question, message.Text) is not { } answer)
+            return await thread.SendAsync(message);
+        if (OpenAIAnswers.HasSeen(request, body, question)) return await thread.AnswerAsync([new(question.Id, answer)]);
 
-        var answer = question.Choices is [_, ..] choices ? choices.FirstOrDefault(choice => IsChosen(choice, message.Text)) : message.Text;
-        if (answer is null) return await thread.SendAsync(message);
-
-        return HasSeen(request, body, question) ? await thread.AnswerAsync([(question.Id, answer)]) : thread.Continue(last);
+        // Either way, the client gets the question.
+        return asking.TaskId == last.TaskId ? thread.Continue(last) : await thread.SendAsync(message);
     }
-
-    /// <summary>A repeated or regenerated "yes" must not approve the next call. Its client gets the new question instead.</summary>
-    private static bool HasSeen(ChatRequest request, JsonElement body, QuestionView question) =>
-        request.Header("X-Stainless-Retry-Count") is null or "0"
-        && (body.Items("messages") is not [.., var asked, _] || asked.Text("role") != "assistant"
-            || asked.AllText().Contains(question.Text.Trim(), StringComparison.Ordinal));
-
-    private static bool IsChosen(string choice, string text) =>
-        choice.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase) || choice.Equals(text.Trim().TrimEnd('.', '!'), StringComparison.OrdinalIgnoreCase);
 
     private static async Task<IResult> CollectAsync(ChatRequest request, AnswerRun run, OpenAIEncoder encoder)
     {

@@ -33,6 +33,11 @@ internal sealed class StepView(string id, string? member)
 /// <param name="Id">Unique in the thread. The ids of some models repeat in each answer, which clients take for the same call.</param>
 internal sealed record CallView(string Id, string Name, JsonElement Arguments, [property: JsonIgnore] string ModelId, [property: JsonIgnore] string? Member)
 {
+    public JsonElement Arguments { get; set; } = Arguments;
+
+    /// <summary>The arguments of the model, if a person has changed them.</summary>
+    public JsonElement? Proposed { get; set; }
+
     public JsonElement? Result { get; set; }
 
     /// <summary>The pictures and documents of the result. Null if it has none.</summary>
@@ -48,6 +53,8 @@ internal sealed record MessageView(string Id, string Text, IReadOnlyList<FileVie
 internal sealed record QuestionView(
     string Id, string Text, IReadOnlyList<string>? Choices, bool IsApproval, string? CallId, DateTimeOffset? AnswerUntil, JsonElement? Schema)
 {
+    public ApprovalEdit? Edit { get; init; }
+
     public static QuestionView Of(OpenQuestion question, CallView? call) =>
-        new(question.Id, question.Text, question.Choices, question.IsApproval, call?.Id, question.AnswerUntil, question.Schema);
+        new(question.Id, question.Text, question.Choices, question.IsApproval, call?.Id, question.AnswerUntil, question.Schema) { Edit = question.Edit };
 }

@@ -71,9 +71,10 @@ internal static class ThreadEndpoints
 
     private static async Task<IResult> AnswerAsync(ChatRequest request, ChatThread thread)
     {
-        var answer = (await request.ReadBodyAsync()).AsAnswer()
+        var body = await request.ReadBodyAsync();
+        var answer = body.AsAnswer()
             ?? throw new AgentNetException("invalid-request", """Send the answer as { "answer": "yes" }, or JSON as { "value": { "amount": 80 } }.""");
-        var run = await thread.AnswerAsync([(request.PathValue("question"), answer)]);
+        var run = await thread.AnswerAsync([new(request.PathValue("question"), answer, body.Text("reason")) { Edits = body.AsEdits() }]);
         return GatewayJson.Answer(new { exchange = run.View.Id });
     }
 

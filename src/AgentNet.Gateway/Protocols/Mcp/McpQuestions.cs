@@ -9,6 +9,10 @@ namespace AgentNet.Gateway.Mcp;
 internal sealed class McpQuestions(InboxClient inbox)
 {
     private const string Answer = "answer";
+    private const string Reason = "reason";
+
+    // A function may have a parameter that is called "answer" or "reason".
+    private const string ArgumentPrefix = "arguments.";
 
     /// <summary>Whether the client can show questions, which are forms. A client that can only open web pages cannot. One that names neither supports forms.</summary>
     public static bool CanBeAskedBy(JsonRpcRequest request) => request.Context?.ClientCapabilities?.Elicitation is { } ways && (ways.Form is not null || ways.Url is null);
@@ -29,13 +33,32 @@ internal sealed class McpQuestions(InboxClient inbox)
             var text = AnswerForm.Of(question.Schema) is { Single: null } form
                 ? form.Join(content.Where(field => field.Value is not null).Select(field => (field.Key, $"{field.Value}"))).ToJsonString()
                 : $"{content[Answer]}";
+            if (question.IsApproval) text = ApprovalForm.TextOf(text, ApprovalForm.Join(question.Edit, EditsOf(content)), $"{content[Reason]}");
             await inbox.AnswerAsync(question.Id, text, by, cancellationToken);
         }
+    }
+
+    /// <summary>Any further field counts as an edit, so that none is lost.</summary>
+    private static IEnumerable<(string Name, string Text)> EditsOf(JsonObject content) =>
+        from field in content
+        where field.Key is not (Answer or Reason) && $"{field.Value}" != ""
+        select (field.Key.StartsWith(ArgumentPrefix, StringComparison.Ordinal) ? field.Key[ArgumentPrefix.Length..] : field.Key, $"{field.Value}");
+
+    private static IEnumerable<AnswerField> ApprovalFieldsOf(ApprovalEdit? edit)
+    {
+        foreach (var field in edit?.Fields ?? [])
+        {
+            var current = edit!.Arguments.TryGetProperty(field.Name, out var value) ? $"Fill it in to replace {value.GetRawText()}." : "";
+            yield return field with { Name = ArgumentPrefix + field.Name, Description = $"{field.Description} {current}" };
+        }
+
+        yield return new AnswerField(Reason, "string", "", IsRequired: false, "Why, if you want to say it.", []);
     }
 
     private static InputRequest ToRequest(OpenQuestion question)
     {
         var fields = AnswerForm.Of(question.Schema)?.Fields ?? [new AnswerField("", "string", "", IsRequired: true, "", question.Choices ?? [])];
+        if (question.IsApproval) fields = [.. fields, .. ApprovalFieldsOf(question.Edit)];
         return InputRequest.ForElicitation(new ElicitRequestParams
         {
             Mode = "form",

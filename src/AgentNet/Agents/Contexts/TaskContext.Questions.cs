@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Storage;
 
 namespace AgentNet;
 
@@ -66,6 +67,15 @@ public sealed partial class TaskContext
     /// <inheritdoc cref="AskPersonAsync{T}(string, TimeSpan, string)"/>
     public Task<Answer<T>?> AskPersonAsync<T>(Addressee to, string question, TimeSpan atMost, string? key = null) =>
         AskForValueAsync<T>(Require(to), question, atMost, key);
+
+    /// <summary>Asks for the approval of a call. The edit is no part of the question's identity, so an update may change what is editable.</summary>
+    internal Task<Answer> AskForApprovalAsync(Addressee? to, string what, ApprovalEdit? edit)
+    {
+        Action<TaskRequest>? configure = edit is null || !_tasks.Format.TryUse(Feature.EditedApprovals)
+            ? null
+            : request => request.Input = new EditableQuestion(what, YesOrNo, edit).ToPayload();
+        return AskAsync<Answer, Answer>(to, new Question(what, YesOrNo), key: null, configure, async answer => await answer);
+    }
 
     private static bool IsYes(Answer answer) => answer.Text == Question.Yes;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
@@ -78,6 +79,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
 
         // The calls of a message are one update, since the team's transcript takes that for the end of the message.
         List<AIContent> calls = [];
+        Dictionary<string, string> edits = [];
         await foreach (var update in exchanges.FollowAsync(taskId, stop))
         {
             switch (update)
@@ -110,7 +112,13 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                 case ToolCalled called:
                     calls.Add(called.Call);
                     break;
+                case ToolEdited { Call: var edited }:
+                    edits[edited.CallId] = JsonSerializer.Serialize(edited.Arguments, ChatInput.Json);
+                    break;
                 case ToolReturned { Result: var returned }:
+                    // The team has the call as the model has made it.
+                    if (edits.Remove(returned.CallId, out var arguments))
+                        returned = new(returned.CallId, $"[A person has changed arguments of this call. It ran with {arguments}.]\n{returned.Result}");
                     if (role != ChatRole.Tool) (id, role) = ($"{id}-results", ChatRole.Tool);
                     isRetracted = false;
                     Write(id, role, await OpenAsync(returned, stop));

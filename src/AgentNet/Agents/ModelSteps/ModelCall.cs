@@ -1,3 +1,4 @@
+using AgentNet.People;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ModelSteps;
@@ -39,6 +40,9 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
     public bool IsNested => run.IsNested;
 
     public bool IsApproved { get; set; }
+
+    /// <summary>The approval, if it has edits or a reason.</summary>
+    public Answer? Amendment { get; set; }
 
     /// <summary>Whether an agent inside its function has ended the attempt.</summary>
     public bool HasFailedInside { get; set; }

@@ -1,5 +1,16 @@
+using System.Text.Json.Serialization;
+
 namespace AgentNet.People;
 
 /// <summary>A person's answer to a question.</summary>
 /// <param name="By">The person's name, if it is known.</param>
-public sealed record Answer(string Text, string? By = null);
+public sealed record Answer(string Text, string? By = null)
+{
+    /// <summary>Why the person has said yes or no, if they have given a reason.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Reason { get; init; }
+
+    /// <summary>The arguments that the person has changed in the call that they approve.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonElement? Arguments { get; init; }
+}

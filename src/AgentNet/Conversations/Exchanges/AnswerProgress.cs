@@ -11,6 +11,7 @@ internal sealed class AnswerProgress(string taskId)
 {
     private readonly Draft _draft = new();
     private readonly Draft _shown = new();
+    private readonly HashSet<ExchangeCall> _shownEdits = [];
     private long _writer;
     private string? _member;
     private bool _isStarted;
@@ -54,6 +55,8 @@ internal sealed class AnswerProgress(string taskId)
             [var message] => Finish(message),
             _ => entry.Call is null ? Retract() : [],
         };
+        foreach (var call in Calls.All.Where(call => call is { Edited: not null, Entry: not null }))
+            if (_shownEdits.Add(call)) updates.Add(new ToolEdited(call.Content));
         Next++;
         return updates;
     }

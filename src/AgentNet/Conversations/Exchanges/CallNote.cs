@@ -16,5 +16,8 @@ internal sealed record CallNote(string Key)
 
     public bool? AwaitsApproval { get; init; }
 
+    /// <summary>The arguments that a person has changed with their approval.</summary>
+    public JsonElement? Edits { get; init; }
+
     public ChatMessage? Result { get; init; }
 }

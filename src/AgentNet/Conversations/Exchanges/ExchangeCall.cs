@@ -1,3 +1,4 @@
+using AgentNet.People;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Exchanges;
@@ -5,10 +6,20 @@ namespace AgentNet.Exchanges;
 /// <summary>What the entries of an exchange say about one call of a function.</summary>
 internal sealed class ExchangeCall(string key, FunctionCallContent content)
 {
+    /// <summary>The additional property of an edited call that has the arguments of the model.</summary>
+    public const string ProposedProperty = "proposed";
+
     /// <summary>The ids of its message and of the call, since some servers use the same id for a call in each answer.</summary>
     public string Key => key;
 
-    public FunctionCallContent Content => content;
+    /// <summary>The call as the model has made it.</summary>
+    public FunctionCallContent Proposed => content;
+
+    /// <summary>The call with the arguments that a person has changed, or null.</summary>
+    public FunctionCallContent? Edited { get; private set; }
+
+    /// <summary>The call as it runs.</summary>
+    public FunctionCallContent Content => Edited ?? content;
 
     /// <summary>The index of the entry with its message; null if only notes have the call.</summary>
     public int? Entry { get; set; }
@@ -26,4 +37,9 @@ internal sealed class ExchangeCall(string key, FunctionCallContent content)
     public bool IsResultShown { get; set; }
 
     public static string KeyOf(string messageId, string callId) => $"{messageId} {callId}";
+
+    public void Edit(JsonElement edits) => Edited = new FunctionCallContent(content.CallId, content.Name, ApprovalEdit.Apply(edits, content.Arguments))
+    {
+        AdditionalProperties = new() { [ProposedProperty] = content.Arguments },
+    };
 }

@@ -55,6 +55,7 @@ internal sealed class ExchangeCalls
         call.Step ??= note.Step;
         call.AwaitsApproval = note.AwaitsApproval ?? call.AwaitsApproval;
         call.Result ??= note.Result;
+        if (note.Edits is { } edits) call.Edit(edits);
     }
 
     private ExchangeCall GetOrAdd(string key, FunctionCallContent content) => Find(key) ?? (_calls[key] = new ExchangeCall(key, content));

@@ -25,6 +25,9 @@ internal abstract record ExchangeUpdate
 
     public sealed record ToolCalled(FunctionCallContent Call) : ExchangeUpdate;
 
+    /// <summary>A person has approved an earlier call with other arguments.</summary>
+    public sealed record ToolEdited(FunctionCallContent Call) : ExchangeUpdate;
+
     public sealed record StepFinished : ExchangeUpdate;
 
     /// <summary>The text and reasoning of the unfinished step no longer count. It may start again, with the same id.</summary>

@@ -28,9 +28,9 @@ internal sealed partial class ExchangeWriter
     /// <summary>Notes that a call cannot have an effect yet. A replay finds the notes of the earlier attempt.</summary>
     public Task BeginApprovalAsync(Invocation invocation) => WriteAsync(() => NoteAsync(invocation, awaitsApproval: true));
 
-    public async Task EndApprovalAsync(Invocation invocation)
+    public async Task EndApprovalAsync(Invocation invocation, JsonElement? edits)
     {
-        await WriteAsync(() => NoteAsync(invocation, awaitsApproval: false));
+        await WriteAsync(() => NoteAsync(invocation, awaitsApproval: false, edits));
         await HaltIfEndedAsync();
     }
 
@@ -39,7 +39,7 @@ internal sealed partial class ExchangeWriter
         ? WriteAfterStopAsync(time => StoreResultAsync(Find(invocation), result, file, time))
         : WriteAsync(() => StoreResultAsync(Find(invocation), result, file, _stop, inBackground: invocation.IsOwn));
 
-    private async Task NoteAsync(Invocation invocation, bool? awaitsApproval)
+    private async Task NoteAsync(Invocation invocation, bool? awaitsApproval, JsonElement? edits = null)
     {
         await Stored;
         if (invocation.IsOwn && _member is null) await StoreDraftAsync();
@@ -47,8 +47,8 @@ internal sealed partial class ExchangeWriter
         var isKnown = awaitsApproval is null ? call.IsNoted : call.AwaitsApproval == awaitsApproval || call.AwaitsApproval == false;
         if (isKnown || call.Result is not null) return;
 
-        if (!invocation.IsOwn || call.IsNoted || call != _calls.Current || _updates.Count > 0)
-            await AppendAsync(new([]) { Call = NoteOf(call) with { Step = invocation.Step, AwaitsApproval = awaitsApproval } }, _stop);
+        if (!invocation.IsOwn || call.IsNoted || call != _calls.Current || _updates.Count > 0 || edits is not null)
+            await AppendAsync(new([]) { Call = NoteOf(call) with { Step = invocation.Step, AwaitsApproval = awaitsApproval, Edits = edits } }, _stop);
         else if (awaitsApproval is not null)
             await AppendAsync(new([]) { AwaitsApproval = awaitsApproval }, _stop);
     }

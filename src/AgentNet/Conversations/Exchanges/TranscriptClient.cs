@@ -90,6 +90,13 @@ public sealed class TranscriptClient
     {
         var taskId = Tenant.Current.LeaveId(entries[0].TaskId!);
         var calls = ExchangeCalls.Of(entries);
+        foreach (var call in calls.All.Where(call => call is { Edited: not null, Entry: not null }))
+        {
+            var contents = entries[call.Entry!.Value].Messages[0].Contents;
+            foreach (var (index, content) in contents.Index().ToList())
+                if ((content as FunctionCallContent)?.CallId == call.Content.CallId) contents[index] = call.Content;
+        }
+
         var answer = new List<ChatMessage>();
         for (var index = 1; index < entries.Count; index++)
         {

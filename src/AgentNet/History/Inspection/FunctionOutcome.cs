@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using AgentNet.Definitions;
+using AgentNet.People;
 
 namespace AgentNet.Steps;
 
@@ -25,11 +26,14 @@ internal sealed record FunctionOutcome([property: JsonPropertyName(FunctionOutco
 
     public bool AddsTools { get; init; }
 
+    /// <summary>The approval of the call, if it has edits or a reason.</summary>
+    public Answer? Amendment { get; init; }
+
     public static FunctionOutcome Read(JsonElement stored) => HasMark(stored) ? stored.Deserialize<FunctionOutcome>(Json)! : new FunctionOutcome(stored);
 
     // A result that looks like an outcome is wrapped too, so that it cannot change the session.
     public JsonElement Write() =>
-        this is { Type: null, Terminate: false, State: null, RemovedState: null, RemovedTools: null, AddsTools: false } && !HasMark(Result)
+        this is { Type: null, Terminate: false, State: null, RemovedState: null, RemovedTools: null, AddsTools: false, Amendment: null } && !HasMark(Result)
             ? Result
             : JsonSerializer.SerializeToElement(this, Json);
 

@@ -47,7 +47,7 @@ public sealed class TaskAdmission(
             format.Require(task.AnswerSchema == "" ? Feature.Questions : Feature.TypedQuestions);
             if (task.AnswerSchema != "" && AgentJson.TryParse(task.AnswerSchema) is not JsonObject)
                 throw new AgentNetException("invalid-request", "The schema of the answer is not a JSON object. Ask with context.AskPersonAsync<T>.");
-            if (Questions.FindViolation(await payloads.ReadAsync(task.Input, cancellationToken), references) is { } wrong)
+            if (!EditableQuestion.Is(task.Input) && Questions.FindViolation(await payloads.ReadAsync(task.Input, cancellationToken), references) is { } wrong)
                 throw new AgentNetException("schema-violation", $"A question must have a text, and can have choices: {wrong}");
             return;
         }

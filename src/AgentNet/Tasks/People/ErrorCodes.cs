@@ -4,5 +4,7 @@ using AgentNet;
     "List the open questions with `agentnet inbox`.")]
 [assembly: ErrorCode("person-required", 401, "The request is for one person, and names none",
     "Sign in to the application, or send a short token. A client that speaks for people sends the header X-AgentNet-Person.")]
+[assembly: ErrorCode("edit-not-allowed", 422, "The approval changes an argument that may not be changed, and its question stays open",
+    "Approve the call as it is, or deny it with a reason. `ApprovedBy` names the parameters that can be edited.")]
 [assembly: ErrorCode("invalid-answer", 422, "The answer does not fit the fields of its question, which stays open",
     "The message names the field. `agentnet inbox ID` shows all fields, and GET /v1/inbox has their JSON Schema.")]

@@ -1,5 +1,7 @@
 using AgentNet.Agents;
+using AgentNet.Audit;
 using AgentNet.Messages;
+using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
@@ -13,6 +15,8 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
 
     // A program may set a deadline beyond the calendar, which means "never".
     private static readonly long LastTime = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
+    internal AuditLog? Audit { get; init; }
 
     /// <summary>Returns all open questions, oldest first. <see cref="ListAsync"/> returns them in pages.</summary>
     public Task<IReadOnlyList<OpenQuestion>> GetAsync(CancellationToken cancellationToken = default) => ListAsync(0, int.MaxValue, cancellationToken);
@@ -92,14 +96,15 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
                 Addressee = Addressee.Read(request.Addressee),
                 Person = request.Person == "" ? null : request.Person,
                 IsApproval = question.Choices is [Question.Yes, Question.No],
+                Edit = question.ShowEdit(),
                 Schema = request.AnswerSchema == "" ? null : JsonElement.Parse(request.AnswerSchema),
             };
         }));
     }
 
-    /// <summary>Answers a typed question with a value that fits its <see cref="OpenQuestion.Schema"/>, such as a record or JSON.</summary>
+    /// <summary>Answers with a value: a record or JSON that fits <see cref="OpenQuestion.Schema"/>, or an <see cref="ApprovalAnswer"/>.</summary>
     /// <param name="by">The name that the agent gets with the answer. The default for a person is their id.</param>
-    /// <exception cref="AgentNetException">The value does not fit, so the question stays open: invalid-answer.</exception>
+    /// <exception cref="AgentNetException">The value does not fit, so the question stays open: invalid-answer or edit-not-allowed.</exception>
     public Task<Answer> AnswerAsync<T>(string questionId, T value, string? by = null, CancellationToken cancellationToken = default) =>
         AnswerAsync(questionId, AnswerForm.TextOf(JsonSerializer.SerializeToElement(value, AgentJson.Options)), by, cancellationToken);
 
@@ -122,22 +127,14 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
 
         var task = await tasks.GetAsync(questionId, cancellationToken);
         if (task.Request.Capability != Question.Capability) throw new AgentNetException("invalid-request", $"Task '{questionId}' is not a question. See `agentnet inbox`.");
-        if (task.Request.AnswerSchema != "")
-        {
-            text = ReadTyped(task, text);
-        }
-        else if ((await ReadAsync(task, cancellationToken)).Choices is { Count: > 0 } choices)
-        {
-            text = choices.FirstOrDefault(choice => choice.Equals(text, StringComparison.OrdinalIgnoreCase))
-                ?? throw new AgentNetException("invalid-request", $"'{text}' is not one of the allowed answers. Choose {string.Join(" or ", choices)}.");
-        }
 
-        var answer = new Answer(text, by);
+        var answer = Check(task, await ReadAsync(task, cancellationToken), text) with { By = by };
         try
         {
             var content = await tasks.SaveAsync(questionId, answer, cancellationToken);
             await coordinator.ActorRef.AskSingletonAsync<QuestionAnswered>(
                 new AnswerQuestion { TaskId = Tenant.Current.Enter(questionId), Answer = content }, cancellationToken);
+            if (answer.Arguments is not null) Audit?.Record(new AuditEntry("inbox.edit", questionId) { Client = caller.Mark, Tenant = caller.Name });
         }
         catch (AgentNetException closed) when (closed.Problem.Code == "question-closed")
         {
@@ -147,35 +144,50 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
             if (first is null && ended.Problem is { } reason)
                 throw new AgentNetException("question-closed", $"Question '{questionId}' is no longer open. {reason.Message} See `agentnet inbox`.");
             if (first is null) throw;
-            if (first != answer) throw new AgentNetException("question-closed", $"{first.By ?? "Another person"} has answered already: {first.Text}");
+            if ((first.Text, first.By, $"{first.Arguments}") != (answer.Text, answer.By, $"{answer.Arguments}"))
+            {
+                var edits = first.Arguments is null ? "" : ", with changed arguments";
+                throw new AgentNetException("question-closed", $"{first.By ?? "Another person"} has answered already: {first.Text}{edits}");
+            }
         }
 
         return answer;
     }
 
-    /// <summary>A question that has ended is reported as closed, even if the answer does not fit.</summary>
-    private static string ReadTyped(TaskInfo question, string text)
+    /// <summary>Returns the answer that a text stands for. A question that has ended is reported as closed, even if a form does not fit.</summary>
+    private Answer Check(TaskInfo task, EditableQuestion question, string text)
     {
+        Answer answer;
         try
         {
-            return new AnswerForm(question.Request.AnswerSchema).Read(text);
+            answer = question.Choices is [Question.Yes, Question.No] ? ApprovalForm.Read(text, question.Edit) : new Answer(text);
+
+            // During an update, a denial must still be possible.
+            if (answer.Reason is not null && !tasks.Format.TryUse(Feature.ApprovalReasons)) answer = answer with { Reason = null };
+            if (task.Request.AnswerSchema != "") return answer with { Text = new AnswerForm(task.Request.AnswerSchema).Read(answer.Text) };
         }
-        catch (AgentNetException) when (question.EndedAt > 0)
+        catch (AgentNetException) when (task.EndedAt > 0)
         {
-            return text;
+            return new Answer(text);
         }
+
+        return question.Choices is not { Count: > 0 } choices ? answer : answer with
+        {
+            Text = choices.FirstOrDefault(choice => choice.Equals(answer.Text, StringComparison.OrdinalIgnoreCase))
+                ?? throw new AgentNetException("invalid-request", $"'{text}' is not one of the allowed answers. Choose {string.Join(" or ", choices)}."),
+        };
     }
 
     /// <summary>Reads a question. If its text is missing, returns one that says so, and the inbox still shows the others.</summary>
-    private async Task<Question> ReadAsync(TaskInfo task, CancellationToken cancellationToken)
+    private async Task<EditableQuestion> ReadAsync(TaskInfo task, CancellationToken cancellationToken)
     {
         try
         {
-            return (Question)AgentJson.Read((await tasks.Inputs.ReadAsync(task.Request, cancellationToken)).Span, typeof(Question))!;
+            return (EditableQuestion)AgentJson.Read((await tasks.Inputs.ReadAsync(task.Request, cancellationToken)).Span, typeof(EditableQuestion))!;
         }
         catch (PermanentTaskException missing)
         {
-            return new Question($"The question cannot be read. {missing.Message}");
+            return new EditableQuestion($"The question cannot be read. {missing.Message}");
         }
     }
 }

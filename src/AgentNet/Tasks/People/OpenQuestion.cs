@@ -20,6 +20,9 @@ public sealed record OpenQuestion(
     /// <summary>Whether the answers are "yes" and "no".</summary>
     public bool IsApproval { get; init; }
 
+    /// <summary>The arguments that an <see cref="ApprovalAnswer"/> may change. If this is null, an edit is refused with edit-not-allowed.</summary>
+    public ApprovalEdit? Edit { get; init; }
+
     /// <summary>The JSON Schema that the answer must fit. If this is null, the answer is a text.</summary>
     public JsonElement? Schema { get; init; }
 }

@@ -137,7 +137,7 @@ public sealed class ChatAnswerTests(ChatApplication app)
     }
 
     [Fact]
-    public async Task Only_the_next_message_of_an_OpenAI_client_answers_an_approval()
+    public async Task An_OpenAI_client_approves_only_the_question_that_it_has_shown_last()
     {
         var page = app.Open();
         var order = NewKey();
@@ -148,11 +148,11 @@ public sealed class ChatAnswerTests(ChatApplication app)
         body["messages"]!.AsArray().Insert(0, MessageOf("assistant", "May I do something else?", ""));
         var regenerated = await page.PostAsync(ChatPage.OpenAI, body);
         await page.SayAsync("Why?", protocol: ChatPage.OpenAI);
-        var later = await page.SayAsync("yes", protocol: ChatPage.OpenAI);
+        var later = await page.PostAsync(ChatPage.OpenAI, body);
 
         repeated.Text.ShouldEndWith("[Answer with yes or no.]");
         regenerated.Text.ShouldEndWith("[Answer with yes or no.]");
-        later.Text.ShouldEndWith(": yes");
+        later.Text.ShouldContain(": yes\n\n[This question is still open:]");
         app.Model.Calls.ShouldNotContain($"cancel {order}");
     }
 

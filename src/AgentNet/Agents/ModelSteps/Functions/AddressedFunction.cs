@@ -1,12 +1,29 @@
+using AgentNet.Definitions;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ModelSteps;
 
-/// <summary>Says who approves the calls of a function, and what they are asked.</summary>
-internal sealed class AddressedFunction(AIFunction function, Addressee to, string? question) : DelegatingAIFunction(function)
+/// <summary>Says who approves the calls of a function, what they are asked, and which parameters they may change.</summary>
+internal sealed class AddressedFunction(AIFunction function, Addressee to, string? question, string[] editable) : DelegatingAIFunction(function)
 {
     public Addressee To => to;
 
     public string? Question => question;
+
+    /// <summary>Returns null if no parameter is editable.</summary>
+    public ApprovalEdit? CreateEdit(AIFunctionArguments arguments)
+    {
+        if (editable.Length == 0) return null;
+
+        var whole = JsonSerializer.SerializeToNode(JsonSchema)!;
+        var properties = new JsonObject(editable.Distinct().Select(name => KeyValuePair.Create(name, whole["properties"]![name]?.DeepClone())));
+        var schema = new JsonObject { ["type"] = "object", ["properties"] = properties };
+        foreach (var shared in (string[])["$defs", "definitions"])
+            if (whole[shared] is { } definitions) schema[shared] = definitions.DeepClone();
+
+        // A function that takes the task's context may have got it already.
+        var values = arguments.Where(argument => argument.Value is not TaskContext).ToDictionary();
+        return new ApprovalEdit(JsonSerializer.SerializeToElement(values, ChatInput.Json), JsonSerializer.SerializeToElement(schema));
+    }
 }

@@ -1,34 +1,66 @@
 using AgentNet.Agents;
+using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.People;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ModelSteps;
 
-/// <summary>Asks a person whether a call may run.</summary>
+/// <summary>Asks a person whether a call may run, and tells the model what they have decided.</summary>
 internal static class Approval
 {
+    /// <summary>The beginning of the result of a call that was denied.</summary>
+    public const string Refused = "A person has refused this call.";
+
     /// <param name="call">Null if the function was not called through a known loop.</param>
-    public static async Task<bool> AskAsync(TaskContext context, ModelCall? call, AIFunction function, AIFunctionArguments arguments)
+    /// <param name="appliesEdits">Whether the caller runs the function with the arguments of the answer. Otherwise edits are refused.</param>
+    public static async Task<Answer> AskAsync(TaskContext context, ModelCall? call, AIFunction function, AIFunctionArguments arguments, bool appliesEdits)
     {
         var observer = call?.Run.Host?.Calls;
         if (observer is not null) await observer.BeginApprovalAsync(call!);
 
         // A call that waits keeps its question if an update rewords it.
-        var isApproved = await (function.GetService<AddressedFunction>() is { } addressed
-            ? context.ApproveAsync(addressed.To, context.TaskHistory.GetValue("question", ApprovalQuestion.Write(addressed.Question, function, arguments)))
+        var answer = await (function.GetService<AddressedFunction>() is { } addressed
+            ? context.AskForApprovalAsync(
+                addressed.To,
+                context.TaskHistory.GetValue("question", ApprovalQuestion.Write(addressed.Question, function, arguments)),
+                appliesEdits ? addressed.CreateEdit(arguments) : null)
             : AskAsync(context, function.Name, arguments, call?.Run.MemberName ?? ""));
-        if (!isApproved) return false;
+        if (answer.Text != Question.Yes || call is null) return answer;
 
-        call?.IsApproved = true;
-        if (observer is not null) await observer.EndApprovalAsync(call!);
-        return true;
+        call.IsApproved = true;
+        call.Amendment = answer is { Arguments: null, Reason: null } ? null : answer with { By = null };
+        if (observer is not null) await observer.EndApprovalAsync(call);
+        return answer;
     }
 
-    public static Task<bool> AskAsync(TaskContext context, string tool, IEnumerable<KeyValuePair<string, object?>>? arguments, string member = "")
+    public static Task<Answer> AskAsync(TaskContext context, string tool, IEnumerable<KeyValuePair<string, object?>>? arguments, string member = "")
     {
         // Another agent of the pool may continue the task, and must find the same question.
         var agent = context.TaskHistory.GetValue("agent", Tenant.Current.LeaveAgent(context.AgentId));
         var call = $"{tool} {JsonSerializer.Serialize(new Dictionary<string, object?>(arguments ?? []), AgentJson.Options)}";
-        return context.ApproveAsync($"{(member == "" ? agent : $"{member} of {agent}")} wants to call {call}. May it?");
+        return context.AskForApprovalAsync(to: null, $"{(member == "" ? agent : $"{member} of {agent}")} wants to call {call}. May it?", edit: null);
+    }
+
+    /// <summary>Returns a sentence with the person's reason, or null if they have given none.</summary>
+    public static string? ReasonOf(Answer answer) => answer.Reason is null ? null : $"Their reason: {answer.Reason}";
+
+    /// <summary>Returns a result for the model, after a note on what the person has changed or said. It comes first, since long results are cut.</summary>
+    public static object? AddNote(object? result, ModelCall call)
+    {
+        if (call.Amendment is not { } answer) return result;
+
+        var edits = answer.Arguments is null ? null : JsonSerializer.Serialize(answer.Arguments, AgentJson.Options);
+        var decision = edits is null
+            ? "A person has approved this call."
+            : $"A person has changed arguments of this call before approving it. It ran with {edits} instead of your values.";
+        var note = $"[{$"{decision} {ReasonOf(answer)}".TrimEnd()}]";
+        if (ToolResult.PartsOf(result) is { } parts) return ToolResult.Write([new TextContent(note), .. parts]);
+
+        // A replay has the result as JSON, and must write the same text.
+        var json = FunctionResult.Write(result, call).Result;
+        var text = json.ValueKind is JsonValueKind.String or JsonValueKind.Null ? $"{json}" : JsonSerializer.Serialize(json, ChatInput.Json);
+        return $"{note}\n{text}".TrimEnd();
     }
 }

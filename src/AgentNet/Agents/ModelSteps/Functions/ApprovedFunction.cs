@@ -1,4 +1,5 @@
 using System.Globalization;
+using AgentNet.People;
 using AgentNet.Steps;
 using Microsoft.Extensions.AI;
 
@@ -10,19 +11,34 @@ internal sealed class ApprovedFunction(AIFunction function, TaskContext context)
     public override object? GetService(Type serviceType, object? serviceKey = null) =>
         serviceType == typeof(ApprovalRequiredAIFunction) ? null : base.GetService(serviceType, serviceKey);
 
-    /// <summary>Returns null if the call may run, and otherwise the result for the model.</summary>
-    public async Task<string?> AskAsync(AIFunctionArguments arguments)
+    /// <summary>Returns the result for the model if the call may not run, and otherwise the arguments that were approved.</summary>
+    public async Task<(string? Refusal, AIFunctionArguments Approved)> AskAsync(AIFunctionArguments arguments)
     {
         var call = ModelCall.Current is { } current && current.Function?.GetService<ApprovedFunction>() == this ? current : null;
-        if (call is { IsApproved: true }) return null;
+        if (call is not { IsApproved: true } && await FindRefusalAsync(call, arguments) is { } refusal) return (refusal, arguments);
+        if (call?.Amendment?.Arguments is not { } edits) return (null, arguments);
+
+        var edited = new AIFunctionArguments(ApprovalEdit.Apply(edits, arguments)) { Services = arguments.Services, Context = arguments.Context };
+
+        // The program's own invoker, and the framework's middleware for functions, take the arguments from there.
+        FunctionInvokingChatClient.CurrentContext?.Arguments = edited;
+        return (null, edited);
+    }
+
+    protected override async ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)
+    {
+        var (refusal, approved) = await AskAsync(arguments);
+        return refusal ?? await base.InvokeCoreAsync(approved, cancellationToken);
+    }
+
+    private async Task<string?> FindRefusalAsync(ModelCall? call, AIFunctionArguments arguments)
+    {
         if (FindUnusable(arguments) is { } unusable)
             return $"Error: nothing was done, since the argument '{unusable}' is missing or has the wrong type. Call {Name} again with all its arguments.";
 
-        return await Approval.AskAsync(context, call, InnerFunction, arguments) ? null : "A person has refused this call.";
+        var answer = await Approval.AskAsync(context, call, InnerFunction, arguments, appliesEdits: call is not null);
+        return answer.Text == Question.Yes ? null : $"{Approval.Refused} {Approval.ReasonOf(answer)}".TrimEnd();
     }
-
-    protected override async ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken) =>
-        await AskAsync(arguments) ?? await base.InvokeCoreAsync(arguments, cancellationToken);
 
     private static bool IsNumber(object? value) =>
         double.TryParse(Convert.ToString(value, CultureInfo.InvariantCulture), NumberStyles.Float, CultureInfo.InvariantCulture, out _);

@@ -34,7 +34,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
             await call.Run.HaltIfEndedAsync();
             if (call.Run.Host is { } host) await host.Calls.BeginCallAsync(call);
 
-            var result = await KeepAsync(await GetResultAsync(cancellationToken));
+            var result = Approval.AddNote(await KeepAsync(await GetResultAsync(cancellationToken)), call);
             return call.IsOwn ? call.Run.Guard.Check(call, result) : result;
         }
         catch (Exception error)
@@ -116,6 +116,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
 
     private async Task<object?> RecallAsync(FunctionOutcome outcome, CancellationToken cancellationToken)
     {
+        call.Amendment = outcome.Amendment;
         if (outcome.AddsTools)
         {
             History.Advise(CodeWarnings.NotDurable(_step.What, "it adds tools, which cannot be stored. Move its other effects into a function of their own."));
@@ -140,7 +141,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         var effects = new FunctionEffects(invocation);
         _result = await RunAsync(cancellationToken);
         if (call.IsOwn && _result is DataContent file && _context.Exchange is not null) _result = await _context.Exchange.StoreFileAsync(file);
-        var outcome = effects.AddTo(FunctionResult.Write(_result, call));
+        var outcome = effects.AddTo(FunctionResult.Write(_result, call)) with { Amendment = call.Amendment };
 
         // Of calls that overlap, any may have added a tool, and none must run again on a guess.
         if (invocation.FunctionCount > 1 && call.Run.Loop!.AllowConcurrentInvocation) outcome = outcome with { AddsTools = false };
@@ -156,7 +157,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         {
             // The program's own invoker may do the work without calling the function.
             var approved = hook.HasOwnInvoker ? invocation.Function.GetService<ApprovedFunction>() : null;
-            var result = (approved is null ? null : await approved.AskAsync(invocation.Arguments)) ?? await hook.RunAsync(invocation, cancellationToken);
+            var result = (approved is null ? null : (await approved.AskAsync(invocation.Arguments)).Refusal)
+                ?? await hook.RunAsync(invocation, cancellationToken);
 
             // A team that runs as a function returns a result although a member has failed or sleeps.
             if (call.HasFailedInside) models.ThrowIfFailed();

@@ -1,0 +1,23 @@
+using AgentNet.Agents;
+using AgentNet.Messages;
+using AgentNet.Storage;
+
+namespace AgentNet.People;
+
+/// <summary>The input of a <see cref="Question"/>, with what the person may edit. Its content type tells it from those that clients and models write.</summary>
+/// <param name="Edit">Has all arguments of the call, so that one which a client merely repeats does not count as changed.</param>
+internal sealed record EditableQuestion(string Text, IReadOnlyList<string>? Choices = null, ApprovalEdit? Edit = null)
+{
+    private const string ContentType = "application/vnd.agentnet.approval+json";
+
+    public static bool Is(Payload? input) => input?.ContentType == ContentType;
+
+    /// <summary>Leaves out the other arguments, which a chat may hide.</summary>
+    public ApprovalEdit? ShowEdit() => Edit is null ? null : Edit with
+    {
+        Arguments = JsonSerializer.SerializeToElement(
+            Edit.Arguments.EnumerateObject().Where(argument => Edit.Allows(argument.Name)).ToDictionary(argument => argument.Name, argument => argument.Value)),
+    };
+
+    public Payload ToPayload() => PayloadStore.ToInline(JsonSerializer.SerializeToUtf8Bytes(this, AgentJson.Options), ContentType);
+}
