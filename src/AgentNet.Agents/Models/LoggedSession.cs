@@ -12,6 +12,9 @@ namespace AgentNet.ReadyAgents.Models;
 /// </summary>
 internal static class LoggedSession
 {
+    // More than models take at once. Each turn handles the whole session, which must not grow without end. The transcript keeps everything.
+    private const int MaxTokens = 2_000_000;
+
     /// <param name="log">Null if the conversation does not use its log.</param>
     public static async ValueTask<AgentSession> ReadAsync(AIAgent agent, JsonElement stored, SessionMessages? log, CancellationToken cancellationToken)
     {
@@ -33,10 +36,14 @@ internal static class LoggedSession
 
     public static async ValueTask<JsonElement> WriteAsync(AIAgent agent, AgentSession session, SessionMessages? log, CancellationToken cancellationToken)
     {
-        if (log is null || session is not ChatClientAgentSession || agent.GetService<InMemoryChatHistoryProvider>() is not { } provider)
+        if (session is not ChatClientAgentSession || agent.GetService<InMemoryChatHistoryProvider>() is not { } provider)
             return Pack(await SerializeAsync(), log);
 
         var messages = provider.GetMessages(session);
+        if (HistoryFit.Shorten(messages, MaxTokens, question: messages.Count) is var bounded && !ReferenceEquals(bounded, messages))
+            provider.SetMessages(session, messages = [.. bounded]);
+        if (log is null) return await SerializeAsync();
+
         var matches = log.Match(messages);
         provider.SetMessages(session, [.. messages.Where((_, index) => matches[index] is null)]);
         var json = JsonSerializer.SerializeToNode(await SerializeAsync(), ChatInput.Json) as JsonObject;

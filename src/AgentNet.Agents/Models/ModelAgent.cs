@@ -29,17 +29,10 @@ internal sealed class ModelAgent(
         var declared = new DeclaredTools(input, agent, session.Session);
         var messages = declared.PairCalls([.. session.Missed, .. await KeyedMembers.PinAsync(unfinished.Ended, agent, members, context)]);
         var files = new ModelFiles(context.Exchange);
-        ContextFit? fit = null;
-        if (agent.GetService<IChatClient>() is { } client)
-        {
-            fit = new ContextFit(ContextWindow.Of(client), context);
-            if (agent.GetService<InMemoryChatHistoryProvider>() is { } history) await fit.ShortenHistoryAsync(history, session.Session);
-        }
-        else
-        {
-            // Such an agent may read the files without a model.
-            messages = await files.LoadAsync(messages);
-        }
+        var fit = agent.GetService<IChatClient>() is { } client ? new ContextFit(ContextWindow.Of(client), context) : null;
+
+        // An agent without a client may read the files itself.
+        if (fit is null) messages = await files.LoadAsync(messages);
 
         var typed = input.ResultSchema is null ? null : new TypedAnswer(input.ResultSchema);
         var chat = input.Options?.Clone() ?? new ChatOptions();

@@ -45,10 +45,13 @@ public sealed class ModelOptions
 
     /// <summary>
     /// The size of the model's context in tokens, its answer included. By default the server is asked. Set it if the server does not report
-    /// it, or set a smaller one to save money: the oldest turns of longer conversations are left out.
+    /// it, or set a smaller one to save money: longer requests are shortened.
     /// </summary>
     [Range(1000, int.MaxValue)]
     public int? ContextTokens { get; set; }
+
+    /// <summary>Whether the requests of agents get what their provider needs to cache them: marks for Anthropic, and a key for OpenAI.</summary>
+    public bool PromptCaching { get; set; } = true;
 
     /// <summary>
     /// The longest time without a part of the answer: by default one minute, or ten for a model whose <see cref="ReasoningEffort"/> tells it to think.
@@ -68,6 +71,9 @@ public sealed class ModelOptions
 
     /// <summary>The price of a million input tokens that the provider reads from its cache. The default is <see cref="InputPrice"/>.</summary>
     public double? CachedInputPrice { get; set; }
+
+    /// <summary>The price of a million input tokens that the provider writes to its cache. The default is 1.25 times <see cref="InputPrice"/>.</summary>
+    public double? CacheWritePrice { get; set; }
 
     /// <summary>The price of a million output tokens in which the model thinks. The default is <see cref="OutputPrice"/>.</summary>
     public double? ReasoningPrice { get; set; }

@@ -63,8 +63,8 @@ internal static class CostsCommand
         rows.Add(new CostRow("total", null, report.Total));
         Column[] columns =
         [
-            report.By.ToUpperInvariant(), "TENANT", "REQUESTS", "INPUT", Column.Optional("CACHED"), "OUTPUT", Column.Optional("REASONING"),
-            "COST", "UNCONFIRMED",
+            report.By.ToUpperInvariant(), "TENANT", "REQUESTS", "INPUT", Column.Optional("CACHED"), Column.Optional("HIT RATE"), "OUTPUT",
+            Column.Optional("REASONING"), "COST", "UNCONFIRMED",
         ];
         var cells = rows.ConvertAll(ToRow);
         var shown = Enumerable.Range(0, columns.Length).Where(index => cells.Exists(row => !string.IsNullOrEmpty(row[index]))).ToList();
@@ -79,7 +79,7 @@ internal static class CostsCommand
         return
         [
             CostNotes.NameOf(row), row.Tenant, $"{sums.Requests:N0}", $"{sums.InputTokens:N0}", sums.CachedTokens == 0 ? "" : $"{sums.CachedTokens:N0}",
-            $"{sums.OutputTokens:N0}", sums.ReasoningTokens == 0 ? "" : $"{sums.ReasoningTokens:N0}",
+            sums.CachedTokens == 0 ? "" : $"{sums.CacheHitRate:0%}", $"{sums.OutputTokens:N0}", sums.ReasoningTokens == 0 ? "" : $"{sums.ReasoningTokens:N0}",
             CostNotes.CostOf(sums),
             sums.UnconfirmedRequests == 0 ? "" : CostNotes.FormatCost(sums.UnconfirmedCost),
         ];

@@ -218,8 +218,7 @@ public sealed partial class ModelAgentTests(ModelNode node) : IClassFixture<Mode
     }
 
     [Fact]
-    [NotUnder(Profile.SecondTenant, "The node remembers the size of the model's context.")]
-    public async Task A_conversation_that_outgrows_its_model_continues_without_its_oldest_turns()
+    public async Task A_conversation_that_outgrows_its_model_continues_with_a_shorter_request()
     {
         node.Model.Answer(ModelServer.Say("One."), ModelServer.RefuseAsTooLong, ModelServer.Say("Two."));
         await node.AskAsync(new string('x', 8000), "player@dave");
@@ -227,8 +226,9 @@ public sealed partial class ModelAgentTests(ModelNode node) : IClassFixture<Mode
         var task = new TaskRequest { Id = $"{Guid.NewGuid()}", Capability = "player", Agent = TestProfile.Agent("player@dave"), Input = Payload.FromObject("Second?") };
         (await node.Tasks.RunAsync(task)).Result.ShouldBe(Payload.FromObject("Two."));
 
-        node.Model.LastRequest.ShouldBe(["system: You play.", "user: Second?"]);
-        (await node.Tasks.GetAsync(task.Id)).Steps.ShouldContain(step => step.What == "a shorter conversation (2 older messages left out)");
+        node.Model.LastRequest.ElementAt(1).ShouldEndWith("x\n[Cut off here: the text has 8000 characters, which is too long for you.]");
+        node.Model.LastRequest.Skip(2).ShouldBe(["assistant: One.", "user: Second?"]);
+        (await node.Tasks.GetAsync(task.Id)).Steps.ShouldContain(step => step.What == "a shorter conversation (parts of long results, texts or files left out)");
     }
 
     [Theory]

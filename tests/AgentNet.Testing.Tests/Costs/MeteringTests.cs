@@ -39,7 +39,7 @@ public sealed class MeteringTests
         await network.RunAsync("faq", "Hello");
 
         var total = (await network.ReadCostsAsync()).Total;
-        (total.CachedTokens, total.ReasoningTokens, total.Cost).ShouldBe((800, 60, 0.0028));
+        (total.CachedTokens, total.CacheHitRate, total.ReasoningTokens, total.Cost).ShouldBe((800, 0.8, 60, 0.0028));
     }
 
     [Theory]

@@ -1,74 +1,264 @@
+using System.Text.Unicode;
+using AgentNet.Exchanges;
 using AgentNet.Metering;
 using AgentNet.ReadyAgents.Models.Servers;
+using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models;
 
-/// <summary>Shortens a conversation to fit into the context of a model. Instructions and the newest turn stay.</summary>
-internal static class HistoryFit
+/// <summary>
+/// Shortens a conversation to a number of tokens. It goes through the requests of the conversation from the first one, and cuts only where one was too
+/// long. So every node finds the same cuts without storing them, and between two cuts each request begins with the one before, which providers cache.
+/// </summary>
+internal sealed class HistoryFit
 {
-    private const string LeftOut = "[Left out: the conversation has grown too long.]";
+    /// <summary>Precedes the first message after those that are left out.</summary>
+    public const string LeftOut = "[Earlier messages are left out here, since the conversation is too long for you.]\n\n";
 
-    // More is left out than necessary, so that the next turns fit too, and servers can reuse their caches for the unchanged beginning.
-    private const double FillAfterwards = 0.75;
+    // A cut frees a third of the room, so that the next one is far away.
+    private const double FillAfterwards = 2.0 / 3;
 
-    /// <summary>Estimates four bytes a token. The model's thinking counts only beside a call, where servers read it again.</summary>
-    public static long EstimateTokens(IEnumerable<ChatMessage> messages) => TokenEstimate.Of(messages);
+    // The room that the model needs to work with what it has just asked for. Later turns get most of it back for the rest of the conversation.
+    private const double ShareOfNewest = 0.5;
+    private const double ShareOfEarlier = 0.125;
 
-    /// <summary>Leaves out whole turns, the oldest first, and then the oldest results of functions. Changes no message itself.</summary>
-    /// <param name="tokens">The size to aim for. The result is larger if instructions and the newest turn are.</param>
-    public static List<ChatMessage> Shorten(IReadOnlyList<ChatMessage> messages, long tokens)
+    // In tokens: a content that is not worth cutting, what stays of a larger one, and the note alone.
+    private const int Small = 250;
+    private const int Beginning = 100;
+    private const int Note = 40;
+
+    private readonly IReadOnlyList<ChatMessage> _messages;
+    private readonly long[] _sizes;
+    private readonly long _limit;
+    private readonly int _question;
+    private readonly List<Part> _parts = [];
+    private long _size;
+
+    // The messages before these indexes are left out, and have lost their thinking.
+    private int _start;
+    private int _thinkingStart;
+
+    private HistoryFit(IReadOnlyList<ChatMessage> messages, long[] sizes, long limit, int question)
     {
-        var kept = messages.ToList();
-        var size = TokenEstimate.Of(kept);
-        if (size <= tokens) return kept;
+        _messages = messages;
+        _sizes = sizes;
+        _limit = limit;
+        _question = question;
+    }
 
-        var target = (long)(tokens * FillAfterwards);
-        var newest = kept.FindLastIndex(message => message.Role == ChatRole.User);
-        for (var index = 0; index < newest && (size > target || kept[index].Role != ChatRole.User);)
+    private enum Kind
+    {
+        Result,
+        Retrieved,
+        Said,
+    }
+
+    /// <summary>Cuts the largest results first, then retrieved text, and then leaves out the oldest turns. Returns the list itself if it fits.</summary>
+    /// <param name="tokens">The size to aim for. The result is larger if instructions and the question are.</param>
+    /// <param name="question">The index of the message that the model is to answer.</param>
+    public static IReadOnlyList<ChatMessage> Shorten(IReadOnlyList<ChatMessage> messages, long tokens, int question)
+    {
+        long[] sizes = [.. messages.Select(TokenEstimate.Of)];
+        return sizes.Sum() <= tokens ? messages : new HistoryFit(messages, sizes, tokens, question).Shorten();
+    }
+
+    /// <summary>Whether a context provider has added a message in this run.</summary>
+    public static bool IsRetrieved(ChatMessage message) => message.GetAgentRequestMessageSourceType() == AgentRequestMessageSourceType.AIContextProvider;
+
+    public static TextContent LeaveOut(DataContent file) =>
+        MessageFiles.Describe(new HostedFileContent(file.MediaType) { MediaType = file.MediaType, Name = file.Name }, "is left out here");
+
+    private static AIContent Cut(AIContent content, long tokens) => content switch
+    {
+        FunctionResultContent result =>
+            result.With(ToolResult.PartsOf(result.Result) is { } parts ? Cut(parts, tokens) : Cut($"{result.Result}", tokens, "result")),
+        TextContent text => new TextContent(Cut(text.Text, tokens, "text")),
+        _ => LeaveOut((DataContent)content),
+    };
+
+    /// <summary>Keeps the first files that fit, and gives the text the rest of the room.</summary>
+    private static object Cut(List<AIContent> parts, long tokens)
+    {
+        List<AIContent> files = [];
+        foreach (var (index, part) in parts.Index().Where(one => one.Item is not TextContent).ToList())
         {
-            if (kept[index].Role == ChatRole.System)
+            if (tokens - TokenEstimate.Of(part) < Beginning)
             {
-                index++;
+                parts[index] = new TextContent("[A file is left out here]");
                 continue;
             }
 
-            size -= TokenEstimate.Of(kept[index]);
-            kept.RemoveAt(index);
-            newest--;
+            tokens -= TokenEstimate.Of(part);
+            files.Add(part);
         }
 
-        // Thinking stays with its call, unless it leaves too little room for the results.
-        if (size > tokens && kept.Sum(TokenEstimate.ThinkingBytesOf) / 4 > tokens / 2)
+        var text = Cut(ToolResult.TextOf(parts.Except(files)), tokens, "result");
+        List<AIContent> kept = [new TextContent(text), .. files];
+
+        // Files are loaded only for references in the form in which they were stored.
+        return files.Count == 0 ? text : files.Exists(file => file is DataContent) ? kept : ToolResult.Write(kept);
+    }
+
+    private static string Cut(string text, long tokens, string what)
+    {
+        Utf8.FromUtf16(text, new byte[(tokens - Note) * TokenEstimate.BytesPerToken], out var length, out _);
+        return length == text.Length ? text : $"{text.AsSpan(0, length)}\n[Cut off here: the {what} has {text.Length} characters, which is too long for you.]";
+    }
+
+    // The note is no message of its own, since the templates of some models require that roles alternate.
+    private static ChatMessage AddNote(ChatMessage message)
+    {
+        var noted = message.Clone();
+        noted.Contents = message.Contents is [TextContent first, ..]
+            ? [new TextContent(LeftOut + first.Text), .. message.Contents.Skip(1)]
+            : [new TextContent(LeftOut), .. message.Contents];
+        return noted;
+    }
+
+    private List<ChatMessage> Shorten()
+    {
+        var newest = 0;
+        for (var index = 0; index < _messages.Count; index++)
         {
-            kept = [.. kept.Select(Attachments.Remove)];
-            size = TokenEstimate.Of(kept);
+            Add(index);
+            if (_messages[index].Role == ChatRole.Assistant) newest = index + 1;
+
+            var endsRequest = index == _messages.Count - 1 || (newest <= index && _messages[index + 1].Role == ChatRole.Assistant);
+            if (endsRequest && _size > _limit) MakeRoom(newest, end: index + 1);
         }
 
-        // The last message stays: it has the results that the model has just asked for.
-        for (var index = 0; index < kept.Count - 1 && size > target; index++)
+        return Build();
+    }
+
+    private void Add(int index)
+    {
+        var message = _messages[index];
+        _size += _sizes[index];
+        if (_sizes[index] <= Note) return;
+
+        for (var place = 0; place < message.Contents.Count; place++)
         {
-            if (kept[index].Role != ChatRole.Tool) continue;
+            var content = message.Contents[place];
+            Kind? kind = content is FunctionResultContent ? Kind.Result
+                : content is not (TextContent or DataContent) ? null
+                : WasRetrieved(index) ? Kind.Retrieved
+                : index < _question && message.Role != ChatRole.System ? Kind.Said
+                : null;
+            if (kind is { } known && TokenEstimate.Of(content) is > Note and var tokens) _parts.Add(new Part(index, place, known, tokens));
+        }
+    }
 
-            size -= TokenEstimate.Of(kept[index]);
-            kept[index] = WithResults(kept[index], _ => LeftOut);
-            size += TokenEstimate.Of(kept[index]);
+    /// <param name="newest">The first message after the last answer of the model.</param>
+    /// <param name="end">The number of messages that the request had.</param>
+    private void MakeRoom(int newest, int end)
+    {
+        var (target, isCurrent) = ((long)(_limit * FillAfterwards), end > _question);
+        var newParts = Math.Max(1, _parts.Count(part => part.Message >= newest && part.Tokens > Small));
+        var ofNewest = (long)(_limit * (isCurrent ? ShareOfNewest : ShareOfEarlier)) / newParts;
+        CutParts(target, part => part.Kept <= Small ? part.Kept
+            : Math.Max(Beginning, part.Kind == Kind.Said ? (long)(_limit * ShareOfEarlier) : part.Message >= newest ? ofNewest : 0));
+        LeaveOutTurns(target, Math.Min(end - 1, _question));
+        if (_size <= _limit) return;
+
+        // One turn is too long by itself. Thinking stays with its call, unless it leaves too little room for the results.
+        RemoveThinking(end);
+        CutParts(target, part => part.Message < newest ? Note : part.Kept);
+        if (_size > _limit) LeaveOutTurns(target, Math.Min(newest, end - 1));
+
+        var room = _limit - _size + _parts.Where(part => part.Message >= newest && part.Tokens > Small).Sum(part => part.Kept);
+        CutParts(_limit, _ => Math.Max(Beginning, room / newParts));
+    }
+
+    /// <param name="leastOf">The tokens that a part keeps in any case.</param>
+    private void CutParts(long target, Func<Part, long> leastOf)
+    {
+        foreach (var part in _parts.OrderBy(part => part.Kind == Kind.Retrieved).ThenByDescending(part => part.Kept))
+        {
+            if (_size <= target) return;
+            if (leastOf(part) is var least && least >= part.Kept) continue;
+
+            var kept = _messages[part.Message].Contents[part.Place] is DataContent ? Note : Math.Max(least, part.Kept - (_size - target));
+            Reduce(part.Message, part.Kept - kept);
+            part.Kept = kept;
+        }
+    }
+
+    /// <param name="last">The last message with which the rest may begin.</param>
+    private void LeaveOutTurns(long target, int last)
+    {
+        for (var next = _start + 1; next <= last && _size > target; next++)
+        {
+            if (_messages[next].Role != ChatRole.User || WasRetrieved(next)) continue;
+
+            for (; _start < next; _start++)
+                if (!MustStay(_start)) Reduce(_start, _sizes[_start]);
         }
 
-        if (size > tokens && kept[^1].Role == ChatRole.Tool) kept[^1] = CutResults(kept[^1], tokens - (size - TokenEstimate.Of(kept[^1])));
+        _parts.RemoveAll(part => IsLeftOut(part.Message));
+    }
+
+    private void RemoveThinking(int end)
+    {
+        var first = Math.Max(_start, _thinkingStart);
+        var thinking = Enumerable.Range(first, end - first).Select(index => TokenEstimate.ThinkingBytesOf(_messages[index]) / TokenEstimate.BytesPerToken);
+        if (thinking.Sum() <= _limit / 2) return;
+
+        foreach (var (offset, tokens) in thinking.Index()) Reduce(first + offset, tokens);
+        _thinkingStart = end;
+    }
+
+    private void Reduce(int index, long tokens)
+    {
+        _sizes[index] -= tokens;
+        _size -= tokens;
+    }
+
+    private bool IsLeftOut(int index) => index < _start && !MustStay(index);
+
+    // After the question, messages of the user steer the answer, unless they are those of other members of a team.
+    private bool MustStay(int index) => index == _question || (_messages[index].Role == ChatRole.System && !IsRetrieved(_messages[index]))
+        || (index > _question && _messages[index].Role == ChatRole.User && _messages[index].AuthorName is null);
+
+    // The history does not say where a message came from. Context providers put theirs after that of the user, without an id.
+    private bool WasRetrieved(int index) => IsRetrieved(_messages[index])
+        || (index > 0 && index < _question && _messages[index] is { MessageId: null, AuthorName: null } message && message.Role == ChatRole.User
+            && _messages[index - 1].Role == ChatRole.User && message.GetAgentRequestMessageSourceType() == AgentRequestMessageSourceType.ChatHistory);
+
+    private List<ChatMessage> Build()
+    {
+        var cuts = _parts.Where(part => part.Kept < part.Tokens).ToLookup(part => part.Message);
+        List<ChatMessage> kept = [];
+        for (var index = 0; index < _messages.Count; index++)
+        {
+            if (IsLeftOut(index)) continue;
+
+            var message = _messages[index];
+            if (cuts.Contains(index))
+            {
+                message = message.Clone();
+                message.Contents = [.. message.Contents];
+                foreach (var part in cuts[index]) message.Contents[part.Place] = Cut(message.Contents[part.Place], part.Kept);
+            }
+
+            if (index < _thinkingStart) message = Attachments.Remove(message);
+            kept.Add(index == _start && kept.Count < index ? AddNote(message) : message);
+        }
+
         return kept;
     }
 
-    private static ChatMessage CutResults(ChatMessage message, long tokens)
+    /// <summary>A content that can be cut.</summary>
+    private sealed class Part(int message, int place, Kind kind, long tokens)
     {
-        var longest = (int)Math.Max(0, tokens * 3 / message.Contents.Count);
-        return WithResults(message, result => result.Length <= longest ? result : $"{result[..longest]}\n[Cut off here: the result has {result.Length} characters, which is too long for you.]");
-    }
+        public int Message => message;
 
-    private static ChatMessage WithResults(ChatMessage message, Func<string, string> change)
-    {
-        var changed = message.Clone();
-        changed.Contents = [.. message.Contents.Select(content => content is FunctionResultContent result ? new FunctionResultContent(result.CallId, change($"{result.Result}")) : content)];
-        return changed;
+        public int Place => place;
+
+        public Kind Kind => kind;
+
+        public long Tokens { get; } = tokens;
+
+        public long Kept { get; set; } = tokens;
     }
 }

@@ -64,7 +64,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
     {
         var options = request.Options;
         using var memory = _files.Hold(cancellationToken);
-        var question = await _fit.FitAsync(await _files.LoadAsync(conversation), options);
+        var question = await _fit.FitAsync(conversation, options, _files);
         await using var meter = request.CreateMeter(question);
         var reserved = await meter.ReserveAsync(options?.MaxOutputTokens, longest: 0, cancellationToken);
         if (reserved is { OutputTokens: 0 })
@@ -182,12 +182,13 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
             if (hasEarlierFiles && (refusal.Kind == RefusalKind.Invalid || refusal.Status == 413))
             {
                 _logger.LogWarning("The language model refused a request with files. It is sent again without those of earlier messages.");
-                messages = await _fit.FitAsync(await _files.LoadAsync(conversation, hasEarlier: false), options);
+                messages = await _fit.FitAsync(conversation, options, _files, hasEarlier: false);
                 hasEarlierFiles = false;
                 return true;
             }
 
-            if (refusal.Kind != RefusalKind.TooLong || await _fit.ShortenRefusedAsync(messages, options, refusal) is not { } shortened) return false;
+            if (refusal.Kind != RefusalKind.TooLong) return false;
+            if (await _fit.ShortenRefusedAsync(conversation, messages, options, _files, hasEarlierFiles, refusal) is not { } shortened) return false;
 
             messages = shortened;
             sentLimit = limit;

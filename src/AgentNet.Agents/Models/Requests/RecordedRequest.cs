@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.ModelSteps;
+using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models;
@@ -11,7 +13,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
 {
     private const string FailedNote = "failed background response";
 
-    private readonly IChatClient _model = AnswerReader.Over(request.Client.Model);
+    private readonly IChatClient _model = Adapt(request.Client.Model, request, context);
 
     public async IAsyncEnumerable<ChatResponseUpdate> SendAsync(
         IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -33,6 +35,15 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
                 throw;
             }
         }
+    }
+
+    /// <summary>These layers adapt a request to its provider. The recorded prompt is the same for all providers.</summary>
+    private static IChatClient Adapt(IChatClient model, StoredRequest request, TaskContext context)
+    {
+        model = new CallIds(AnswerReader.Over(model));
+        if ((model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>()) is not { PromptCaching: false })
+            model = new PromptCache(model, AgentId.IsConversation(context.AgentId) ? context.AgentId : null);
+        return request.Run.IsOwn && context.Exchange?.Input.ResultSchema is not null ? new StructuredOutput(model) : model;
     }
 
     private IAsyncEnumerable<ChatResponseUpdate> ReadAsync(IReadOnlyList<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
@@ -7,8 +8,8 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.ReadyAgents.Models.Servers;
 
 /// <summary>
-/// The size of a model's context: how many tokens it takes at once, its answer included. It comes from the settings or the server, or else
-/// from the first request that is refused as too long. Waiting for a refusal is not enough: Ollama silently drops what does not fit.
+/// The size of a model's context: how many tokens it takes at once, its answer included. It comes from the settings, the server's list of
+/// models, or a refusal that names it. Waiting for a refusal is not enough: Ollama silently drops what does not fit.
 /// </summary>
 internal sealed class ContextWindow(ModelOptions options, HttpMessageHandler? network = null, string key = "")
 {
@@ -18,6 +19,9 @@ internal sealed class ContextWindow(ModelOptions options, HttpMessageHandler? ne
     /// <summary>No model has a smaller context. Servers report 0 for models that are not loaded.</summary>
     public const int MinSize = 500;
 
+    private const int MaxConversations = 10_000;
+
+    private static readonly TimeSpan LimitLifetime = TimeSpan.FromHours(1);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMinutes(1);
 
@@ -28,9 +32,10 @@ internal sealed class ContextWindow(ModelOptions options, HttpMessageHandler? ne
 
     private readonly HttpClient? _server = network is null ? null : new HttpClient(network, disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan };
     private readonly Lock _lock = new();
+    private readonly ConcurrentDictionary<string, int> _namedInRefusal = [];
+    private readonly ConcurrentDictionary<string, (long Tokens, long Until)> _limits = [];
     private Task<int?> _asked = Task.FromResult<int?>(null);
     private long? _askedAt;
-    private int? _refused;
     private int? _truncatedAt;
 
     /// <summary>
@@ -44,10 +49,12 @@ internal sealed class ContextWindow(ModelOptions options, HttpMessageHandler? ne
         model.GetService<ContextWindow>() ?? Others.GetValue(model.GetService<ChatClientMetadata>() ?? (object)model, _ => new ContextWindow(new ModelOptions()));
 
     /// <summary>Returns null when the size is unknown.</summary>
-    public async ValueTask<int?> GetAsync(CancellationToken cancellationToken)
+    /// <param name="model">The model that a request names, since one client can ask several.</param>
+    public async ValueTask<int?> GetAsync(CancellationToken cancellationToken, string? model = null)
     {
-        if (options.ContextTokens is { } set) return Math.Min(set, _refused ?? set);
-        if (_server is null || ServerDialect.Of(options.Endpoint!).HasResponses) return _refused;
+        int? named = _namedInRefusal.TryGetValue(model ?? "", out var size) ? size : null;
+        if (options.ContextTokens is { } set) return Math.Min(set, named ?? set);
+        if (_server is null || ServerDialect.Of(options.Endpoint!).HasResponses) return named;
 
         lock (_lock)
         {
@@ -55,11 +62,28 @@ internal sealed class ContextWindow(ModelOptions options, HttpMessageHandler? ne
         }
 
         var asked = await _asked.WaitAsync(cancellationToken);
-        return asked is null ? _refused : Math.Min(asked.Value, _refused ?? asked.Value);
+        return asked is null ? named : Math.Min(asked.Value, named ?? asked.Value);
     }
 
-    /// <summary>Notes a size that the server has accepted after it refused a longer request.</summary>
-    public void Reduce(int size) => _refused = size;
+    /// <summary>Notes the size that a refusal names. Returns false if it names none.</summary>
+    public bool Learn(Refusal refusal, string? model)
+    {
+        if (refusal.ContextTokens is not (>= MinSize and var size)) return false;
+
+        _namedInRefusal[model ?? ""] = size;
+        return true;
+    }
+
+    /// <summary>Returns the estimated tokens that the server has lately accepted from a conversation, after it refused more.</summary>
+    public long? FindLimitOf(string? conversation) =>
+        conversation is not null && _limits.TryGetValue(conversation, out var limit) && Environment.TickCount64 < limit.Until ? limit.Tokens : null;
+
+    public void SetLimitOf(string conversation, long tokens)
+    {
+        // A conversation without its limit is only refused once more.
+        if (_limits.Count >= MaxConversations) _limits.Clear();
+        _limits[conversation] = (tokens, Environment.TickCount64 + (long)LimitLifetime.TotalMilliseconds);
+    }
 
     private async Task<int?> AskAsync()
     {

@@ -81,8 +81,9 @@ internal sealed class OpenAIModel : DelegatingChatClient
         {
             if (refusal.Kind != RefusalKind.Invalid) return new(false);
 
-            // A limit that a budget has set is corrected by the caller, which keeps the model's reasoning.
-            if (refusal.Param == "max_output_tokens") return new(false);
+            // The caller corrects these parts, and so keeps the protocol and the model's reasoning.
+            if (refusal.Param == "max_output_tokens" || PromptCache.IsAboutCache(refusal) || CallIds.IsAboutIds(refusal)) return new(false);
+            if (StructuredOutput.IsAboutFormat(refusal) && StructuredOutput.IsStrict(_options)) return new(false);
 
             _isException |= _style.UsesResponses && RequestStyle.IsAboutField(refusal);
             var mayChangeProtocol = !_model._isProtocolSet && !_needsChat;

@@ -18,6 +18,7 @@ internal sealed partial class Refusal
 {
     private readonly string _body;
     private readonly string _text;
+    private readonly string? _contextField;
 
     /// <param name="status">The HTTP status, or 0 for an error that arrived within a stream.</param>
     private Refusal(int status, string body, TimeSpan? retryAfter = null)
@@ -26,6 +27,7 @@ internal sealed partial class Refusal
         var error = json?["error"] as JsonObject ?? json;
         _body = body;
         _text = json is null ? body : string.Join('\n', TextsOf(json));
+        _contextField = error?["n_ctx"]?.ToString();
         Code = NameOf(error?["code"]) ?? NameOf(error?["status"]) ?? NameOf(error?["type"]);
         Param = NameOf(error?["param"]);
         Status = status > 0 ? status : GuessStatus(error);
@@ -48,7 +50,7 @@ internal sealed partial class Refusal
 
     /// <summary>The size of the model's context in tokens, if the refusal names it.</summary>
     public int? ContextTokens =>
-        ContextLimit().Match($"{_text}\n{_body}") is { Success: true } found && int.TryParse(found.Groups["limit"].Value, out var tokens) ? tokens : null;
+        int.TryParse(ContextLimit().Match(_text) is { Success: true } found ? found.Groups["limit"].Value : _contextField, out var tokens) ? tokens : null;
 
     /// <summary>Returns null if the server has not refused anything: the connection broke, for example.</summary>
     public static Refusal? Of(Exception error) => CauseOf(error) switch
@@ -184,7 +186,7 @@ internal sealed partial class Refusal
     private static partial Regex TooLong();
 
     [GeneratedRegex(
-        "((context|prompt) length (is|of only) |\"n_ctx\": ?|model with |tokens allowed \\(|tokens > |token limit: |\\(TPM\\): Limit )(?<limit>[0-9]+)",
+        "((context|prompt) length (is|of only) |model with |tokens allowed \\(|tokens > |token limit: |\\(TPM\\): Limit )(?<limit>[0-9]+)",
         RegexOptions.IgnoreCase)]
     private static partial Regex ContextLimit();
 

@@ -37,8 +37,7 @@ internal static class Resend
             bool hasNext;
             try
             {
-                while ((hasNext = await updates.MoveNextAsync()) && updates.Current.Contents.All(content => content is TextContent { Text: "" }))
-                    beginning.Add(updates.Current);
+                while ((hasNext = await updates.MoveNextAsync()) && IsEmpty(updates.Current)) beginning.Add(updates.Current);
             }
             catch (Exception error) when (Refusal.Of(error) is { } refusal)
             {
@@ -51,4 +50,8 @@ internal static class Resend
             yield break;
         }
     }
+
+    // The token of a response in the background must be stored at once.
+    private static bool IsEmpty(ChatResponseUpdate update) =>
+        update.ContinuationToken is null && update.Contents.All(content => content is TextContent { Text: "" });
 }

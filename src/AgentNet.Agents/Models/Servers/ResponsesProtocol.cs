@@ -1,6 +1,7 @@
 using System.ClientModel.Primitives;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using AgentNet.Metering;
 using Microsoft.Extensions.AI;
 using OpenAI;
 using OpenAI.Responses;
@@ -28,6 +29,7 @@ internal sealed class ResponsesProtocol(OpenAIClient server, string model)
         var response = await _client.GetResponseAsync(Prepare(messages, style), Prepare(options, style), cancellationToken);
         var result = (ResponseResult)response.RawRepresentation!;
         ThrowIfFailed(result);
+        AddCacheWrites(response.Usage, result);
 
         var contents = response.Messages.SelectMany((message, index) => index == 0 ? message.Contents : message.Contents.Prepend(new TextContent("\n\n")));
         var answer = new ChatMessage(ChatRole.Assistant, [.. contents.Select(Detach)]) { MessageId = response.ResponseId };
@@ -55,7 +57,8 @@ internal sealed class ResponsesProtocol(OpenAIClient server, string model)
                 case StreamingResponseOutputItemDoneUpdate done:
                     items.Add(done.Item);
                     break;
-                case StreamingResponseCompletedUpdate:
+                case StreamingResponseCompletedUpdate completed:
+                    AddCacheWrites(update.Contents.OfType<UsageContent>().FirstOrDefault()?.Details, completed.Response);
                     update.AdditionalProperties = Keep(items);
                     break;
                 case StreamingResponseIncompleteUpdate { Response: var result }:
@@ -69,6 +72,7 @@ internal sealed class ResponsesProtocol(OpenAIClient server, string model)
                             CachedInputTokenCount = used.InputTokenDetails?.CachedTokenCount,
                             ReasoningTokenCount = used.OutputTokenDetails?.ReasoningTokenCount,
                         }));
+                    AddCacheWrites(update.Contents.OfType<UsageContent>().LastOrDefault()?.Details, result);
                     break;
                 case StreamingResponseFailedUpdate failed:
                     ThrowIfFailed(failed.Response);
@@ -86,6 +90,12 @@ internal sealed class ResponsesProtocol(OpenAIClient server, string model)
     private static void ThrowIfFailed(ResponseResult result)
     {
         if (result.Error is not null || result.Status == ResponseStatus.Failed) throw Refusal.InAnswer(ToJson(result)["error"] ?? new JsonObject());
+    }
+
+    private static void AddCacheWrites(UsageDetails? usage, ResponseResult result)
+    {
+        if (usage is not null && result.Usage?.InputTokenDetails?.CacheWriteTokenCount is > 0 and var written)
+            (usage.AdditionalCounts ??= [])[ProviderUsage.CacheWrites] = (long)written;
     }
 
     private static JsonNode ToJson(object value) => JsonNode.Parse(ModelReaderWriter.Write(value))!;

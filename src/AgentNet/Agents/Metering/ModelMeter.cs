@@ -24,6 +24,7 @@ internal sealed class ModelMeter : IAsyncDisposable
     private readonly List<TaskStep> _inner = [];
     private UsageDetails? _earlier;
     private UsageDetails? _reported;
+    private UsageDetails? _announced;
     private string? _answeredBy;
     private long _written;
     private bool _isOpen;
@@ -155,6 +156,7 @@ internal sealed class ModelMeter : IAsyncDisposable
 
     private void Note(ChatResponseUpdate update)
     {
+        if (!_hasAnswer) _announced = ProviderUsage.FindAnnounced(update);
         (_hasAnswer, _wasRefused) = (true, false);
         _answeredBy = update.ModelId ?? _answeredBy;
         _written += TokenEstimate.LengthOf(update.Contents);
@@ -171,7 +173,7 @@ internal sealed class ModelMeter : IAsyncDisposable
 
     private TaskStep Finish()
     {
-        var reported = Sum(_earlier, _reported);
+        var reported = Sum(_earlier, _reported) ?? _announced;
         var (input, output) = (reported?.InputTokenCount ?? 0, reported?.OutputTokenCount ?? 0);
         var answered = _prices.FindByModel(_answeredBy, _price) is { } known && known != _price && !IsAlias() ? known : null;
         var price = answered ?? _price;
@@ -182,7 +184,8 @@ internal sealed class ModelMeter : IAsyncDisposable
             input > 0 ? input : _inputTokens,
             output > 0 ? output : (long)WrittenTokens,
             Math.Max(0, reported?.CachedInputTokenCount ?? 0),
-            Math.Max(0, reported?.ReasoningTokenCount ?? 0));
+            Math.Max(0, reported?.ReasoningTokenCount ?? 0),
+            ProviderUsage.CacheWritesOf(reported));
         lock (_inner) return AddInner(step, isReported: input > 0);
 
         // The model that was asked has answered, and another entry happens to name it too.

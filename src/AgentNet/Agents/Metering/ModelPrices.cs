@@ -9,6 +9,9 @@ internal sealed partial class ModelPrices(IConfiguration configuration)
     public const string Section = "Models";
     public const string Default = "default";
 
+    // What Anthropic charges for an entry of five minutes.
+    private const double UsualWriteFactor = 1.25;
+
     private readonly List<ModelPrice> _all = [.. configuration.GetSection(Section).GetChildren().Select(Read)];
 
     /// <summary>Returns the entry for the key of a registration.</summary>
@@ -30,7 +33,8 @@ internal sealed partial class ModelPrices(IConfiguration configuration)
     {
         var (input, output) = (ReadPrice("InputPrice"), ReadPrice("OutputPrice"));
         var (cached, reasoning) = (ReadPrice("CachedInputPrice") ?? input, ReadPrice("ReasoningPrice") ?? output);
-        return new ModelPrice(entry.Key, entry["Name"] ?? "", (input ?? output) is not null, input ?? 0, cached ?? 0, output ?? 0, reasoning ?? 0);
+        var written = ReadPrice("CacheWritePrice") ?? (input * UsualWriteFactor);
+        return new ModelPrice(entry.Key, entry["Name"] ?? "", (input ?? output) is not null, input ?? 0, cached ?? 0, written ?? 0, output ?? 0, reasoning ?? 0);
 
         double? ReadPrice(string name) => entry[name] is not { Length: > 0 } text ? null
             : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var price) && double.IsFinite(price) && price >= 0 ? price

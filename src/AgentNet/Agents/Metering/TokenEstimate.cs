@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 using AgentNet.Exchanges;
@@ -15,6 +16,9 @@ internal static class TokenEstimate
     private const int BytesPerCall = 110;
     private const int BytesPerArgument = 10;
 
+    // A request is estimated several times.
+    private static readonly ConditionalWeakTable<DataContent, StrongBox<int>> Documents = [];
+
     public static long Of(IEnumerable<ChatMessage> messages) => messages.Sum(Of);
 
     /// <summary>Each request counts all earlier messages of its conversation, so this serializes and allocates nothing for the usual ones.</summary>
@@ -24,6 +28,8 @@ internal static class TokenEstimate
         for (var index = 0; index < message.Contents.Count; index++) bytes += BytesOf(message.Contents[index]);
         return TokensPerMessage + (bytes / BytesPerToken) + (message.Contents.Count > 1 ? ThinkingBytesOf(message) / BytesPerToken : 0);
     }
+
+    public static long Of(AIContent content) => BytesOf(content) / BytesPerToken;
 
     /// <summary>The instructions and the declarations of functions.</summary>
     public static long Of(ChatOptions? options)
@@ -54,6 +60,8 @@ internal static class TokenEstimate
         FunctionResultContent result when ToolResult.PartsOf(result.Result) is { } parts => parts.Sum(BytesOf),
         FunctionResultContent { Result: JsonElement json } => BytesOf(json),
         FunctionResultContent result => Encoding.UTF8.GetByteCount($"{result.Result}"),
+        DataContent file when file.MediaType.StartsWith("application/pdf", StringComparison.OrdinalIgnoreCase) =>
+            Documents.GetValue(file, pdf => new((int)Math.Min(int.MaxValue, PdfEstimate.TokensOf(pdf.Data) * BytesPerToken))).Value,
         DataContent or UriContent or HostedFileContent => BytesPerPicture,
         _ => JsonBytesOf(content),
     };

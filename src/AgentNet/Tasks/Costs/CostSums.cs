@@ -16,6 +16,9 @@ internal sealed record CostSums(
 
     public static CostSums None { get; } = Of(new double[Count]);
 
+    /// <summary>The share of the input that providers have read from their caches, from 0 to 1.</summary>
+    public double CacheHitRate => InputTokens > 0 ? Math.Round((double)CachedTokens / InputTokens, 4) : 0;
+
     public static long[] ColumnsOf(ModelUse use)
     {
         var (step, usage) = (use.Step, use.Step.Usage);
