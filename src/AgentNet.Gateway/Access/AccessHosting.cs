@@ -17,7 +17,8 @@ internal static class AccessHosting
 
     public static void AddAccess(this WebApplicationBuilder builder, GatewayOptions options)
     {
-        builder.Services.AddHostedService<PermissionCheck>().AddSingleton<ClientKeys>().AddSingleton<ClientCertificates>().AddSingleton<ShortTokens>()
+        builder.Services.AddHostedService<PermissionCheck>().AddSingleton<ClientKeys>().AddSingleton<ClientCertificates>()
+            .AddSingleton<ShortTokenKeys>().AddSingleton<ShortTokens>()
             .AddSingleton<ClientBlocks>().AddHostedService(services => services.GetRequiredService<ClientBlocks>())
             .AddSingleton<ClientRefusals>().AddHostedService(services => services.GetRequiredService<ClientRefusals>());
 

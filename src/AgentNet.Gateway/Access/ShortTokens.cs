@@ -3,8 +3,8 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace AgentNet.Gateway.Access;
 
-/// <summary>Signs and reads the short tokens of people. The secret is in the store, so all nodes accept them.</summary>
-internal sealed class ShortTokens(SecretStore secrets, TimeProvider clock)
+/// <summary>Signs and reads the short tokens of people. All nodes accept them.</summary>
+internal sealed class ShortTokens(ShortTokenKeys keys, TimeProvider clock)
 {
     // Tells these tokens from keys and from the tokens of an authority, without reading them.
     private const string Prefix = "agentnet-person.";
@@ -12,15 +12,13 @@ internal sealed class ShortTokens(SecretStore secrets, TimeProvider clock)
 
     private readonly JsonWebTokenHandler _handler = new() { SetDefaultTimesOnTokenCreation = false };
 
-    private SymmetricSecurityKey Key => field ??= new SymmetricSecurityKey(secrets.Get("person-token-secret"));
-
     public static bool IsToken(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
 
     public string Sign(Grant grant, DateTimeOffset expiresAt) => Prefix + _handler.CreateToken(new SecurityTokenDescriptor
     {
         Claims = new Dictionary<string, object> { [GrantClaim] = JsonSerializer.Serialize(grant, AgentJson.Options) },
         Expires = expiresAt.UtcDateTime,
-        SigningCredentials = new SigningCredentials(Key, SecurityAlgorithms.HmacSha256),
+        SigningCredentials = new SigningCredentials(keys.ForSigning(), SecurityAlgorithms.HmacSha256),
     });
 
     /// <exception cref="AgentNetException">The token has expired, or was not made by this network.</exception>
@@ -29,7 +27,7 @@ internal sealed class ShortTokens(SecretStore secrets, TimeProvider clock)
         // Only this network has the secret, so there is no issuer or audience to check.
         var result = await _handler.ValidateTokenAsync(token[Prefix.Length..], new TokenValidationParameters
         {
-            IssuerSigningKey = Key,
+            IssuerSigningKeyResolver = (_, read, _, _) => keys.ForReading(new DateTimeOffset(read.ValidTo.Ticks, TimeSpan.Zero)),
             ValidAlgorithms = [SecurityAlgorithms.HmacSha256],
             ValidateIssuer = false,
             ValidateAudience = false,

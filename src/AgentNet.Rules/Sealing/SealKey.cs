@@ -56,6 +56,9 @@ internal sealed class SealKey(byte[] secret)
     internal byte[] Hash(ReadOnlySpan<byte> content) =>
         HMACSHA256.HashData(_hashKey ??= HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, 32, info: "names"u8.ToArray()), content);
 
+    /// <summary>Returns a key for signatures that needs both this key and a stored secret.</summary>
+    public byte[] DeriveSigningKey(byte[] stored) => HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, Size, salt: stored, info: "signatures"u8.ToArray());
+
     /// <summary>Encrypts this key itself with another one.</summary>
     public byte[] SealWith(SealKey other) => other.Seal("", secret);
 

@@ -107,7 +107,7 @@ public sealed partial class Database
     }
 
     /// <summary>Returns the stored value of a setting, or stores this one if there is none.</summary>
-    private string FindOrAddSetting(string name, string value)
+    internal string FindOrAddSetting(string name, string value)
     {
         // A node also starts while PostgreSQL confirms no writes.
         if (Read(db => db.FindSetting(name)) is { } stored) return stored;

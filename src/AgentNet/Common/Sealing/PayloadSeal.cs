@@ -17,10 +17,7 @@ public sealed class PayloadSeal(AgentNetOptions options)
     internal Dictionary<string, SealKey> Keys { get; private set; } = [];
 
     /// <summary>Null while the messages of progress and errors are to be stored as they are.</summary>
-    internal TextSeal? Texts =>
-        _current is not null && _cluster?.State.Members.All(node => NodeId.HasSealKeys(node) && NodeId.FormatOf(node) >= Feature.SealedTexts) != false
-            ? new TextSeal(_current)
-            : null;
+    internal TextSeal? Texts => AllNodesUse(Feature.SealedTexts) ? new TextSeal(_current!) : null;
 
     /// <summary>Returns the name of the key that encrypts new payloads.</summary>
     /// <param name="stored">See <see cref="Open"/>.</param>
@@ -59,6 +56,13 @@ public sealed class PayloadSeal(AgentNetOptions options)
 
     /// <summary>Sets the cluster whose nodes must be able to decrypt payloads.</summary>
     internal void Follow(Cluster cluster) => _cluster = cluster;
+
+    /// <summary>Whether all nodes have keys, and know a feature that uses them.</summary>
+    internal bool AllNodesUse(int feature) =>
+        _current is not null && _cluster?.State.Members.All(node => NodeId.HasSealKeys(node) && NodeId.FormatOf(node) >= feature) != false;
+
+    /// <summary>Returns a key for signatures from each key in the settings, the current one first. A replaced key has none, since it may have leaked.</summary>
+    internal IEnumerable<byte[]> DeriveSigningKeys(byte[] stored) => _own.OrderBy(key => key != _current).Select(key => key.DeriveSigningKey(stored));
 
     /// <summary>Returns a hash for the name of content that is short enough to be guessed. Null if the network has no key.</summary>
     internal byte[]? TryHash(ReadOnlySpan<byte> content) => _current?.Hash(content);
