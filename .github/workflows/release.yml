@@ -1,5 +1,5 @@
-# Builds the packages and the image of a tag such as v0.3.0, and attaches them to a draft release. It publishes to no registry.
-# It runs no tests: publish the draft only when the nightly workflow has passed on the same commit.
+# Runs all tests, builds the packages and the image of a tag such as v0.3.0, and attaches them to a draft release.
+# It publishes to no registry.
 name: Release
 
 on:
@@ -25,6 +25,10 @@ jobs:
           grep -qxF "    newTag: $version" k8s/base/kustomization.yaml || fail "The image in k8s/base/kustomization.yaml does not have the tag $version."
           [ -f "docs/releases/${version%.*}.md" ] || fail "The release notes docs/releases/${version%.*}.md are missing."
 
+  test:
+    needs: version
+    uses: ./.github/workflows/nightly.yml
+
   build:
     needs: version
     runs-on: ubuntu-latest
@@ -46,7 +50,7 @@ jobs:
 
   # Only this job can write to the repository, and it runs none of its code.
   draft:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:

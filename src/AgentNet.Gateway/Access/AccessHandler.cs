@@ -100,7 +100,7 @@ internal sealed class AccessHandler(
         : client.FindMissingRole() is { } missing ? new("not-allowed", missing)
         : client.May(Permission.Use)
             ? new("not-allowed", $"The role of this client does not allow this. Use the key of a client with the role {Roles.With(permission)}.")
-        : new("read-only", $"This client can read, but not change anything. Use one of Gateway:ApiKeys, or a token with the role '{Roles.Full}'.");
+        : new("read-only", $"This client is read-only, and may not do this. Use one of Gateway:ApiKeys, or a token with the role '{Roles.Full}'.");
 
     /// <summary>Returns the key or token that a request contains, or "".</summary>
     internal static string KeyOf(HttpRequest request) =>
