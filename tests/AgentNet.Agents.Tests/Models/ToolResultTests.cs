@@ -62,11 +62,13 @@ public sealed class ToolResultTests(ToolResultTests.ClientsNode node) : IClassFi
     [InlineData("""[{"type":"text","text":"One"},{"type":"resource","resource":{"uri":"a:b","text":"Two"}}]""", "One\n[The resource a:b contains:]\nTwo")]
     [InlineData("""[{"type":"resource","resource":{"uri":"a:b","blob":"JVBERg=="}}]""", "[A file of the type application/pdf]")]
     [InlineData("""{"content":[{"type":"image","mimeType":"png","data":"/9j/"}],"isError":true}""", "[A file of the type image/jpeg]\n{\"isError\":true}")]
+    [InlineData("""[{"uri":"data:image/png;base64,AQID"}]""", "[A file of the type image/png]")]
     [InlineData("""[{"type":"text","text":"Only text"}]""", null)]
     [InlineData("""[{"type":"image","mimeType":"image/png","data":"###"}]""", null)]
     [InlineData("""{"$type":"text","text":"One","author":"Ada"}""", null)]
     [InlineData("""{"$type":"data","uri":"broken"}""", null)]
     [InlineData("""{"$type":"uri","uri":"https://example.com/a.png","mediaType":"image/png"}""", null)]
+    [InlineData("""[{"uri":"https://example.com/a.png"}]""", null)]
     [InlineData("[]", null)]
     public void Parts_are_read_in_each_form_and_other_values_stay_as_they_are(string json, string? text) =>
         (ToolResult.PartsOf(JsonElement.Parse(json)) is { } parts ? ToolResult.TextOf(parts) : null).ShouldBe(text);

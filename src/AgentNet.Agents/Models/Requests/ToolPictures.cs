@@ -22,29 +22,57 @@ internal sealed class ToolPictures(IChatClient model) : DelegatingChatClient(mod
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
         var request = new Request([.. messages], _takesFilesInResults);
-        return Resend.WholeAsync(() => base.GetResponseAsync(request.Build(), options, cancellationToken), request.RemoveFilesAsync);
+        return Resend.WholeAsync(() => base.GetResponseAsync(request.Messages, options, cancellationToken), request.RemoveFilesAsync);
     }
 
     public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
         var request = new Request([.. messages], _takesFilesInResults);
-        return Resend.StreamAsync(
-            () => base.GetStreamingResponseAsync(request.Build(), options, cancellationToken), request.RemoveFilesAsync, cancellationToken);
+
+        // Resending holds the first updates back, which may have the token of a background response.
+        return request.HasFiles ? Resend.StreamAsync(Send, request.RemoveFilesAsync, cancellationToken) : Send();
+
+        IAsyncEnumerable<ChatResponseUpdate> Send() => base.GetStreamingResponseAsync(request.Messages, options, cancellationToken);
     }
 
-    private sealed class Request(List<ChatMessage> messages, bool takesFilesInResults)
+    private sealed class Request
     {
-        // The indexes of the messages whose files were sent.
-        private readonly List<int> _sent = [];
+        private readonly List<ChatMessage> _messages;
+        private readonly bool _takesFilesInResults;
         private readonly List<AIContent> _following = [];
+
+        // The indexes of the messages whose files are sent.
+        private readonly List<int> _sent = [];
         private int _firstWithFiles;
 
-        public List<ChatMessage> Build()
+        public Request(List<ChatMessage> messages, bool takesFilesInResults)
+        {
+            _messages = messages;
+            _takesFilesInResults = takesFilesInResults;
+            Messages = Build();
+        }
+
+        public List<ChatMessage> Messages { get; private set; }
+
+        public bool HasFiles => _sent.Count > 0;
+
+        /// <summary>The newest files get a chance of their own, so that one earlier file does not hide all later ones.</summary>
+        public ValueTask<bool> RemoveFilesAsync(Exception error, Refusal refusal)
+        {
+            if (_sent is not [var first, ..] || refusal is not ({ Status: 400 or 404 or 413 or 415 or 422 } or { Status: 500, Kind: RefusalKind.Invalid }))
+                return new(false);
+
+            _firstWithFiles = first < _sent[^1] ? _sent[^1] : _messages.Count;
+            Messages = Build();
+            return new(true);
+        }
+
+        private List<ChatMessage> Build()
         {
             List<ChatMessage> built = [];
             _sent.Clear();
-            foreach (var (index, message) in messages.Index())
+            foreach (var (index, message) in _messages.Index())
             {
                 if (message.Role != ChatRole.Tool)
                 {
@@ -60,16 +88,6 @@ internal sealed class ToolPictures(IChatClient model) : DelegatingChatClient(mod
 
             AddFollowing(built);
             return built;
-        }
-
-        /// <summary>The newest files get a chance of their own, so that one earlier file does not hide all later ones.</summary>
-        public ValueTask<bool> RemoveFilesAsync(Exception error, Refusal refusal)
-        {
-            if (_sent is not [var first, ..] || refusal is not ({ Status: 400 or 404 or 413 or 415 or 422 } or { Status: 500, Kind: RefusalKind.Invalid }))
-                return new(false);
-
-            _firstWithFiles = first < _sent[^1] ? _sent[^1] : messages.Count;
-            return new(true);
         }
 
         private FunctionResultContent Convert(FunctionResultContent content, int index)
@@ -93,7 +111,7 @@ internal sealed class ToolPictures(IChatClient model) : DelegatingChatClient(mod
 
             _sent.Add(index);
             ModelFiles.NameIfNeeded(file);
-            if (takesFilesInResults) return file;
+            if (_takesFilesInResults) return file;
 
             _following.Add(file);
             return new TextContent($"[{(isPdf ? "File" : "Picture")} {_following.Count}, see below.]");

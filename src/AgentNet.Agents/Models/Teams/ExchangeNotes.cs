@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
@@ -32,9 +33,11 @@ internal static class ExchangeNotes
         {
             TextContent text when withRequests && message.Role == ChatRole.User => $"Request: {Quote(text.Text)}\n",
             FunctionCallContent call => $"Call: {call.Name} {Quote(call.Arguments)}\n",
-            FunctionResultContent result => $"Result: {Quote(Shorten($"{result.Result}"))}\n",
+            FunctionResultContent result => $"Result: {Quote(Shorten(TextOf(result.Result)))}\n",
             _ => "",
         });
+
+    private static string TextOf(object? result) => ToolResult.PartsOf(result) is { } parts ? ToolResult.TextOf(parts) : $"{result}";
 
     private static string Shorten(string text) => text.Length > MaxResultLength ? $"{text[..MaxResultLength]}..." : text;
 

@@ -14,22 +14,21 @@ public sealed record ExchangeResource(string TaskId, DateTimeOffset SentAt, Exch
 {
     internal static ExchangeResource Of(Exchange exchange)
     {
-        var parts = exchange.Input.Concat(exchange.Answer)
-            .SelectMany(message => message.Contents, ExchangePartResource.Of);
-        return new ExchangeResource(exchange.TaskId, exchange.SentAt, exchange.State, [.. parts.OfType<ExchangePartResource>()]);
+        var parts = exchange.Input.Concat(exchange.Answer).SelectMany(ExchangePartResource.AllOf);
+        return new ExchangeResource(exchange.TaskId, exchange.SentAt, exchange.State, [.. parts]);
     }
 }
 
 /// <summary>A part of a message.</summary>
 /// <param name="Role">The author: user, assistant, tool or system.</param>
-/// <param name="Type">One of text, reasoning, file, call and result.</param>
+/// <param name="Type">One of text, reasoning, file, call, result and source.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ExchangePartResource(string Role, string Type)
 {
-    /// <summary>The text or the reasoning, or the address of a file that is not stored.</summary>
+    /// <summary>The text or the reasoning, or the address of a source or of a file that is not stored.</summary>
     public string? Text { get; init; }
 
-    /// <summary>The name of the tool or of the file.</summary>
+    /// <summary>The name of the tool or of the file, or the title of the source.</summary>
     public string? Name { get; init; }
 
     /// <summary>The same in a call and its result.</summary>
@@ -48,8 +47,13 @@ public sealed record ExchangePartResource(string Role, string Type)
     /// <summary>The member of a team that has written it, or has made the call.</summary>
     public string? Member { get; init; }
 
-    internal static ExchangePartResource? Of(ChatMessage message, AIContent content) =>
-        Describe(message.Role.Value, content) is { } part ? part with { Member = message.Role == ChatRole.Assistant ? message.AuthorName : null } : null;
+    internal static IEnumerable<ExchangePartResource> AllOf(ChatMessage message)
+    {
+        var role = message.Role.Value;
+        var sources = Citations.Of(message).Select(cited => new ExchangePartResource(role, "source") { Name = cited.Title, Text = cited.Url?.OriginalString });
+        return message.Contents.Select(content => Describe(role, content)).OfType<ExchangePartResource>().Concat(sources.Distinct())
+            .Select(part => part with { Member = message.Role == ChatRole.Assistant ? message.AuthorName : null });
+    }
 
     private static ExchangePartResource? Describe(string role, AIContent content) => content switch
     {

@@ -49,5 +49,5 @@ internal static class AgUiMessages
 
     public static string ArgumentsOf(CallView call) => JsonSerializer.Serialize(call.Arguments, GatewayJson.Options);
 
-    public static string ResultOf(CallView call) => call.Result!.Value.AsText() ?? JsonSerializer.Serialize(call.Result, GatewayJson.Options);
+    public static string ResultOf(CallView call) => call.Output!.Value.AsText() ?? JsonSerializer.Serialize(call.Output, GatewayJson.Options);
 }

@@ -97,7 +97,7 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
     private object[] Show(IEnumerable<CallView> calls) => [.. calls.Where(call => _shownCalls.Add(call.Id)).Select(Input)];
 
     private object[] Output(CallView call) => IsDenied(call) || (call.Member is not null && KnownResults.Contains(call.Id)) ? [] :
-        [.. Show([call]), new { type = "tool-output-available", toolCallId = call.Id, output = call.Result, dynamic = true, providerExecuted = true }];
+        [.. Show([call]), new { type = "tool-output-available", toolCallId = call.Id, output = call.Output, dynamic = true, providerExecuted = true }];
 
     private object[] Add(string kind, string delta)
     {

@@ -74,7 +74,7 @@ internal static class AiSdkMessages
             toolName = call.Name,
             state = call.Result is not null ? "output-available" : isLost ? "output-error" : approval is null ? "input-available" : "approval-requested",
             input = call.Arguments,
-            output = call.Result,
+            output = call.Output,
             errorText = isLost ? NoResult : null,
             providerExecuted = true,
             callProviderMetadata = MetadataOf(call.Member),

@@ -42,6 +42,10 @@ internal sealed record CallView(string Id, string Name, JsonElement Arguments, [
 
     /// <summary>The pictures and documents of the result. Null if it has none.</summary>
     public List<FileView>? Files { get; set; }
+
+    /// <summary>The result for protocols that have no other field for its files.</summary>
+    [JsonIgnore]
+    public JsonElement? Output => Files is null ? Result : JsonSerializer.SerializeToElement(new { text = Result, Files }, GatewayJson.Options);
 }
 
 internal sealed record FileView(string Url, string MediaType, string? Name);

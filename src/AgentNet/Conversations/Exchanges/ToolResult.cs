@@ -76,7 +76,7 @@ internal static class ToolResult
 
     private static List<AIContent>? ReadList(JsonElement list)
     {
-        if (!list.EnumerateArray().All(item => IsText(item, "$type") || IsText(item, "type"))) return null;
+        if (!list.EnumerateArray().All(item => IsText(item, "$type") || IsText(item, "type") || IsText(item, "uri"))) return null;
 
         var parts = list.EnumerateArray().Select(item => (Item: item, Part: ReadContent(item) ?? ReadBlock(item))).ToList();
         return parts.TrueForAll(one => one.Part is null) ? null : parts.ConvertAll(one => one.Part ?? new TextContent(
@@ -97,7 +97,9 @@ internal static class ToolResult
     /// <summary>The types of a program may have the same discriminators, so content with other fields is left as it is.</summary>
     private static AIContent? ReadContent(JsonElement json)
     {
-        if (Read(json, "$type") is not { } type || json.EnumerateObject().Any(field => !FieldsOfContent.Contains(field.Name))) return null;
+        // The items of a list of DataContent have no discriminator.
+        var type = Read(json, "$type") ?? (Read(json, "uri")?.StartsWith("data:", StringComparison.Ordinal) == true ? "data" : null);
+        if (type is null || json.EnumerateObject().Any(field => !FieldsOfContent.Contains(field.Name))) return null;
 
         try
         {

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using AgentNet.Exchanges;
 using AgentNet.Gateway.Connections;
 
 namespace AgentNet.Gateway.Tests.Connections;
@@ -35,6 +37,18 @@ public sealed class A2APeerTests
         // Both attempts are the same message, so the agent can tell a repetition.
         agent.Requests.Select(request => $"{request["params"]!["message"]!["messageId"]}").ShouldBe(["task-1", "task-1"]);
         $"{agent.Requests[0]["params"]!["tenant"]}".ShouldBe(card == New ? "acme" : "");
+    }
+
+    [Theory]
+    [InlineData(Old, """{ "kind": "message", "messageId": "1", "parts": [{ "kind": "file", "file": { "bytes": "/9j/", "mimeType": "image/jpg" } }] }""")]
+    [InlineData(New, """{ "message": { "messageId": "1", "role": "ROLE_AGENT", "parts": [{ "raw": "/9j/" }] } }""")]
+    public async Task A_picture_in_an_answer_is_a_picture_for_models(string card, string result)
+    {
+        await using var connection = new A2AConnection(new Uri("http://agent.test/"), new HttpClient(new Agent(card, result)));
+
+        var answer = await connection.CallAsync("say", new ToolCall("task-1", """{"message":"Hi"}"""u8.ToArray()), default);
+
+        ToolResult.TextOf(ToolResult.PartsOf(JsonElement.Parse(answer.Parts))!).ShouldBe("[A file of the type image/jpeg]");
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
     {
         var page = app.Open();
 
-        await page.SayAsync($"call {tool}");
+        var output = (await page.SayAsync($"call {tool}")).Event("tool-output-available")["output"];
         var first = app.Model.Describe();
         await page.SayAsync("Thanks.", "m2");
 
@@ -39,6 +39,7 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
         app.Model.Describe().ShouldBe(first);
         var shown = (await page.GetExchangesAsync())[0]!["steps"]![0]!["calls"]![0]!["files"]?[0];
         $"{shown?["mediaType"]}".ShouldBe(file);
+        $"{(output as JsonObject)?["files"]![0]!["url"]}".ShouldBe($"{shown?["url"]}");
         if (shown is not null) (await (page with { Prefix = "" }).CallAsync(HttpMethod.Get, $"{shown["url"]}"[1..])).Status.ShouldBe(200);
     }
 
