@@ -84,6 +84,7 @@ public sealed class ToolResultTests(ToolResultTests.ClientsNode node) : IClassFi
     [Theory]
     [InlineData("claude")]
     [InlineData("responses")]
+    [InlineData("configured")]
     public async Task Citations_come_back_and_are_stored(string agent)
     {
         const string Cited = $$"""

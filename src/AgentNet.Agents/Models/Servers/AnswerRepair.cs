@@ -11,10 +11,14 @@ namespace AgentNet.ReadyAgents.Models.Servers;
 /// </summary>
 internal sealed class AnswerRepair
 {
+    /// <summary>The field of the last event that has the citations. OpenAI's library drops those of a stream.</summary>
+    public const string CitationsField = "agentnet_citations";
+
     private const string LettersAndDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
     private readonly List<Call> _calls = [];
     private readonly AttachedFields _attached = new();
+    private readonly JsonArray _citations = [];
     private string? _finishReason;
 
     /// <summary>Corrects an answer that came in one piece.</summary>
@@ -54,6 +58,7 @@ internal sealed class AnswerRepair
     private JsonObject Attach(JsonObject answer)
     {
         if (_attached.ToJson() is { } fields) answer[Attachments.Name] = fields;
+        if (_citations.Count > 0) answer[CitationsField] = _citations.ToJsonString();
         return answer;
     }
 
@@ -102,6 +107,8 @@ internal sealed class AnswerRepair
         var message = choice["delta"] as JsonObject ?? choice["message"] as JsonObject ?? [];
         var (text, thinking) = ReadContent(message["content"]);
         _attached.Add(message, text, thinking);
+        foreach (var annotation in (message["annotations"] as JsonArray ?? []).OfType<JsonObject>())
+            if (annotation["url_citation"] is JsonObject citation) _citations.Add(citation.DeepClone());
         foreach (var name in (string[])["reasoning_content", "reasoning"])
             if (thinking == "") thinking = TextOf(message[name]);
 

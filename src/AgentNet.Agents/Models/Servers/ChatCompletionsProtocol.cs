@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json.Nodes;
+using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 using OpenAI.Chat;
 using ChatMessage = Microsoft.Extensions.AI.ChatMessage;
@@ -14,6 +15,7 @@ namespace AgentNet.ReadyAgents.Models.Servers;
 internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
 {
     private static readonly byte[] Path = Encoding.UTF8.GetBytes($"$.{Attachments.Name}");
+    private static readonly byte[] CitationsPath = Encoding.UTF8.GetBytes($"$.{AnswerRepair.CitationsField}");
 
     public string Origin => $"chat-completions {model}";
 
@@ -28,6 +30,8 @@ internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
         var response = await client.GetResponseAsync(Prepare(messages, style), Prepare(options, style), cancellationToken);
         if (response.RawRepresentation is ChatCompletion raw && raw.Patch.TryGetValue(Path, out string? attached))
             response.Messages[^1].AdditionalProperties = Keep(attached, options) ?? response.Messages[^1].AdditionalProperties;
+        if (response.RawRepresentation is ChatCompletion whole && whole.Patch.TryGetValue(CitationsPath, out string? cited))
+            response.Messages[^1].Contents.Add(ReadCitations(cited!));
         return response;
     }
 
@@ -41,6 +45,8 @@ internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
             update.MessageId = id ??= update.MessageId is { Length: > 0 } known ? known : $"{Guid.NewGuid():n}";
             if (update.RawRepresentation is StreamingChatCompletionUpdate raw && raw.Patch.TryGetValue(Path, out string? attached))
                 update.AdditionalProperties = Keep(attached, options);
+            if (update.RawRepresentation is StreamingChatCompletionUpdate last && last.Patch.TryGetValue(CitationsPath, out string? cited))
+                update.Contents.Add(ReadCitations(cited!));
             yield return update;
         }
     }
@@ -52,6 +58,18 @@ internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
         var prepared = options.Clone();
         prepared.Reasoning = new ReasoningOptions { Effort = ReasoningEffort.None };
         return prepared;
+    }
+
+    private static AIContent ReadCitations(string json)
+    {
+        return Citations.ToContent(JsonNode.Parse(json)!.AsArray().Select(cited => new CitationAnnotation
+        {
+            Url = Uri.TryCreate($"{cited!["url"]}", UriKind.Absolute, out var url) ? url : null,
+            Title = cited["title"]?.ToString(),
+            AnnotatedRegions = [new TextSpanAnnotatedRegion { StartIndex = IndexOf(cited["start_index"]), EndIndex = IndexOf(cited["end_index"]) }],
+        }));
+
+        static int? IndexOf(JsonNode? node) => node is JsonValue value && value.TryGetValue<int>(out var index) ? index : null;
     }
 
     // Without tools, no server needs the thinking of earlier answers, which would only fill the context.
