@@ -1,11 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tenants;
 
 namespace AgentNet.Dashboard;
 
 /// <summary>Formats values for people.</summary>
-internal static class Format
+internal static partial class Format
 {
     /// <summary>Returns a name in words, such as "in progress".</summary>
     public static string Word(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString()).Replace('-', ' ');
@@ -16,6 +19,18 @@ internal static class Format
         AgentStatus.Maintenance => "draining",
         _ => Word((Enum)status),
     };
+
+    /// <summary>Returns the name of a conversation as its person knows it: "support@main", without their hash and tenant. Others keep their names.</summary>
+    public static string Agent(string id) => PersonId.FindInAgent(id) is not "" and var mark
+        ? WithShortIds(PersonId.RemoveFromAgent(mark, TenantId.RemoveFromAgent(TenantId.TenantOf(id), id)))
+        : id;
+
+    /// <summary>Abbreviates the hashes in a sentence. Those in commands stay, since people copy them.</summary>
+    public static string WithShortIds(string text) => CommandOrHashEnd().Replace(text, found => found.Value[0] == '`' ? found.Value : "…");
+
+    /// <summary>Returns "3 attempts" for a task that was tried again, and otherwise null. Waking from a sleep does not count.</summary>
+    public static string? Attempts(TaskInfo task) =>
+        Math.Max(task.Failures, 1 + task.Attempts.SkipLast(1).Count(attempt => !attempt.HasPaused)) is > 1 and var count ? $"{count} attempts" : null;
 
     public static string Duration(TimeSpan time) => Duration(time.TotalMilliseconds);
 
@@ -34,4 +49,7 @@ internal static class Format
         < 10 => perSecond.ToString("0.0", CultureInfo.InvariantCulture),
         _ => perSecond.ToString("N0", CultureInfo.InvariantCulture),
     };
+
+    [GeneratedRegex("`[^`]*`|(?<=[0-9a-f]{6})[0-9a-f]{16,}")]
+    private static partial Regex CommandOrHashEnd();
 }

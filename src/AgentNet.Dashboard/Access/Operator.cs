@@ -3,11 +3,13 @@ using System.Diagnostics;
 using System.Security.Claims;
 using AgentNet.Agents;
 using AgentNet.Audit;
+using AgentNet.Dashboard.Parts;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Messages;
+using AgentNet.Registry;
 using AgentNet.Retries;
 using AgentNet.Steps;
 using AgentNet.Tasks;
@@ -78,12 +80,17 @@ internal sealed class Operator(
         return page;
     }
 
-    /// <summary>Reads from the transcripts of several conversations, with the permission and the row in the audit log that the API has for one.</summary>
-    public async Task<T> ReadTranscriptsAsync<T>(Func<Task<T>> read)
+    /// <summary>As in the API, a user with a list of capabilities needs all those of the agent.</summary>
+    public bool MayReadTranscript(string conversation, RegistryView registry) => MayOperate && (!_user.HasLimitedCapabilities()
+        || (registry.GetPool(AgentId.PoolOf(conversation)).SelectMany(agent => agent.Capabilities).ToList() is [_, ..] all && all.TrueForAll(_user.MayUse)));
+
+    /// <summary>Reads from transcripts, with the row in the audit log that the API has for one. Ask <see cref="MayReadTranscript"/> first.</summary>
+    /// <param name="conversation">Empty for several.</param>
+    public async Task<T> ReadTranscriptsAsync<T>(string conversation, Func<Task<T>> read)
     {
         Require(Permission.Operate);
         var found = await read();
-        Record("conversations.transcript.get", target: "", AuditEntry.Done);
+        Record("conversations.transcript.get", conversation, AuditEntry.Done);
         return found;
     }
 
@@ -141,8 +148,12 @@ internal sealed class Operator(
         return Task.CompletedTask;
     });
 
-    public async Task<bool> ConfirmAsync(string question, string consequence, string yes) =>
-        await dialogs.ShowMessageBoxAsync(question, consequence, yes, cancelText: "Cancel") == true;
+    public async Task<bool> ConfirmAsync(string question, string consequence, string yes)
+    {
+        var texts = new DialogParameters<ConfirmDialog> { { dialog => dialog.Consequence, consequence }, { dialog => dialog.Yes, yes } };
+        var shown = await dialogs.ShowAsync<ConfirmDialog>(question, texts, new DialogOptions { CloseOnEscapeKey = true });
+        return await shown.Result is { Canceled: false };
+    }
 
     public Task PauseAsync(string agent) => DoAsync("agents.pause", agent, $"{agent} gets no new tasks.", () => agents.PauseAsync(agent, Reason));
 

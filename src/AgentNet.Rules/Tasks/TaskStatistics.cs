@@ -17,6 +17,7 @@ public sealed class TaskStatistics
     private readonly Dictionary<string, Work> _byAgent = [];
     private readonly LatencyHistogram _endToEnd = new();
     private readonly LatencyHistogram _execution = new();
+    private readonly List<WarningCount> _failedFunctions = [];
     private long _second;
 
     public Totals Totals { get; set; } = new();
@@ -33,6 +34,7 @@ public sealed class TaskStatistics
         else if (happened.AttemptEnded is { Outcome: not TaskState.Pending, Declined: false }) Totals.Retried++;
         else if (happened.LateResult is not null) Totals.LateResults++;
         else if (happened.Step is { } step && TaskStep.FindWarningCode(step.Name) is { } code) CountWarning(task?.Request.Capability ?? "", code, happened);
+        else if (happened.Step is { Failed: true } function) CountAgain(_failedFunctions, task?.Request.Capability ?? "", function.What, happened);
         else if (happened.AttemptEnded?.Problem is { Code: Problem.Held } reason) CountHeld(happened.TaskId, reason);
     }
 
@@ -65,6 +67,7 @@ public sealed class TaskStatistics
             EndToEnd = _endToEnd.Summarize(),
             Execution = _execution.Summarize(),
         };
+        statistics.FailedFunctions.Add(_failedFunctions.Where(function => !function.IsExpired(now)));
         var awake = open.Where(task => !task.IsAsleep).ToList();
         var states = awake.CountBy(task => task.Info.State).ToDictionary();
         statistics.Pending = states.GetValueOrDefault(TaskState.Pending);
@@ -98,23 +101,21 @@ public sealed class TaskStatistics
         }
     }
 
+    /// <summary>Replaces the count of a capability and a code by the next one, at the end of the list.</summary>
+    private static WarningCount CountAgain(IList<WarningCount> counts, string capability, string code, TaskEvent happened)
+    {
+        var earlier = counts.FirstOrDefault(count => count.Capability == capability && count.Code == code);
+        if (earlier is not null) counts.Remove(earlier);
+        if (counts.Count == MaxWarnings) counts.RemoveAt(0);
+
+        counts.Add(new WarningCount { Capability = capability, Code = code, Count = (earlier?.Count ?? 0) + 1, LastAt = happened.At, TaskId = happened.TaskId });
+        return counts[^1];
+    }
+
     private void CountWarning(string capability, string code, TaskEvent happened)
     {
-        var warnings = Totals.Warnings;
-        var earlier = warnings.FirstOrDefault(warning => warning.Capability == capability && warning.Code == code);
-        if (earlier is not null) warnings.Remove(earlier);
-        if (warnings.Count == MaxWarnings) warnings.RemoveAt(0);
-
         var message = happened.Step.What;
-        warnings.Add(new WarningCount
-        {
-            Capability = capability,
-            Code = code,
-            Count = (earlier?.Count ?? 0) + 1,
-            LastAt = happened.At,
-            TaskId = happened.TaskId,
-            Message = message.Length > MaxWarningLength ? $"{message[..MaxWarningLength]}…" : message,
-        });
+        CountAgain(Totals.Warnings, capability, code, happened).Message = message.Length > MaxWarningLength ? $"{message[..MaxWarningLength]}…" : message;
     }
 
     private void CountHeld(string taskId, Problem reason)

@@ -4,9 +4,11 @@ using AgentNet.Tenants;
 
 namespace AgentNet.Agents;
 
-/// <summary>Deletes all that belongs to a person.</summary>
+/// <summary>Finds and deletes what belongs to a person.</summary>
 public sealed partial class ConversationClient
 {
+    private const int NewestTasks = 500;
+
     private static readonly string[] AlwaysRemainsOfPerson =
     [
         "The ids and times of their tasks in events. The ids that they have chosen contain a hash of their own id.",
@@ -21,6 +23,32 @@ public sealed partial class ConversationClient
     /// <param name="cancellationToken">Ends the wait. The deletion continues.</param>
     public Task<ForgetResult> ForgetPersonAsync(string person, CancellationToken cancellationToken = default) =>
         OutliveCallerAsync(stop => DeletePersonAsync(person, stop), cancellationToken);
+
+    /// <summary>Lists the conversations of a person by their stored names, newest first.</summary>
+    /// <param name="after">The last conversation of the page before, or null.</param>
+    internal async Task<List<(string Id, DateTimeOffset LastAt)>> FindOfPersonAsync(
+        string tenant, string person, (string Id, DateTimeOffset LastAt)? after, int limit, CancellationToken cancellationToken)
+    {
+        string owner;
+        using (Tenant.UseTrusted(tenant, person)) owner = OwnerOf(Tenant.Current);
+        await CatchUpAsync(cancellationToken);
+        return await store.FindNewestAsync(agent: "", after ?? ("", DateTimeOffset.MaxValue), limit, owner, cancellationToken);
+    }
+
+    /// <summary>Returns the person of each stored name, or null. A name has only a hash, so the person is unknown once its tasks have expired.</summary>
+    internal async Task<List<string?>> FindPeopleAsync(IReadOnlyList<string> conversations, CancellationToken cancellationToken)
+    {
+        var marks = conversations.Select(PersonId.FindInAgent).ToList();
+        var marked = conversations.Where(PersonId.HasMark).ToList();
+        var people = marked.Count == 0 ? [] : await store.FindPeopleAsync(marked, cancellationToken);
+
+        // The tasks of a conversation that has just begun are not in the store yet.
+        if (marks.Except(["", .. people.Select(PersonId.MarkOf)]).Any())
+            people.AddRange((await tasks.FindAsync(new FindTasks { Limit = NewestTasks }, cancellationToken)).Select(task => task.Owner));
+
+        var byMark = people.Where(person => person != "").Distinct().ToDictionary(PersonId.MarkOf);
+        return marks.ConvertAll(mark => byMark.GetValueOrDefault(mark));
+    }
 
     private async Task<ForgetResult> DeletePersonAsync(string person, CancellationToken cancellationToken)
     {

@@ -20,6 +20,15 @@ public sealed partial class ConversationStore
     internal Task<List<string>> FindTenantsOfPersonAsync(string person, CancellationToken cancellationToken) =>
         database.ReadAsync(db => RowsOf(db, person).Where(row => row.Tenant != "").Select(row => row.Tenant).Distinct().ToListAsync(cancellationToken));
 
+    /// <summary>Returns the people of these conversations, by one stored task of each. The joined text keeps the database from the index of people.</summary>
+    internal Task<List<string>> FindPeopleAsync(IEnumerable<string> conversations, CancellationToken cancellationToken) => database.ReadAsync(db =>
+        db.ReadListAsync<string>(
+            $"""
+            SELECT COALESCE((SELECT person FROM tasks WHERE agent = conversations.id AND agent LIKE '%@%' AND person || '' <> '' ORDER BY agent LIMIT 1), '')
+            FROM conversations WHERE id IN ({conversations})
+            """,
+            cancellationToken));
+
     /// <summary>Deletes the dead letters of the messages that agents have sent for a person.</summary>
     internal async Task DeleteDeadLettersAsync(string tenant, string person, CancellationToken cancellationToken)
     {

@@ -78,6 +78,22 @@ public sealed class WarningTests : TaskQueueTest
         Queue.OpenTasks.Single().Info.Usage.ShouldBeNull();
     }
 
+    [Fact]
+    public void Failed_functions_are_counted_for_a_day_although_their_tasks_complete()
+    {
+        foreach (var id in (string[])["1", "2"])
+        {
+            Submit(id);
+            var attempt = TakeAttempt();
+            Queue.Record(new RecordStep { Attempt = attempt, Step = new TaskStep { Name = "function 0.0", What = "pay", EndedAt = Now, Failed = true } });
+            Complete(attempt);
+        }
+
+        Queue.GetStatistics().FailedFunctions.Select(function => $"{function.Count} {function.Code} {function.TaskId}").ShouldBe(["2 pay 2"]);
+        Clock.Advance(TimeSpan.FromHours(25));
+        Queue.GetStatistics().FailedFunctions.ShouldBeEmpty();
+    }
+
     private AttemptId Warn(string id, string code)
     {
         Submit(id);

@@ -56,7 +56,8 @@ internal static class DiagnosisRules
     }
 
     private static IEnumerable<Finding> CheckCaps(NetworkHealth network) => (network.Statistics?.Caps ?? []).GroupBy(use => use.Cap).Select(cap => new Finding(
-        "cap-nearly-used", "models", FindingLevel.Warning, cap.Key, $"The cap '{cap.Key}' is {(cap.Any(use => use.IsReached) ? "reached" : "nearly used up")}",
+        "cap-nearly-used", "models", FindingLevel.Warning, cap.Key,
+        $"The cap '{cap.Key}' is {(cap.Any(use => use.IsReached || use.Share >= 1) ? "reached" : "nearly used up")}",
         $"{cap.First().Message}{(cap.Skip(1).Any() ? " Others have used over 80 % too." : "")} To allow more, raise AgentNet:Caps:{cap.Key}.",
         "agentnet costs --by person"));
 
@@ -100,7 +101,8 @@ internal static class DiagnosisRules
             if (work.Name == Question.Capability)
             {
                 yield return new Finding(
-                    "question-open", "inbox", FindingLevel.Hint, "", work.Queued == 1 ? "An agent has a question for you" : $"Agents have {work.Queued:N0} questions for you", "Their tasks continue after the answer.", "agentnet inbox");
+                    "question-open", "inbox", FindingLevel.Hint, "", work.Queued == 1 ? "A question is open" : $"{work.Queued:N0} questions are open",
+                    "The inbox shows who is asked: you, the staff or a customer. Their tasks continue after the answer.", "agentnet inbox");
                 continue;
             }
 

@@ -49,11 +49,9 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
     private static TaskOperation Describe(OperationSummary operation) =>
         new(operation.Number, operation.Kind, operation.Name, operation.State, operation.TaskId is { } id ? Tenant.Current.Leave(id) : null, operation.Undo);
 
-    /// <summary>A task that undoes its work has let its sub-tasks finish, but has not stored their outcomes.</summary>
+    /// <summary>A history lacks the outcomes of sub-tasks that have ended while their parent slept or undid its work, or just before it ended.</summary>
     private async Task<IReadOnlyList<OperationSummary>> SummarizeAsync(TaskInfo task, StoredHistory history, CancellationToken cancellationToken)
     {
-        if (history.UndoEntries is null) return history.Summarize();
-
         var completed = new Dictionary<int, string>();
         foreach (var calls in history.Operations.Where(call => call is { Begun.Kind: OperationKind.Call, IsCompleted: false }).Chunk(QuerySize))
         {

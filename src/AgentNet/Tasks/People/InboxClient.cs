@@ -37,13 +37,17 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
     public async Task<OpenQuestion?> FindAsync(string questionId, CancellationToken cancellationToken = default) =>
         await SearchAsync(new FindTasks { Ids = { StoredIdsOf(questionId) } }, limit: 1, cancellationToken) is [var question] ? question : null;
 
+    /// <summary>Returns a page of the open questions in the tasks of a person, to whomever they are addressed.</summary>
+    internal Task<IReadOnlyList<OpenQuestion>> ListOfPersonAsync(string tenant, string person, long after, int limit, CancellationToken cancellationToken) =>
+        SearchAsync(new FindTasks { Person = person, Tenant = tenant, WithoutTenant = tenant == "", AfterNumber = after }, limit, cancellationToken);
+
     private async Task<IReadOnlyList<OpenQuestion>> SearchAsync(FindTasks query, int limit, CancellationToken cancellationToken)
     {
         var caller = Tenant.Current;
         using var scope = caller.WithoutPerson();
         (query.Capability, query.OldestFirst, query.Limit) = (Question.Capability, true, limit);
         query.States.Add(TaskState.Pending);
-        query.WithoutTenant = caller is { IsRestricted: true, Name: "" };
+        query.WithoutTenant |= caller is { IsRestricted: true, Name: "" };
         if (caller is { IsRestricted: true, Roles.Count: 0 }) query.Person = caller.Person;
         var found = new List<OpenQuestion>();
         while (found.Count < limit)

@@ -92,6 +92,17 @@ public sealed class CostStoreTests : IDisposable
         (await _costs.ReadAsync(Query("label"))).Total.Requests.ShouldBe(2);
     }
 
+    [Fact]
+    public async Task A_person_has_each_of_their_requests_once_and_none_of_another_tenant()
+    {
+        CostChange[] changes = [Use("acme~a", "ada", 1, "shop=north"), Use("acme~b", "ada", 2), Use("c", "ada", 4), Use("acme~d", "bob", 8)];
+        await _costs.SaveAsync(changes, afterTurn: 0);
+
+        var report = await _costs.ReadPersonAsync("acme", "ada", Today.AddDays(-7), Today, CancellationToken.None);
+
+        (report.Total.Requests, report.Total.Cost, report.Days.Single().Day).ShouldBe((2, 3, Today));
+    }
+
     private static CostQuery Query(string by) => new(by, Today.AddDays(-7), Today);
 
     private static CostChange Use(string taskId, string person, double cost, params string[] labels) => new()
