@@ -17,16 +17,18 @@ internal static class Accessibility
             const canBeReached = element => element && !element.disabled && element.tabIndex >= 0;
             const isShown = element => element.checkVisibility({ visibilityProperty: true }) && element.getBoundingClientRect().width > 0;
             const broken = (rule, element) => `${rule}: ${element.outerHTML.slice(0, 200)}`;
-            const all = [...document.body.querySelectorAll('*')].filter(isShown);
+            const below = root => [...root.querySelectorAll('*')].flatMap(element => [element, ...element.shadowRoot ? below(element.shadowRoot) : []]);
+            const all = below(document.body).filter(isShown);
             const found = all
                 .filter(element => getComputedStyle(element).cursor === 'pointer' && !element.closest('label') && !canBeReached(element.closest(focusable)))
                 .map(element => broken('the keyboard does not reach', element));
             for (const element of all.filter(element => element.matches(focusable) && canBeReached(element))) {
-                element.focus();
+                element.focus({ preventScroll: true });
                 if (getComputedStyle(element).outlineStyle === 'none') found.push(broken('the focus is invisible on', element));
             }
             document.activeElement.blur();
             if (document.documentElement.scrollWidth > innerWidth) found.push(`the page is ${document.documentElement.scrollWidth} pixels wide`);
+            found.push(...all.filter(element => element.matches('.log') && element.scrollWidth > element.clientWidth).map(element => broken('too wide', element)));
             return found;
         }
         """;

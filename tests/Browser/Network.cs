@@ -27,6 +27,8 @@ internal sealed class Network : IAsyncDisposable
         ("workers/clock", "It is late."),
         ("cluster", "* decides which shard lives where"),
         ("inbox", "back?"),
+        ("people", "People with the newest tasks"),
+        ("people?person=nobody", "There are no tasks."),
         ("conversations", "writer@ada"),
         ("conversations/writer@ada", "Kind regards"),
         ("workflows", "checkup"),

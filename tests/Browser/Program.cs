@@ -1,19 +1,22 @@
 using System.CommandLine;
 using BrowserTests;
+using BrowserTests.Chats;
 using BrowserTests.SupportDesk;
 
 var pictures = new Option<string?>("--pictures") { Description = "Also writes a picture of each page into this folder, light and dark.", HelpName = "FOLDER" };
 var chromium = new Option<string>("--chromium") { Description = "The browser.", DefaultValueFactory = _ => "/usr/bin/chromium" };
 var names = new Option<string[]>("--story") { Description = "Runs these only.", AllowMultipleArgumentsPerToken = true };
-var command = new RootCommand("Uses the dashboard and the sample SupportDesk as people do, in a browser, while nodes die.") { pictures, chromium, names };
+var command = new RootCommand("Uses the dashboard, the chat and the sample SupportDesk as people do, in a browser, while nodes die.") { pictures, chromium, names };
 command.SetAction(async (options, _) =>
 {
     await using var visitor = await Visitor.OpenAsync(options.GetValue(chromium)!);
     var chosen = options.GetValue(names) ?? [];
     var desk = new DeskStories(visitor, options.GetValue(pictures)).All;
+    var chats = new ChatStories(visitor, options.GetValue(pictures));
     var passed = 0;
     var failed = 0;
-    if (chosen is [] || chosen.Except(desk.Select(story => story.Name)).Any())
+    await using (chats) await RunAsync(chats.All);
+    if (chosen is [] || chosen.Except(desk.Concat(chats.All).Select(story => story.Name)).Any())
     {
         await using var network = await Network.StartAsync();
         await RunAsync(new Stories(network, visitor).All(options.GetValue(pictures)));

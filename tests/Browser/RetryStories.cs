@@ -44,6 +44,7 @@ internal sealed class RetryStories(Network network, Visitor visitor, string? pic
 
         await visitor.ClickAsync("Run again");
         await visitor.SeeAsync("does all finished work again");
+        await visitor.Page.Locator("button:focus", new() { HasText = "Cancel" }).WaitForAsync();
         await AnswerAsync("Cancel");
 
         await visitor.ClickAsync("Retry");
@@ -129,14 +130,5 @@ internal sealed class RetryStories(Network network, Visitor visitor, string? pic
         await dialog.WaitForAsync(new() { State = WaitForSelectorState.Detached });
     }
 
-    /// <summary>Checks that the page is accessible, and takes its picture.</summary>
-    private async Task CheckAsync(string name)
-    {
-        var violations = await Accessibility.CheckAsync(visitor.Page);
-        if (pictures is not null) await visitor.TakePictureAsync(Path.Combine(pictures, $"{name}-narrow.png"));
-        await visitor.Page.SetViewportSizeAsync(1280, 800);
-        await visitor.Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
-        if (pictures is not null) await visitor.TakePictureAsync(Path.Combine(pictures, $"{name}.png"));
-        if (violations.Count > 0) throw new InvalidOperationException(string.Join("\n        ", violations));
-    }
+    private Task CheckAsync(string name) => visitor.CheckAsync(pictures, name);
 }

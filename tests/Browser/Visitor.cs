@@ -56,6 +56,18 @@ internal sealed class Visitor : IAsyncDisposable
         return file;
     }
 
+    /// <summary>Checks that the page is accessible. With a folder, it takes a wide and light picture, and a narrow and dark one.</summary>
+    public async Task CheckAsync(string? pictures, string name)
+    {
+        var violations = await Accessibility.CheckAsync(Page);
+        if (pictures is not null) await TakePictureAsync(Path.Combine(pictures, $"{name}-narrow.png"));
+        await Page.SetViewportSizeAsync(1280, 800);
+        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
+        await Page.Mouse.MoveAsync(0, 0);
+        if (pictures is not null) await TakePictureAsync(Path.Combine(pictures, $"{name}.png"));
+        if (violations.Count > 0) throw new InvalidOperationException(string.Join("\n        ", violations));
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _browser.DisposeAsync();

@@ -19,6 +19,11 @@ builder.AddAgentNet(net => net
 var app = builder.Build();
 using (var scope = app.Services.CreateScope()) scope.ServiceProvider.GetRequiredService<ShopDb>().Database.EnsureCreated();
 
+app.Use((http, next) =>
+{
+    http.Response.Headers.ContentSecurityPolicy = "default-src 'self'; require-trusted-types-for 'script'";
+    return next(http);
+});
 app.UseStaticFiles();
 app.MapRazorPages().RequireAuthorization();
 app.MapAgentChat("/chat", "support").RequireAuthorization();

@@ -5,7 +5,7 @@ public class SupportAgent(IChatClient model, ShopDb db, TaskContext context)
     // The customer comes from the sign-in, so no prompt can reach the orders of another one.
     private IQueryable<Order> OwnOrders => db.Orders.Where(order => order.Customer == context.Person);
 
-    public AIAgent Create() => model.AsAIAgent("You help the customers of a shop. Answer briefly, without Markdown.", tools:
+    public AIAgent Create() => model.AsAIAgent("You help the customers of a shop. Answer briefly.", tools:
     [
         AIFunctionFactory.Create(ListOrdersAsync, "list_orders", "Lists the orders of the customer."),
         AIFunctionFactory.Create(RefundAsync, "refund", "Refunds an order if the staff approve."),

@@ -1,6 +1,7 @@
 using AgentNet.ReadyAgents.Tests.Models;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Playwright;
+using static BrowserTests.Chats.ChatWindow;
 
 namespace BrowserTests.SupportDesk;
 
@@ -22,11 +23,6 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         ("the support desk outlives a reload and its agent's node", KillAgentNodeAsync),
     ];
 
-    private static void Expect(bool isTrue, string otherwise)
-    {
-        if (!isTrue) throw new InvalidOperationException(otherwise);
-    }
-
     private async Task UseDemoAsync()
     {
         await using var nodes = new DeskNodes();
@@ -43,25 +39,26 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         await sam.ClickAsync("Ship");
         await ada.ReloadUntilAsync("On its way as parcel P-0003.");
         await ada.SendAsync("Where are my orders?");
-        await ada.SeeAnswerAsync("Let me look that up.\n\nOrder 1, Desk lamp: Delivered on Monday.\nOrder 3, Reading chair: On its way as parcel P-0003.");
+        await ada.SeeAnswerAsync("Let me look that up.", "Order 1, Desk lamp: Delivered on Monday.\nOrder 3, Reading chair: On its way as parcel P-0003.");
 
         await ada.SendAsync("Please refund order 1. The shade is cracked.", photo);
-        await ada.SeeAsync("Waiting for our staff.");
-        await ada.Page.WaitForFunctionAsync("document.querySelector('article img').naturalWidth > 0");
+        await ada.SeeAsync("Waiting for a decision");
+        await ada.SeePictureAsync("lamp.png");
         if (pictures is not null)
         {
-            await ada.Page.SetViewportSizeAsync(1060, 680);
+            await ada.Page.SetViewportSizeAsync(1060, 760);
             await ada.Page.Mouse.ClickAsync(0, 0);
             await visitor.TakePictureAsync(Path.Combine(pictures, "support-desk.png"));
         }
 
         await sam.ReloadUntilAsync("Refund order 1, Desk lamp?");
+        Expect(ada.Faults.Count == 0, string.Join('\n', ada.Faults));
         var violations = (await Task.WhenAll(Accessibility.CheckAsync(ada.Page), Accessibility.CheckAsync(sam.Page))).SelectMany(found => found).ToList();
         await ada.SendAsync("Thank you.");
         await ada.SeeAsync("it is broken.”");
         await sam.ClickAsync("Approve");
-        await ada.SeeAsync("Let me ask for your refund. Our staff have approved, and order 1 is refunded.");
-        await ada.Page.Locator("article button").WaitForAsync(new() { State = WaitForSelectorState.Detached });
+        await ada.SeeAsync("Our staff have approved, and order 1 is refunded.");
+        await ada.Button("Stop").First.WaitForAsync(new() { State = WaitForSelectorState.Detached });
 
         // Both pages show the markup as text. Stopping the answer also withdraws its question.
         await ada.SendAsync("Refund order 3 <b>now</b>");
@@ -73,7 +70,8 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         await sam.SeeNoneOfAsync("Refund order");
 
         await ada.SendAsync("Here is the bill.", new FilePayload { Name = "bill.zip", MimeType = "application/zip", Buffer = [1, 2, 3] });
-        await ada.Page.Locator("output", new() { HasText = "bill.zip" }).WaitForAsync();
+        await ada.Page.GetByRole(AriaRole.Alert).GetByText("bill.zip").WaitForAsync();
+        await ada.ClickAsync("Remove bill.zip");
         await ada.SendAsync("Hello");
         await ada.Page.Locator("article:last-child", new() { HasText = "Hello" }).GetByText("I am").WaitForAsync();
         await ada.ClickAsync("Stop");
@@ -130,9 +128,9 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         await ada.SeeAsync("It is");
         await ada.SeeNoneOfAsync(Half);
         mayFinish.SetResult();
-        await ada.SeeAnswerAsync("One moment.\n\nIt is refunded.");
+        await ada.SeeAnswerAsync("One moment.", "It is refunded.");
         await ada.ReloadUntilAsync("Refunded.");
-        await ada.SeeAnswerAsync("One moment.\n\nIt is refunded.");
+        await ada.SeeAnswerAsync("One moment.", "It is refunded.");
         Expect(nodes.Query("SELECT group_concat(Id) FROM Payouts") is "1", "There was not exactly one refund.");
         await sam.Page.GotoAsync(new Uri(survivors[0], "staff").ToString());
         await sam.SeeAsync("Refunds to approve");
@@ -144,8 +142,9 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         await ada.SeeNoneOfAsync("eapot", "Give me the money");
         Expect(!model.LastRequest.Any(message => message.Contains("teapot", StringComparison.Ordinal)), "Ada's model has read Bob's chat.");
 
-        var exchange = $"/chat/threads/main/exchanges/{await ada.Page.Locator("article").GetAttributeAsync("id")}";
-        foreach (var path in new[] { exchange, $"{exchange}/stream?format=ai-sdk", await ada.Page.Locator("article img").GetAttributeAsync("src") })
+        var file = new Uri((await ada.Page.Locator("article img").GetAttributeAsync("src"))!).AbsolutePath;
+        var exchange = $"{file.Split("/files/")[0]}/exchanges/{await ada.Last.GetAttributeAsync("id")}";
+        foreach (var path in new[] { exchange, $"{exchange}/stream?format=ai-sdk", file })
         {
             const string Status = "path => fetch(path).then(response => response.status)";
             var statuses = (await ada.Page.EvaluateAsync<int>(Status, path), await bob.Page.EvaluateAsync<int>(Status, path));

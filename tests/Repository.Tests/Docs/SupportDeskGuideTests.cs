@@ -7,7 +7,7 @@ public sealed class SupportDeskGuideTests
 
     [Theory]
     [InlineData("csharp")]
-    [InlineData("js")]
+    [InlineData("html")]
     public void The_code_is_that_of_the_sample_and_its_tests(string language)
     {
         var files = CodeIn(Sample).Concat(CodeIn("tests/SupportDesk.Tests")).Select(File.ReadAllText).Select(Unindent).ToList();
@@ -18,16 +18,16 @@ public sealed class SupportDeskGuideTests
     }
 
     [Fact]
-    public void The_program_and_its_pages_have_fewer_than_300_lines()
+    public void The_program_and_its_pages_have_fewer_than_250_lines()
     {
         var lines = CodeIn(Sample).SelectMany(File.ReadLines).ToList();
 
-        lines.Count.ShouldBeLessThan(300);
+        lines.Count.ShouldBeLessThan(250);
         lines.Where(line => line.Length > 160).ShouldBeEmpty();
     }
 
     private static IEnumerable<string> CodeIn(string folder) => Directory.GetFiles(RepositoryRoot.Find(folder), "*", SearchOption.AllDirectories)
-        .Where(file => Path.GetExtension(file) is ".cs" or ".cshtml" or ".js" or ".css");
+        .Where(file => Path.GetExtension(file) is ".cs" or ".cshtml" or ".css");
 
     private static string Unindent(string code) => string.Join('\n', code.Split('\n').Select(line => line.TrimStart()));
 }

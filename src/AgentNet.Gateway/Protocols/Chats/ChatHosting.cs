@@ -12,7 +12,7 @@ public static class ChatHosting
 {
     /// <summary>
     /// Maps a chat with an agent: AG-UI at PREFIX/ag-ui, the AI SDK's stream at PREFIX/ai-sdk, OpenAI's chat completions at PREFIX/openai/v1,
-    /// and the threads of the signed-in person at PREFIX/threads. It does not need <c>MapAgentNet</c>.
+    /// the threads of the signed-in person at PREFIX/threads, and the web component PREFIX/component/agent-chat.js. It does not need <c>MapAgentNet</c>.
     /// </summary>
     /// <param name="app">The application.</param>
     /// <param name="prefix">A path such as /chat.</param>
@@ -38,6 +38,7 @@ public static class ChatHosting
         routes.MapAgUi();
         routes.MapAiSdk();
         routes.MapOpenAI();
+        app.MapComponent(prefix);
 
         var lifetime = app.ServiceProvider.GetRequiredService<IHostApplicationLifetime>();
         lifetime.ApplicationStarted.Register(() => _ = CheckAgentAsync(app.ServiceProvider, agent, lifetime.ApplicationStopping));

@@ -1,0 +1,113 @@
+// The form of a question: an approval, a choice, a text, or the fields of a JSON Schema.
+import { button, create } from "./dom.js";
+import { explain, fill } from "./texts.js";
+
+/** @import { Question, Schema } from "./api.js" */
+/** @import { Texts } from "./texts.js" */
+/** @typedef {{ name: string, label: Element, read: () => unknown }} Field */
+
+/** @type {(name: string) => string} */
+const toWords = name => name.replace(/_|(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase().replace(/^./, first => first.toUpperCase());
+
+/**
+ * Returns a control for a value, and a function that reads it. The value of an empty control is undefined.
+ * @param {Texts} texts @param {Schema} schema @param {boolean} required @param {unknown} value
+ * @returns {[HTMLElement, () => unknown]}
+ */
+function createControl(texts, schema, required, value) {
+  const types = [schema.type].flat();
+  const choices = schema.enum?.filter(choice => choice !== null) ?? (types.includes("boolean") ? [true, false] : undefined);
+  if (choices) {
+    const textOf = (/** @type {unknown} */ choice) => typeof choice !== "boolean" ? `${choice}` : choice ? texts.yes : texts.no;
+    const options = choices.map(choice => create("option", { selected: choice === value }, textOf(choice)));
+    const select = create("select", { required }, create("option", { value: "" }), ...options);
+    return [select, () => choices[select.selectedIndex - 1]];
+  }
+
+  if (types.includes("integer") || types.includes("number")) {
+    const limits = { min: schema.minimum, max: schema.maximum, step: types.includes("integer") ? 1 : "any" };
+    const input = create("input", { type: "number", required, value: `${value ?? ""}`, ...limits });
+    return [input, () => input.value ? input.valueAsNumber : undefined];
+  }
+
+  if (types.includes("string")) {
+    const input = create("input", { type: schema.format === "date" ? "date" : "text", required, value: `${value ?? ""}`, maxlength: schema.maxLength });
+    return [input, () => input.value || (value ? "" : undefined)];
+  }
+
+  const area = create("textarea", { required }, JSON.stringify(value));
+  area.addEventListener("input", () => area.setCustomValidity(""));
+  return [area, () => {
+    try {
+      return area.value.trim() ? JSON.parse(area.value) : undefined;
+    } catch {
+      return area.setCustomValidity(texts.invalidJson);
+    }
+  }];
+}
+
+/** @type {(texts: Texts, name: string, schema: Schema, required: boolean, value?: unknown) => Field} */
+function createField(texts, name, schema, required, value) {
+  const [control, read] = createControl(texts, schema, required, value);
+  const hint = schema.description && create("small", {}, schema.description);
+  return { name, read, label: create("label", {}, schema.title ?? toWords(name), hint, control) };
+}
+
+/** @type {(texts: Texts, schema?: Schema, values?: Record<string, unknown>) => Field[]} */
+const createFields = (texts, schema, values = {}) => Object.entries(schema?.properties ?? {}).map(([name, field]) =>
+  createField(texts, name, field, !!schema?.required?.includes(name) || typeof values[name] === "number", values[name]));
+
+/**
+ * @param {Texts} texts
+ * @param {Question} question
+ * @param {(answer: object) => Promise<void>} answer Sends the answer. If that is refused, the form keeps what was typed.
+ */
+export function createQuestion(texts, question, answer) {
+  const error = create("p", { class: "error", role: "alert" });
+  const until = question.answerUntil && new Date(question.answerUntil).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
+  const form = create("form", { class: "question", part: "question", onsubmit: event => event.preventDefault() });
+  const content = question.isApproval ? approval() : question.choices?.length ? choice(question.choices) : fields();
+  const deadline = until && create("small", {}, fill(texts.answerUntil, { time: until }));
+  form.append(create("fieldset", {}, create("legend", {}, question.text), ...content, deadline, error));
+  return form;
+
+  /** @param {object} body @param {boolean} [isChecked] */
+  async function send(body, isChecked) {
+    if (form.ariaBusy || (isChecked && !form.reportValidity())) return;
+
+    form.ariaBusy = "true";
+    error.textContent = "";
+    await answer(body).catch(refusal => error.textContent = explain(texts, refusal));
+    form.ariaBusy = null;
+  }
+
+  // Neither button submits the form, so Enter in a field approves nothing.
+  function approval() {
+    const proposed = question.edit?.arguments ?? {};
+    const edits = createFields(texts, question.edit?.schema, proposed);
+    const reason = create("input", { maxlength: 2000 });
+    const approve = () => {
+      const changed = edits.map(field => /** @type {const} */ ([field.name, field.read()]))
+        .filter(([name, value]) => JSON.stringify(value ?? null) !== JSON.stringify(proposed[name] ?? null)).map(([name, value]) => [name, value ?? null]);
+      return send({ answer: "yes", reason: reason.value || undefined, arguments: changed.length ? Object.fromEntries(changed) : undefined }, true);
+    };
+    const decline = () => send({ answer: "no", reason: reason.value || undefined });
+    const buttons = create("div", { class: "row" }, button(texts.approve, approve, "primary"), button(texts.decline, decline));
+    return [...edits.map(field => field.label), create("label", {}, texts.reason, reason), buttons];
+  }
+
+  /** @param {string[]} choices */
+  function choice(choices) {
+    return [create("div", { class: "row" }, ...choices.map(text => button(text, () => send({ answer: text }))))];
+  }
+
+  function fields() {
+    const record = createFields(texts, question.schema);
+    const all = record.length ? record : [createField(texts, "", { type: "string", ...question.schema, title: texts.answer }, true)];
+    form.addEventListener("submit", () => {
+      const value = record.length ? Object.fromEntries(record.map(field => [field.name, field.read()])) : all[0].read();
+      send(question.schema ? { value } : { answer: value }, true);
+    });
+    return [...all.map(field => field.label), create("div", { class: "row" }, create("button", { class: "primary", part: "button" }, texts.sendAnswer))];
+  }
+}

@@ -1,0 +1,77 @@
+/** All words of the component. Its property "texts" replaces any of them, and fills in the same names in braces. */
+export const defaultTexts = {
+  log: "Conversation",
+  empty: "How can I help?",
+  loading: "Loading …",
+  earlier: "Show earlier messages",
+  you: "You:",
+  agent: "Assistant:",
+
+  threads: "Chats",
+  newThread: "New chat",
+  untitled: "Chat without a title",
+  noThreads: "There are no chats yet.",
+  moreThreads: "Show older chats",
+  delete: "Delete",
+  deleteThread: "Delete {title}",
+  confirmDelete: "Delete this chat with its files? This cannot be undone.",
+
+  message: "Message",
+  placeholder: "Write a message",
+  attach: "Attach files",
+  removeFile: "Remove {name}",
+  file: "File",
+  send: "Send",
+  sending: "Sending …",
+  editing: "You are changing your last message. What the assistant has already done stays in effect.",
+  cancel: "Cancel",
+
+  writing: "Writing …",
+  waitingForModel: "The assistant is not available at the moment. Your message is kept, and will be answered when it is back.",
+  paused: "Waiting for a decision or an event. You can keep writing.",
+  stopped: "Stopped.",
+  failed: "The answer has failed.",
+  cutOff: "The answer has reached its maximum length.",
+  replaced: "An earlier answer has done this, and it stays in effect:",
+  stop: "Stop",
+  retry: "Try again",
+  regenerate: "Regenerate",
+  edit: "Edit",
+  continue: "Continue",
+  continueMessage: "Please continue.",
+
+  reasoning: "Reasoning",
+  sources: "Sources",
+  call: "{name}: {state}",
+  callStates: { pending: "in progress", completed: "done", failed: "failed", denied: "declined", undone: "undone", interrupted: "interrupted" },
+
+  approve: "Approve",
+  decline: "Decline",
+  reason: "Reason (optional)",
+  answer: "Your answer",
+  sendAnswer: "Send answer",
+  answerUntil: "Please answer by {time}.",
+  invalidJson: "Write this as JSON.",
+  yes: "Yes",
+  no: "No",
+
+  reconnecting: "The connection is lost. Trying again …",
+
+  /** By the code of an error. Other errors show the message of the server. @type {Record<string, string>} */
+  errors: {
+    "unreachable": "The chat cannot be reached. Check your connection, and try again.",
+    "unreadable-file": "A file cannot be read. Attach it again.",
+    "person-required": "You are signed out. Sign in again to continue.",
+    "token-expired": "You are signed out. Sign in again to continue.",
+    "too-large": "The message is too large. Send less text, or fewer or smaller files.",
+    "too-many": "These are too many messages. Wait a moment, and send it again.",
+  },
+};
+
+/** @typedef {typeof defaultTexts} Texts */
+
+/** @type {(text: string, values: Record<string, string>) => string} */
+export const fill = (text, values) => text.replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
+
+/** @type {(texts: Texts, error: { code?: string, message: string }) => string} */
+export const explain = (texts, error) => texts.errors[error.code ?? ""] ?? error.message;
