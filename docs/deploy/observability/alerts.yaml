@@ -82,6 +82,15 @@ groups:
           description: Start more nodes. `agentnet doctor` names the capability.
           runbook: docs/operations.md#tasks-wait
 
+      - alert: AgentNetModelDown
+        expr: max by (model) (agentnet_model_down) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The language model {{ $labels.model }} is down."
+          description: Its tasks wait, or use its fallback. `agentnet doctor` names the cause.
+          runbook: docs/operations.md#tasks-wait
+
       - alert: AgentNetTasksStandStill
         expr: sum(agentnet_tasks_open{state="pending"}) > 0 and sum(agentnet_attempts_running) == 0
         for: 10m

@@ -120,10 +120,10 @@ internal static class ModelHosting
     {
         protected override async ValueTask<bool> ShouldRetryAsync(PipelineMessage message, Exception? exception)
         {
-            if (exception is not null || message.Response is not { IsError: true } response) return false;
+            if (exception is not null || ModelMeter.IsRepeatedByCoordinator || message.Response is not { IsError: true } response) return false;
 
             await response.BufferContentAsync(message.CancellationToken);
-            return Refusal.Of(response) is { Kind: RefusalKind.Temporary, Wait: null } && ShouldRetry(message, exception);
+            return Refusal.OfResponse(response.Status, response) is { Kind: RefusalKind.Temporary, Wait: null } && ShouldRetry(message, exception);
         }
     }
 }

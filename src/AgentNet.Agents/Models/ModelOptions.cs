@@ -63,6 +63,16 @@ public sealed class ModelOptions
         set;
     }
 
+    /// <summary>The entry that answers while this model is down or at its limit. See docs/ai/outages.md.</summary>
+    public string Fallback { get; set; } = "";
+
+    /// <summary>The region in which the model runs. A task that is bound to a region uses only a fallback of that region.</summary>
+    public string Region { get; set; } = "";
+
+    /// <summary>The most tokens of input and output that all nodes together use in a minute. Further requests wait, those of chats first.</summary>
+    [Range(1, int.MaxValue)]
+    public int? TokensPerMinute { get; set; }
+
     /// <summary>The price of a million input tokens, in any currency. If it is set, tasks show their cost.</summary>
     public double InputPrice { get; set; }
 

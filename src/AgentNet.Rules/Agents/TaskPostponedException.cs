@@ -1,3 +1,5 @@
+using AgentNet.Messages;
+
 namespace AgentNet;
 
 /// <summary>Thrown by an agent that cannot do a task now, for example because a service allows no more requests. The task starts again after the delay, which does not count as a retry.</summary>
@@ -7,4 +9,7 @@ public sealed class TaskPostponedException(TimeSpan delay, string reason) : Exce
     public const string Code = "postponed";
 
     public TimeSpan Delay { get; } = delay;
+
+    /// <summary>If this is set, the coordinator chooses the time.</summary>
+    internal ModelWait? ModelWait { get; init; }
 }

@@ -7,6 +7,9 @@ namespace AgentNet.Messages;
 
 public sealed partial class Payload
 {
+    /// <summary>The content type of an input that consists of the messages of a chat.</summary>
+    internal const string MessagesType = "application/vnd.agentnet.messages+json";
+
     /// <summary>Creates a payload, such as the input of a task, from any object that can be written as JSON.</summary>
     public static Payload FromObject(object? value) => OfBytes(JsonSerializer.SerializeToUtf8Bytes(value, AgentJson.Options));
 

@@ -8,6 +8,7 @@ public sealed partial class TaskStep
     private const string Refused = "refused ";
     private const string Warning = "warning ";
     private const string Undo = "undo ";
+    private const string Try = " try ";
 
     /// <summary>Creates the step of a task that tried to use something that it may not use.</summary>
     public static TaskStep OfRefusal(string what, long at) => new() { Name = $"{Refused}{what}", What = what, StartedAt = at, EndedAt = at };
@@ -24,6 +25,12 @@ public sealed partial class TaskStep
 
     /// <summary>Whether a step reports that an operation is undone. It is named by the number of that operation.</summary>
     internal static bool IsUndone(string name) => IsUndo(name) && char.IsAsciiDigit(name[^1]);
+
+    /// <summary>Names a request that is sent again within its attempt, to a fallback for example. Each try has its own cost.</summary>
+    internal static string NameTry(string name, int number) => $"{WithoutTry(name)}{Try}{number}";
+
+    internal static string WithoutTry(string name) =>
+        name.LastIndexOf(Try, StringComparison.Ordinal) is >= 0 and var start && int.TryParse(name.AsSpan(start + Try.Length), out _) ? name[..start] : name;
 
     internal static TaskStep OfUndo(string name, string what, long at) =>
         new() { Name = $"{Undo}{name}", What = what, StartedAt = at, EndedAt = at, Token = new Token() };

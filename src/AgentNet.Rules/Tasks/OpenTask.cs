@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.Outages;
 using AgentNet.Resources;
 using AgentNet.Tenants;
 using AgentNet.Versions;
@@ -12,6 +13,7 @@ namespace AgentNet.Tasks;
 public sealed class OpenTask(TaskInfo info)
 {
     internal const string QuestionCapability = "ask-person";
+    internal const int DefaultPriority = 5;
 
     private const int SuspectAfterCrashes = 2;
 
@@ -60,6 +62,18 @@ public sealed class OpenTask(TaskInfo info)
 
     /// <summary>Why and when there was no room for its last sub-task. It is not stored: the task submits that sub-task again.</summary>
     internal (string Message, long At)? Refusal { get; set; }
+
+    /// <summary>Whether the task or its first ancestor answers a chat, and was not given a low priority.</summary>
+    internal bool IsChat => Root.Request.Input?.ContentType == Payload.MessagesType && Priority >= DefaultPriority;
+
+    /// <summary>Whether the task gets no agent until a model has room for its request.</summary>
+    internal bool WaitsForModel => Info.ModelWait is not null && Attempt is null && !HasTicket && !IsEnding && !IsAsleep;
+
+    /// <summary>Whether a model has had room for the task since it was last postponed. It is not stored.</summary>
+    internal bool HasTicket { get; set; }
+
+    /// <summary>The models for which the task has waited, or that have failed it. Null for most tasks.</summary>
+    internal List<ModelGate>? Gates { get; set; }
 
     /// <summary>The resources that the task needs on the node that runs it.</summary>
     internal IReadOnlyList<ResourceAmount> Needs { get; } = ResourceAmount.ReadAll(info.Request.Needs);

@@ -70,6 +70,13 @@ public sealed class TaskOptions
     /// <summary>Whether overload also refuses single messages that come through the API, A2A, MCP, TaskClient or a keyed agent. Otherwise they wait.</summary>
     public bool RefuseUnderOverload { get; set; }
 
+    /// <summary>Whether tasks wait for a language model that is down or at its rate limit, at no cost in retries. See docs/ai/outages.md.</summary>
+    public bool WaitForModels { get; set; }
+
+    /// <summary>How long tasks wait for a language model that gives no answer, before they fail.</summary>
+    [Range(typeof(TimeSpan), "00:00:01", "30.00:00:00")]
+    public TimeSpan MaxModelWait { get; set; } = TimeSpan.FromHours(12);
+
     /// <summary>The maximum number of tasks of a capability that run at the same time in the whole network, such as AgentNet:Tasks:Limits:translate=20.</summary>
     public Dictionary<string, int> Limits { get; set; } = [];
 

@@ -39,7 +39,7 @@ public sealed partial class TaskQueue
     private bool IsWithinLimits(OpenTask task)
     {
         var isFull = _limits.IsFull(task) || Exchanges.IsFull(task);
-        if (task.IsConversation && isFull) Waiting.SetReady(task, task.Info.RetryAt <= Now && _agents.CanTalk(task.Request.Agent));
+        if (task.IsConversation && isFull) Waiting.SetReady(task, task.Info.RetryAt <= Now && !task.WaitsForModel && _agents.CanTalk(task.Request.Agent));
         return !isFull;
     }
 

@@ -58,7 +58,8 @@ public sealed partial class TaskQueue
 
         if (result.RetryAfter > 0)
         {
-            Postpone(task, result);
+            if (result.ModelWait is { Models.Count: > 0 } && !task.IsEnding) PostponeForModel(task, result);
+            else Postpone(task, result);
             ServeAgent(attempt.AgentId);
             return true;
         }
@@ -172,6 +173,7 @@ public sealed partial class TaskQueue
 
         ReturnPlaces();
         CheckAlarms(now);
+        CheckModels();
         Waiting.ServeReady(TryAssign);
         Waiting.Serve(TryAssign);
         return unconfirmed;
@@ -268,6 +270,7 @@ public sealed partial class TaskQueue
         (ended.Node, ended.StartedAt) = (task.Attempt!.Node, task.Attempt.StartedAt);
         ended.Version = task.Attempt.Version;
         Decide(task.Id, task.Attempt.Token, new TaskEvent { AttemptEnded = ended });
+        LeaveModelLines(task, forgetsFailures: slept is not null);
         if (task.IsStopping) Advance(task);
         else if (task is { Info.Undo.MayFinish: true, Request.HasUndo: false }) EndAsDecided(task);
         else if (slept is not null) DecideSleep(task, slept);
@@ -298,6 +301,12 @@ public sealed partial class TaskQueue
     /// <summary>Adds the task to its waiting line, immediately or when its retry is due.</summary>
     private void Wait(OpenTask task)
     {
+        if (task.WaitsForModel)
+        {
+            WaitForModel(task);
+            return;
+        }
+
         // A sleeping task needs its alarm to wake, even if that is overdue. The next turn of a conversation must come after this one, so this one
         // keeps its place in the line.
         var isLater = task.IsAsleep || (task.Info.RetryAt > Now && !task.IsConversation);
@@ -324,6 +333,7 @@ public sealed partial class TaskQueue
 
             if (task.Deadline > 0 && task.Deadline <= now)
                 End(task, TaskState.TimedOut, new Problem("deadline-passed", task.IsQuestion ? "No person answered before the deadline."
+                    : ExplainModel(task) is { } model ? $"The deadline has passed while the task waited. {model}"
                     : DurableMessage.Is(task.Request) ? "The message has expired before its receiver could handle it. Give it a longer time to live."
                     : "The deadline has passed before an agent started the task. Submit it earlier, or with a higher priority."));
             else
@@ -369,7 +379,7 @@ public sealed partial class TaskQueue
     {
         // The retry is not due yet, or the deadline has passed.
         var now = Now;
-        if (task.Info.RetryAt > now || (task.Deadline > 0 && task.Deadline <= now)) return false;
+        if (task.Info.RetryAt > now || task.WaitsForModel || (task.Deadline > 0 && task.Deadline <= now)) return false;
 
         // A suspect task may crash its process, so each node runs only one of them.
         var taken = task.IsSuspect

@@ -23,6 +23,8 @@ public sealed partial class TaskQueue
         if ((Find(request.Attempt) ?? FindContinued(request.Attempt)) is not { } task)
             return new Problem("attempt-outdated", "A newer attempt has replaced this one, and its result will count.");
 
+        if (request.IsAnswering) return NoteAnswering(request.Model);
+
         var step = new TaskStep(request.Step) { Token = request.Attempt.Token };
         var (usage, nearlyUsed) = (step.Usage, false);
         var usualLength = usage.OutputTokens;
@@ -67,9 +69,14 @@ public sealed partial class TaskQueue
 
         if (allowances.Length > 0 && FitIntoCaps(allowances, request, usage, Math.Max(usualLength, shortest), shortest) is { } capped) return capped;
 
+        var answer = request.Model is null ? new BudgetReserved() : PassGate(task, request.Model, request.Step.Usage.InputTokens);
+        if (answer.Delay is not null) return answer;
+
         usage.Cost += usage.OutputTokens * request.OutputPrice;
         DecideStep(task.Id, step);
-        return new BudgetReserved { OutputTokens = isLimited ? usage.OutputTokens : int.MaxValue, NearlyUsed = nearlyUsed };
+        answer.OutputTokens = isLimited ? usage.OutputTokens : int.MaxValue;
+        answer.NearlyUsed = nearlyUsed;
+        return answer;
 
         // An answer of any length gets half of the rest, so that sub-tasks that run at the same time get something too.
         void Limit(long left) => usage.OutputTokens = Math.Min(usage.OutputTokens, request.AnyLength ? Math.Min(left, Math.Max(usualLength, left / 2)) : left);
@@ -85,7 +92,7 @@ public sealed partial class TaskQueue
         var isNew = Costs.FindReservation(id, step) is not null ? task is not null || step.Usage is not null
             : task is not null && (record.IsReserved ? FindStep(task, step) is { EndedAt: 0 } : !task.Info.Steps.Contains(step));
         if (isNew) DecideStep(id, step);
-        return new StepRecorded();
+        return new StepRecorded { Delay = record.Outcome is { } outcome ? Judge(task, outcome, isNew ? step : null) : null };
     }
 
     /// <summary>Allows the same amount again. A repeated request extends the budget only once.</summary>

@@ -9,7 +9,6 @@ public sealed partial class TaskQueue
 {
     private const int EndedTasksToRemember = 50_000;
     private const int AttemptsToRemember = 20;
-    private const int DefaultPriority = 5;
 
     /// <summary>Applies an event from the journal. Returns false if the journal has lost an earlier event that this one needs.</summary>
     public bool Replay(TaskEvent happened)
@@ -135,7 +134,7 @@ public sealed partial class TaskQueue
     {
         var (info, request, parent) = (task.Info, task.Request, task.Parent);
         var step = (long)options.PriorityStep.TotalMilliseconds;
-        task.Priority = info.HasPriority ? info.Priority : request.HasPriority ? request.Priority : parent?.Priority ?? DefaultPriority;
+        task.Priority = info.HasPriority ? info.Priority : request.HasPriority ? request.Priority : parent?.Priority ?? OpenTask.DefaultPriority;
         task.Rank = (parent is null ? info.SubmittedAt : parent.Rank + parent.Priority * step) - task.Priority * step;
     }
 
@@ -177,6 +176,7 @@ public sealed partial class TaskQueue
         info.Attempts.Add(attempt);
         info.AttemptCount++;
         (info.State, info.RetryAt, info.Progress) = (TaskState.Assigned, 0, null);
+        info.ModelWait = null;
         _lastAttempt = happened.Token.Number;
         OpenAttempt(task, attempt, happened.At);
     }
@@ -198,6 +198,7 @@ public sealed partial class TaskQueue
         SetVersion(task, ended.Version);
         CloseAttempt(task, ended.Node, ended.StartedAt, ended.Outcome, ended.Problem, now);
         (info.State, info.Problem, info.RetryAt) = (TaskState.Pending, ended.Problem, ended.RetryAt);
+        info.ModelWait = ended.ModelWait;
         if (ended.Declined)
         {
             info.DeclinedBy.Add(info.Attempts[^1].AgentId);
@@ -221,6 +222,7 @@ public sealed partial class TaskQueue
         if (task.IsAsleep) EndSleep(task, happened.At);
         (info.State, info.Problem, info.Result, info.EndedAt, info.RetryAt, info.Memory) = (ended.State, ended.Problem, ended.Result, happened.At, 0, null);
         info.Undo = null;
+        info.ModelWait = null;
         info.ParentWaits = ended.ParentWaits;
         _open.Remove(task.Id);
         CountOpen(task, -1);

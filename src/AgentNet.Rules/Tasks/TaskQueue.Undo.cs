@@ -78,6 +78,7 @@ public sealed partial class TaskQueue
         if (task.IsAsleep) Decide(task.Id, null, new TaskEvent { Woken = new TaskWoken() });
         SetAlarm(task, 0);
         LeaveCaps(task);
+        LeaveModelLines(task);
         if (endsAttempt && task.Attempt is not null)
             EndAttempt(task, new AttemptEnded { Outcome = state is TaskState.Failed or TaskState.TimedOut ? state : TaskState.Pending, Problem = problem });
 

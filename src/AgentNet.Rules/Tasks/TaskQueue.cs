@@ -121,6 +121,7 @@ public sealed partial class TaskQueue(
         // The position of a waiting task depends on its priority, and sub-tasks inherit the priority of their parent.
         var affected = task.Descendants.Prepend(task).Where(one => one is { Attempt: null, OpenDependencies: 0 }).ToList();
         affected.ForEach(Waiting.Remove);
+        foreach (var one in task.Tree) one.Gates?.ForEach(gate => gate.Remove(one));
         Decide(task.Id, null, new TaskEvent { PriorityChanged = change.Priority });
         affected.ForEach(Wait);
         return null;
@@ -145,6 +146,7 @@ public sealed partial class TaskQueue(
     {
         null => null,
         var task when ExplainOrder(task) is { } order => order,
+        var task when ExplainModel(task) is { } model => model,
         var task when ExplainCaps(task) is { } cap => cap,
         { Attempt: null, OpenDependencies: 0, IsQuestion: false } task when task.Info.RetryAt <= Now =>
             ExplainVersion(task) ?? _agents.ExplainRequirements(task) ?? ExplainRegion(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task)
@@ -171,6 +173,7 @@ public sealed partial class TaskQueue(
         statistics.DrainedNodes.Add(_agents.DrainedNodes);
         statistics.Resources.Add(_agents.Resources.Summarize());
         statistics.Caps.Add(Spending.Summarize(Now));
+        statistics.Models.Add(SummarizeModels());
         return statistics;
     }
 
@@ -240,6 +243,7 @@ public sealed partial class TaskQueue(
         SetAlarm(task, 0);
         Decide(task.Id, attempt?.Token, new TaskEvent { Ended = ended });
         LeaveCaps(task);
+        LeaveModelLines(task, forgetsFailures: true);
         LeaveMessageLine(task);
         NoteEndInTrees(task);
         if (task.Parent is { } waiting) WakeForSubTask(waiting);

@@ -12,6 +12,9 @@ namespace AgentNet.Testing.Runtime;
 internal sealed partial class TestNode(IServiceProvider services, TestClock clock, Timeline timeline, AgentNetOptions options, ActorSystem system)
     : IJobObserver
 {
+    // In milliseconds, as in the coordinator of a node.
+    private const long ModelCheckInterval = 500;
+
     private readonly Lock _lock = new();
     private readonly string _id = NodeId.Of(Cluster.Get(system).SelfUniqueAddress);
     private readonly TurnFeed _feed = new(services.GetRequiredService<TaskResults>());
@@ -105,6 +108,7 @@ internal sealed partial class TestNode(IServiceProvider services, TestClock cloc
             var now = Now;
             var times = _loop.Tasks.OpenTasks.SelectMany(task => (long[])[task.AlarmAt, task.Info.RetryAt])
                 .Concat(_storedWakeTimes.Values)
+                .Append(_loop.Tasks.HasLinesForModels ? now + ModelCheckInterval : 0)
                 .Concat(_work.Select(work => work.History?.FindNextWaitEnd() ?? 0))
                 .Where(time => time > now && time - now < SignalRules.LongestWait.TotalMilliseconds / 2)
                 .Select(time => (DateTimeOffset?)DateTimeOffset.FromUnixTimeMilliseconds(time));

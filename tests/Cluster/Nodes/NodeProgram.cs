@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AgentNet;
 using AgentNet.Agents;
+using Microsoft.Extensions.AI;
 
 namespace ClusterTests.Nodes;
 
@@ -78,6 +79,7 @@ internal static class NodeProgram
         "work" => net.AddAgent(name, name, (int milliseconds, TaskContext task) => WorkAsync(milliseconds, net.Configuration, task)),
         "chat" => StandInModel.Add(net),
         SupportChat.Name => SupportChat.Add(net),
+        "writer" => net.AddConfiguredModels().AddAgent(name, services => services.GetRequiredService<IChatClient>().AsAIAgent(name: name)),
         "shop" => Shop.Add(net),
         "courier" => Courier.Add(net),
         "sagas" => Sagas.Add(net),

@@ -24,6 +24,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("pools", PoolsStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("bidding", BiddingStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("caps", CapsStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("outage", OutageStory.RunAsync, Setup.Sqlite),
         ],
         ["stories-2"] =
         [

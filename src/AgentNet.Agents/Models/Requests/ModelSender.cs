@@ -22,6 +22,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
     private readonly PromptRecorder _prompts = context.Models.Prompts;
     private readonly ContextFit _fit = (run.IsOwn ? host.OwnFit : null) ?? new ContextFit(ContextWindow.Of(client.Pipeline), context);
     private readonly ModelFiles _files = new(context.Exchange);
+    private ContextFit? _fallbackFit;
 
     public async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -66,33 +67,41 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         using var memory = _files.Hold(cancellationToken);
         var question = await _fit.FitAsync(conversation, options, _files);
         await using var meter = request.CreateMeter(question);
-        var reserved = await meter.ReserveAsync(options?.MaxOutputTokens, longest: 0, cancellationToken);
-        if (reserved is { OutputTokens: 0 })
-        {
-            yield return new ChatResponseUpdate(ChatRole.Assistant, host.Stop(reserved.Budget)) { FinishReason = ChatFinishReason.Stop };
-            yield break;
-        }
-
-        // The results of the last calls were written meanwhile.
-        if (context.Exchange is { } exchange) await exchange.Stored;
-
-        int? limit = reserved?.OutputTokens is { } granted and < int.MaxValue ? (int)granted : null;
         var updates = new List<ChatResponseUpdate>();
+        int? limit;
         bool hasNext;
-        var recorded = new RecordedRequest(context, request, meter.Step, _files);
-        var sending = SendAsync(recorded, conversation, question, options, limit, reserved?.NearlyUsed == true, cancellationToken);
-        await using (var answer = sending.GetAsyncEnumerator(cancellationToken))
+        while (true)
         {
-            hasNext = await MoveNextAsync(meter, answer, cancellationToken);
-            _fit.Accept();
+            var reserved = await meter.ReserveAsync(options?.MaxOutputTokens, longest: 0, cancellationToken);
+            if (reserved is { OutputTokens: 0 })
+            {
+                yield return new ChatResponseUpdate(ChatRole.Assistant, host.Stop(reserved.Budget)) { FinishReason = ChatFinishReason.Stop };
+                yield break;
+            }
+
+            // The results of the last calls were written meanwhile.
+            if (context.Exchange is { } exchange) await exchange.Stored;
+
+            limit = reserved?.OutputTokens is { } granted and < int.MaxValue ? (int)granted : null;
+            var fit = meter.Fallback is { } fallback ? _fallbackFit ??= new ContextFit(ContextWindow.Of(fallback), context) : _fit;
+            var recorded = new RecordedRequest(context, request, meter, _files);
+            var fitted = fit == _fit ? question : null;
+            var sending = SendAsync(recorded, fit, conversation, fitted, options, limit, reserved?.NearlyUsed == true, cancellationToken);
+            await using var answer = sending.GetAsyncEnumerator(cancellationToken);
+            if (await MoveNextAsync(meter, answer, hasOutput: false, cancellationToken) is not { } hasFirst) continue;
+
+            fit.Accept();
+            hasNext = hasFirst;
             for (var written = 0.0; hasNext && !(written > limit * Tolerance);)
             {
                 if (run.IsOwn) await _files.StoreAsync(answer.Current.Contents);
                 updates.Add(Label(StoredRequest.Copy(answer.Current), messageId));
                 yield return answer.Current;
                 written = meter.WrittenTokens;
-                hasNext = await MoveNextAsync(meter, answer, cancellationToken);
+                hasNext = await MoveNextAsync(meter, answer, hasOutput: true, cancellationToken) == true;
             }
+
+            break;
         }
 
         var response = updates.ToChatResponse();
@@ -108,7 +117,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         var reporting = meter.DisposeAsync();
         try
         {
-            Check(request, response);
+            Check(request, meter.Fallback ?? request.Client, response);
             await request.SaveAsync(response);
         }
         finally
@@ -117,12 +126,12 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         }
     }
 
-    private void Check(StoredRequest request, ChatResponse response)
+    private void Check(StoredRequest request, IChatClient model, ChatResponse response)
     {
         try
         {
             // These providers always say why an answer ends.
-            var endsWithReason = request.Client.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
+            var endsWithReason = model.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
             ModelFailure.Check(response, endsWithReason && (run.IsOwn || request.IsStreaming), isOfMember: !run.IsOwn);
         }
         catch (Exception error)
@@ -148,19 +157,22 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
     }
 
     /// <summary>Sends a request. If the server refuses a part that the task can do without, the request is sent again without that part.</summary>
-    /// <param name="messages">The conversation with its files, shortened to fit.</param>
-    private IAsyncEnumerable<ChatResponseUpdate> SendAsync(
+    /// <param name="fitted">The conversation with its files, shortened to fit. Null if that is still to be done.</param>
+    private async IAsyncEnumerable<ChatResponseUpdate> SendAsync(
         RecordedRequest request,
+        ContextFit fit,
         IReadOnlyList<ChatMessage> conversation,
-        IReadOnlyList<ChatMessage> messages,
+        IReadOnlyList<ChatMessage>? fitted,
         ChatOptions? options,
         int? limit,
         bool isNearlyUsed,
-        CancellationToken cancellationToken)
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        var messages = fitted ?? await fit.FitAsync(conversation, options, _files);
         var (sentLimit, hasEarlierFiles) = (limit, _files.HasEarlier(conversation));
-        return Resend.StreamAsync(
+        var updates = Resend.StreamAsync(
             () => request.SendAsync(messages, Prepare(options, sentLimit, isNearlyUsed), cancellationToken), ChangeAsync, cancellationToken);
+        await foreach (var update in updates) yield return update;
 
         async ValueTask<bool> ChangeAsync(Exception error, Refusal refusal)
         {
@@ -182,13 +194,13 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
             if (hasEarlierFiles && (refusal.Kind == RefusalKind.Invalid || refusal.Status == 413))
             {
                 _logger.LogWarning("The language model refused a request with files. It is sent again without those of earlier messages.");
-                messages = await _fit.FitAsync(conversation, options, _files, hasEarlier: false);
+                messages = await fit.FitAsync(conversation, options, _files, hasEarlier: false);
                 hasEarlierFiles = false;
                 return true;
             }
 
             if (refusal.Kind != RefusalKind.TooLong) return false;
-            if (await _fit.ShortenRefusedAsync(conversation, messages, options, _files, hasEarlierFiles, refusal) is not { } shortened) return false;
+            if (await fit.ShortenRefusedAsync(conversation, messages, options, _files, hasEarlierFiles, refusal) is not { } shortened) return false;
 
             messages = shortened;
             sentLimit = limit;
@@ -204,16 +216,21 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         };
     }
 
-    private async ValueTask<bool> MoveNextAsync(ModelMeter meter, IAsyncEnumerator<ChatResponseUpdate> answer, CancellationToken cancellationToken)
+    /// <summary>Returns null if the request has failed, and must be reserved and sent again.</summary>
+    private async ValueTask<bool?> MoveNextAsync(
+        ModelMeter meter, IAsyncEnumerator<ChatResponseUpdate> answer, bool hasOutput, CancellationToken cancellationToken)
     {
         try
         {
             return await meter.MoveNextAsync(answer);
         }
-        catch (Exception error) when (error is not (PermanentTaskException or TaskSleepsException) && !cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is not TaskSleepsException && !cancellationToken.IsCancellationRequested)
         {
             // The message may contain prompts and keys, so it is only logged at the level Trace.
             _logger.LogTrace(error, "The language model failed.");
+            if (await meter.TryAgainAsync(error, hasOutput, cancellationToken)) return null;
+            if (error is PermanentTaskException) throw;
+
             throw ModelFailure.Of(error);
         }
     }

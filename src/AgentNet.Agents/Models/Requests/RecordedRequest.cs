@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using AgentNet.Agents;
-using AgentNet.Messages;
+using AgentNet.Metering;
 using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
@@ -9,16 +9,16 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>Hands a request to the model's client, and records its prompt and its failure.</summary>
-internal sealed class RecordedRequest(TaskContext context, StoredRequest request, TaskStep timed, ModelFiles files)
+internal sealed class RecordedRequest(TaskContext context, StoredRequest request, ModelMeter meter, ModelFiles files)
 {
     private const string FailedNote = "failed background response";
 
-    private readonly IChatClient _model = Adapt(request.Client.Model, request, context);
+    private readonly IChatClient _model = Adapt(meter.Route(request.Client.Model), request, context);
 
     public async IAsyncEnumerable<ChatResponseUpdate> SendAsync(
         IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (request.Run.IsStored) await context.Models.Prompts.AddAsync(request.Step, timed, messages, options, files.ToReference);
+        if (request.Run.IsStored) await context.Models.Prompts.AddAsync(request.Step, meter.Step, messages, options, files.ToReference);
         await using var answer = ReadAsync(messages, options, cancellationToken).GetAsyncEnumerator(cancellationToken);
         while (await MoveNextAsync()) yield return answer.Current;
 

@@ -3,7 +3,6 @@ using System.Runtime.ExceptionServices;
 using AgentNet.History;
 using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.ReadyAgents.Models.Workflows;
 using AgentNet.ReadyAgents.Models.Workflows.Checkpoints;
 using Microsoft.Agents.AI.Workflows;

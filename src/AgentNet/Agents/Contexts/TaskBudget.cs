@@ -91,7 +91,7 @@ public sealed partial class TaskBudget
             var earlier = _timeline;
             var answer = await PassCapsAsync(request, cancellationToken);
             await earlier;
-            if (answer.OutputTokens > 0 || !answer.Budget.AsksPerson) return answer;
+            if (answer.OutputTokens > 0 || answer.Delay is not null || !answer.Budget.AsksPerson) return answer;
 
             var question = $"Task {answer.TaskId} has used up its budget of {answer.Budget.Describe()}. May it go on, and use as much again as it had at first?";
             if (!await ApproveAsync(question)) return answer;
@@ -101,20 +101,29 @@ public sealed partial class TaskBudget
     }
 
     /// <summary>Reports a request to a model. If the attempt is cancelled, this returns at once, and the report is still sent.</summary>
-    internal async Task ReportAsync(TaskStep step, bool isReserved)
+    /// <returns>A delay if the request has failed, and the task may wait for its model.</returns>
+    internal async Task<ModelDelay?> ReportAsync(TaskStep step, bool isReserved, ModelOutcome? outcome)
     {
         lock (_lock) _counted.Add((step.Usage.InputTokens, step.Usage.OutputTokens));
         step.Version = _context.Version;
-        var sending = SendAsync(new RecordStep { Attempt = _run.Attempt, Step = step, IsReserved = isReserved });
-        await sending.WaitAsync(_context.CancellationToken)
+        var sending = SendAsync(new RecordStep { Attempt = _run.Attempt, Step = step, IsReserved = isReserved, Outcome = outcome });
+        await ((Task)sending).WaitAsync(_context.CancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return sending.IsCompletedSuccessfully ? (await sending).Delay : null;
     }
 
-    private async Task SendAsync(RecordStep record)
+    /// <summary>Reports that the answer to a probe has begun. If this is lost, the report of its usage has the same effect.</summary>
+    internal async Task ReportAnsweringAsync(ReserveBudget reservation)
+    {
+        Task asking = _tasks.AskAsync<BudgetReserved>(new ReserveBudget(reservation) { IsAnswering = true }, _context.CancellationToken);
+        await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task<StepRecorded> SendAsync(RecordStep record)
     {
         using var limit = new CancellationTokenSource();
         await using var cancelled = _context.CancellationToken.Register(() => limit.CancelAfter(ReportTime));
-        await AskAsync<StepRecorded>(record, limit.Token);
+        return await AskAsync<StepRecorded>(record, limit.Token);
     }
 
     private async Task<bool> ApproveAsync(string question)

@@ -14,6 +14,9 @@ internal class MeteredChatClient(IChatClient client, ModelPrice? entry, bool own
 
     public ModelPrice? Entry => entry;
 
+    /// <summary>A replay compares models, so no other one may answer it.</summary>
+    protected virtual bool MayFallBack => false;
+
     // Code that a task has started may outlive it.
     private static TaskContext? CountedTask => TaskContext.Current is { HasEnded: false, Budget.IsReservedByAgent: false } context ? context : null;
 
@@ -26,15 +29,30 @@ internal class MeteredChatClient(IChatClient client, ModelPrice? entry, bool own
     {
         if (CountedTask is not { } context) return await base.GetResponseAsync(sent, options, cancellationToken);
 
-        await using var meter = named ?? new ModelMeter(context, InnerClient, entry, sent, options);
-        var limited = await ReserveAsync(meter, options, cancellationToken);
-        try
+        await using var meter = named ?? CreateMeter(context, sent, options);
+        while (true)
         {
-            return await meter.WatchAsync(() => base.GetResponseAsync(sent, limited, cancellationToken));
+            var limited = await ReserveAsync(meter, options, cancellationToken);
+            try
+            {
+                return await SendAsync(limited);
+            }
+            catch (Exception error)
+            {
+                if (!await meter.TryAgainAsync(error, hasOutput: false, cancellationToken)) throw;
+            }
         }
-        catch (Exception error) when (Shorten(limited, options, error) is { } shorter)
+
+        async Task<ChatResponse> SendAsync(ChatOptions? limited)
         {
-            return await meter.WatchAsync(() => base.GetResponseAsync(sent, shorter, cancellationToken));
+            try
+            {
+                return await meter.WatchAsync(() => meter.Route(InnerClient).GetResponseAsync(sent, limited, cancellationToken));
+            }
+            catch (Exception error) when (Shorten(limited, options, error) is { } shorter)
+            {
+                return await meter.WatchAsync(() => meter.Route(InnerClient).GetResponseAsync(sent, shorter, cancellationToken));
+            }
         }
     }
 
@@ -45,7 +63,7 @@ internal class MeteredChatClient(IChatClient client, ModelPrice? entry, bool own
     /// <inheritdoc cref="GetAsync"/>
     public IAsyncEnumerable<ChatResponseUpdate> StreamAsync(
         ModelMeter? named, IReadOnlyList<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken) => CountedTask is { } context
-        ? CountAsync(() => named ?? new ModelMeter(context, InnerClient, entry, messages, options), messages, options, cancellationToken)
+        ? CountAsync(() => named ?? CreateMeter(context, messages, options), messages, options, cancellationToken)
         : base.GetStreamingResponseAsync(messages, options, cancellationToken);
 
     // A program that looks for its own class finds it, although that class may not offer itself as a service.
@@ -78,11 +96,41 @@ internal class MeteredChatClient(IChatClient client, ModelPrice? entry, bool own
         return limited;
     }
 
+    private ModelMeter CreateMeter(TaskContext context, IReadOnlyList<ChatMessage> messages, ChatOptions? options) =>
+        new(context, InnerClient, entry, messages, options) { MayFallBack = MayFallBack };
+
     private async IAsyncEnumerable<ChatResponseUpdate> CountAsync(
         Func<ModelMeter> createMeter, IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await using var meter = createMeter();
-        var limited = await ReserveAsync(meter, options, cancellationToken);
+        while (true)
+        {
+            var limited = await ReserveAsync(meter, options, cancellationToken);
+            await using var answer = SendAsync(meter, messages, options, limited, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            for (var hasOutput = false; ; hasOutput = true)
+            {
+                try
+                {
+                    if (!await answer.MoveNextAsync()) yield break;
+                }
+                catch (Exception error)
+                {
+                    if (await meter.TryAgainAsync(error, hasOutput, cancellationToken)) break;
+                    throw;
+                }
+
+                yield return answer.Current;
+            }
+        }
+    }
+
+    private async IAsyncEnumerable<ChatResponseUpdate> SendAsync(
+        ModelMeter meter,
+        IReadOnlyList<ChatMessage> messages,
+        ChatOptions? options,
+        ChatOptions? limited,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
         var answer = Send(limited);
         try
         {
@@ -106,6 +154,6 @@ internal class MeteredChatClient(IChatClient client, ModelPrice? entry, bool own
         }
 
         IAsyncEnumerator<ChatResponseUpdate> Send(ChatOptions? sent) =>
-            InnerClient.GetStreamingResponseAsync(messages, sent, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            meter.Route(InnerClient).GetStreamingResponseAsync(messages, sent, cancellationToken).GetAsyncEnumerator(cancellationToken);
     }
 }

@@ -7,7 +7,7 @@ namespace AgentNet.Metering;
 /// Counts one request to a model: reserves it, watches the answer, and reports the usage, also if the request fails or is stopped. Clients can wrap
 /// each other, so a meter inside another one hands its usage to that one.
 /// </summary>
-internal sealed class ModelMeter : IAsyncDisposable
+internal sealed partial class ModelMeter : IAsyncDisposable
 {
     private const string UnknownModel = "a language model";
 
@@ -16,12 +16,14 @@ internal sealed class ModelMeter : IAsyncDisposable
     private readonly TaskContext _context;
     private readonly ModelPrices _prices;
     private readonly ModelMeter? _outer;
-    private readonly ModelPrice _price;
+    private readonly IChatClient _client;
+    private readonly ChatOptions? _options;
     private readonly TaskStep _step;
     private readonly long _inputTokens;
-    private readonly bool _repeatsTotals;
     private readonly bool _wrapsMeter;
     private readonly List<TaskStep> _inner = [];
+    private ModelPrice _price = ModelPrice.None;
+    private bool _repeatsTotals;
     private UsageDetails? _earlier;
     private UsageDetails? _reported;
     private UsageDetails? _announced;
@@ -41,14 +43,11 @@ internal sealed class ModelMeter : IAsyncDisposable
         _outer = IsCounting(context) ? Current.Value : null;
         _inputTokens = TokenEstimate.Of(messages) + TokenEstimate.Of(options);
         _wrapsMeter = client.GetService<MeteredChatClient>() is not null;
-
-        var metadata = client.GetService<ChatClientMetadata>();
-        _repeatsTotals = metadata?.ProviderName == "openai";
-        var usual = entry is { Name.Length: > 0 } ? entry.Name : metadata?.DefaultModelId;
-        var isOther = options?.ModelId is { } wanted && usual is not null && wanted != usual && wanted != metadata?.DefaultModelId;
-        var model = options?.ModelId ?? metadata?.DefaultModelId ?? usual;
-        _price = (isOther || entry is not { IsSet: true } ? _prices.FindByModel(model, entry) : entry) ?? ModelPrice.None;
-        _step = new TaskStep { Name = name ?? "", What = model ?? "", IsUnpriced = !_price.IsSet };
+        _client = client;
+        _options = options;
+        _step = new TaskStep { Name = name ?? "" };
+        _entry = Describe(client, entry, options?.ModelId);
+        if (_outer is { Fallback: not null } && _outer._entry == _entry) Use(_outer._candidate!);
     }
 
     /// <summary>The step of the request, without its usage.</summary>
@@ -66,7 +65,7 @@ internal sealed class ModelMeter : IAsyncDisposable
     public async Task<BudgetReserved?> ReserveAsync(int? wanted, int longest, CancellationToken cancellationToken)
     {
         _step.StartedAt = Now();
-        var reserved = _outer is null ? await ReserveAtCoordinatorAsync(wanted ?? 0, longest, cancellationToken) : null;
+        var reserved = _outer is null ? await ReserveAnyAsync(wanted ?? 0, longest, cancellationToken) : null;
         _isReserved = reserved is not null;
         _isOpen = reserved is not { OutputTokens: 0 };
         return reserved;
@@ -110,19 +109,7 @@ internal sealed class ModelMeter : IAsyncDisposable
     /// <summary>Reports the usage, unless that is done.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (!_isOpen) return;
-
-        _isOpen = false;
-        var step = Finish();
-        if (_outer is { _isOpen: true })
-        {
-            lock (_outer._inner) _outer._inner.Add(step);
-            return;
-        }
-
-        if (step.Name == "") step.Name = _context.Budget.NameRequest();
-        if (step.What == "") step.What = UnknownModel;
-        await _context.Budget.ReportAsync(step, _isReserved);
+        if (_isOpen) await ReportAsync();
     }
 
     private static UsageDetails? Sum(UsageDetails? one, UsageDetails? other)
@@ -138,6 +125,46 @@ internal sealed class ModelMeter : IAsyncDisposable
     private static bool IsInterruption(Exception? error) =>
         error is not null && (error is OperationCanceledException or TimeoutException || IsInterruption(error.InnerException));
 
+    /// <summary>Finds the name and the prices of the model. Returns its entry, or null if the request names another model.</summary>
+    private ModelPrice? Describe(IChatClient client, ModelPrice? entry, string? wanted)
+    {
+        var metadata = client.GetService<ChatClientMetadata>();
+        _repeatsTotals = metadata?.ProviderName == "openai";
+        var usual = entry is { Name.Length: > 0 } ? entry.Name : metadata?.DefaultModelId;
+        var isOther = wanted is not null && usual is not null && wanted != usual && wanted != metadata?.DefaultModelId;
+        var model = wanted ?? metadata?.DefaultModelId ?? usual;
+        _price = (isOther || entry is not { IsSet: true } ? _prices.FindByModel(model, entry) : entry) ?? ModelPrice.None;
+        _step.What = model ?? "";
+        _step.IsUnpriced = !_price.IsSet;
+        return isOther ? null : entry;
+    }
+
+    private async Task<ModelDelay?> ReportAsync()
+    {
+        _isOpen = false;
+        var step = Finish();
+        if (_outer is { _isOpen: true })
+        {
+            lock (_outer._inner) _outer._inner.Add(step);
+            return null;
+        }
+
+        if (step.Name == "") step.Name = _context.Budget.NameRequest();
+        if (step.What == "") step.What = UnknownModel;
+        return await _context.Budget.ReportAsync(step, _isReserved, DescribeOutcome());
+    }
+
+    /// <summary>Forgets a try that has failed and is reported.</summary>
+    private void Reset()
+    {
+        lock (_inner) _inner.Clear();
+        _earlier = _reported = _announced = null;
+        _answeredBy = null;
+        _failure = null;
+        _written = 0;
+        _hasAnswer = _wasRefused = false;
+    }
+
     private async Task<BudgetReserved?> ReserveAtCoordinatorAsync(int wanted, int longest, CancellationToken cancellationToken)
     {
         if (_step.Name == "") _step.Name = _context.Budget.NameRequest();
@@ -146,7 +173,11 @@ internal sealed class ModelMeter : IAsyncDisposable
         try
         {
             var request = new ReserveBudget { Step = step, OutputPrice = _price.OfOutputToken, Longest = longest, EstimatesInput = true };
-            return await _context.Budget.ReserveAsync(request, cancellationToken);
+            request.Model = _candidate?.Route;
+            var reserved = await _context.Budget.ReserveAsync(request, cancellationToken);
+            _countedTokens = reserved?.CountedTokens ?? 0;
+            _probe = reserved is { IsProbe: true } ? request : null;
+            return reserved;
         }
         catch (AgentNetException refused) when (refused.Code == Problem.PriceMissing)
         {
@@ -160,6 +191,7 @@ internal sealed class ModelMeter : IAsyncDisposable
         (_hasAnswer, _wasRefused) = (true, false);
         _answeredBy = update.ModelId ?? _answeredBy;
         _written += TokenEstimate.LengthOf(update.Contents);
+        if (_written > 0 && Interlocked.Exchange(ref _probe, null) is { } probe) _ = _context.Budget.ReportAnsweringAsync(probe);
         foreach (var content in update.Contents)
         {
             // OpenAI's client repeats the total so far. A client that runs functions itself begins a new request after their results.

@@ -23,6 +23,8 @@ internal sealed class DurableChatClient : MeteredChatClient
     /// <summary>The outermost known layer, which may have settings of the model.</summary>
     public IChatClient Pipeline { get; private init; }
 
+    protected override bool MayFallBack => true;
+
     /// <summary>Wraps a client, or inserts the layer into it if it calls functions itself.</summary>
     public static IChatClient Over(IChatClient client, ModelPrice? entry, bool ownsClient) =>
         InsertInto(client, entry) is not null || (client is DurableChatClient durable && (durable.Entry is not null || entry is null))

@@ -12,7 +12,12 @@ internal static class ModelStepHosting
     public static IServiceCollection AddModelSteps(this IServiceCollection services, IConfiguration configuration, AgentNetOptions options)
     {
         var prices = new ModelPrices(configuration);
-        services.AddSingleton(prices);
+        var routes = new ModelRoutes(configuration, prices, options, [.. services.Where(service => service.ServiceType == typeof(IChatClient))]);
+        services.AddSingleton(prices).AddSingleton(routes);
+        services.AddStartCheck(provider => routes.Unused.ForEach(name => provider.GetRequiredService<ILogger<ModelRoutes>>().LogWarning(
+            "Fallback and TokensPerMinute of Models:{Name} have no effect. They need an IChatClient with this service key, added before AddAgentNet, "
+            + "and AgentNet:WrapChatClients.",
+            name)));
         services.AddSingleton<Sealer.OpeningHandler>(() => CodeScope.Current?.HasOpenedSealedValue = true);
         if (!options.WrapChatClients) return services;
 

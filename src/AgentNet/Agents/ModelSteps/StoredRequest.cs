@@ -79,7 +79,10 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
     /// <param name="sent">The messages, if they were fitted to the model.</param>
     public ModelMeter CreateMeter(IReadOnlyList<ChatMessage>? sent = null)
     {
-        var meter = new ModelMeter(_context, client.Model, client.Entry, sent ?? messages, Options, Run.Agent is null ? Run.Prefix[..^1] : Step);
+        var meter = new ModelMeter(_context, client.Model, client.Entry, sent ?? messages, Options, Run.Agent is null ? Run.Prefix[..^1] : Step)
+        {
+            IsStored = Run.IsStored,
+        };
         meter.Step.Member = Run.MemberName;
         meter.Step.InstructionsHash = PromptRecorder.HashOf(Options?.Instructions);
         return meter;

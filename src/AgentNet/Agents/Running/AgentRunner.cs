@@ -122,6 +122,7 @@ public sealed partial class AgentRunner(
             if (!isTimeout) result.FinishedWork = taskHistory?.CountFinishedWork() ?? 0;
             result.Declined = error is TaskDeclinedException;
             if (error is TaskPostponedException postponed) result.RetryAfter = Math.Max(1, (long)postponed.Delay.TotalMilliseconds);
+            result.ModelWait = (error as TaskPostponedException)?.ModelWait;
             if (!cancellationToken.IsCancellationRequested && !result.Declined && result.RetryAfter == 0)
             {
                 // Only unexpected exceptions need a stack trace.

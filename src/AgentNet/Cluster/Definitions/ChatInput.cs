@@ -12,7 +12,7 @@ namespace AgentNet.Definitions;
 /// <param name="ResultSchema">The JSON Schema of the result that the caller wants instead of a text.</param>
 internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOptions? Options = null, string? ResultSchema = null)
 {
-    public const string ContentType = "application/vnd.agentnet.messages+json";
+    public const string ContentType = Payload.MessagesType;
 
     public static JsonSerializerOptions Json { get; } = new(AIJsonUtilities.DefaultOptions) { WriteIndented = false };
 

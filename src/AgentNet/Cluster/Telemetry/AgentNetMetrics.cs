@@ -59,6 +59,8 @@ public sealed class AgentNetMetrics
         Observe("agentnet.tasks.memory.limit", "By", "How large the open tasks may be together.", statistics => [new(statistics.MaxOpenBytes)]);
         Observe("agentnet.tasks.unstored", "{task}", "Tasks that have ended and wait for the database.", statistics => [new(statistics.Unstored)]);
         Observe("agentnet.coordinator.epoch", "{epoch}", "Grows with every start of a coordinator.", statistics => [new(statistics.Epoch)]);
+        Observe("agentnet.model.down", "{model}", "1 while a language model is down.", statistics => MeasureModels(statistics, model => model.IsDown ? 1 : 0));
+        Observe("agentnet.model.waiting", "{task}", "Tasks that wait for a language model.", statistics => MeasureModels(statistics, model => model.Waiting));
         Observe("agentnet.agents", "{agent}", "Agents of the network.", _ =>
             registry.View.Agents.CountBy(registry.StatusOf).Select(count => In(count.Value, Statuses[count.Key])));
         meter.CreateObservableCounter(
@@ -134,6 +136,11 @@ public sealed class AgentNetMetrics
         .Select(cap => new Measurement<double>(
             cap.Max(use => use.IsReached ? Math.Max(1, use.Share) : use.Share), KeyValuePair.Create("cap", (object?)cap.Key)))
         .Append(new Measurement<double>(0));
+
+    // The value without labels keeps the metric in existence while no model is used.
+    private static IEnumerable<Measurement<long>> MeasureModels(Statistics statistics, Func<ModelState, long> read) => statistics.Models
+        .GroupBy(model => model.Name, (name, models) => new Measurement<long>(models.Sum(read), KeyValuePair.Create("model", (object?)name)))
+        .Append(new Measurement<long>(0));
 
     private static IEnumerable<Measurement<long>> CountMembers(ClusterEvent.CurrentClusterState state) => state.Members
         .CountBy(member => state.Unreachable.Contains(member) ? "unreachable" : member.Status.ToString().ToLowerInvariant())

@@ -26,6 +26,7 @@ internal static class DefaultSettings
             ["AgentNet:Tasks:SleepOnCalls"] = "true",
             ["AgentNet:Tasks:PassOrigin"] = "true",
             ["AgentNet:Tasks:RefuseUnderOverload"] = "true",
+            ["AgentNet:Tasks:WaitForModels"] = "true",
         }),
     ];
 

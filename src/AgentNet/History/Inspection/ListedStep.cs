@@ -109,8 +109,8 @@ internal sealed class ListedStep(int number, string kind, string name)
 
     /// <summary>Finds a step in the timeline, where a request without an agent has the name of its run.</summary>
     public static TaskStep? FindTimed(TaskInfo task, string name) =>
-        task.Steps.LastOrDefault(step => step.Name == name)
-        ?? (KindOf(name) == Model ? task.Steps.LastOrDefault(step => step.Usage is not null && $"{step.Name}/" == RunOf(name)) : null);
+        task.Steps.LastOrDefault(step => step.Name == name || (step.Usage is not null && TaskStep.WithoutTry(step.Name) == name))
+        ?? (KindOf(name) == Model ? task.Steps.LastOrDefault(step => step.Usage is not null && $"{TaskStep.WithoutTry(step.Name)}/" == RunOf(name)) : null);
 
     public static string KindOf(string name) => name[RunOf(name).Length..].Split(' ') switch
     {

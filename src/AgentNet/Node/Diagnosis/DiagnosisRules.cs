@@ -18,7 +18,7 @@ internal static class DiagnosisRules
     private static readonly Func<NetworkHealth, IEnumerable<Finding>>[] Checks =
     [
         DatabaseFindings.Find, CheckCoordinator, CheckOverload, CheckNodes, CheckReplicas, ZoneFindings.Find, CheckQueues, StrandedTasks.Find, CheckHeld,
-        CheckFailures, CheckWarnings, CheckCaps, CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find, CheckSealKeys,
+        CheckModels, CheckFailures, CheckWarnings, CheckCaps, CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find, CheckSealKeys,
     ];
 
     /// <summary>Returns the worst findings first.</summary>
@@ -54,6 +54,15 @@ internal static class DiagnosisRules
                 + "Start more nodes, or raise the limit for which its tasks wait: `agentnet task ID` names it.", "agentnet tasks --state pending");
         }
     }
+
+    private static IEnumerable<Finding> CheckModels(NetworkHealth network) =>
+        from model in network.Statistics?.Models ?? []
+        where model.IsDown || model.Waiting > 0
+        select new Finding(
+            model.IsDown ? "model-down" : "model-limited", "models", model.IsDown && model.Waiting > 0 ? FindingLevel.Wrong : FindingLevel.Warning, model.Name,
+            model.IsDown ? $"The model '{model.Name}' is down" : $"Tasks wait for the model '{model.Name}'",
+            $"{model.Reason} Waiting tasks: {model.Waiting:N0}. They continue by themselves, and another model can answer meanwhile: Models:NAME:Fallback.",
+            "agentnet tasks --state pending");
 
     private static IEnumerable<Finding> CheckCaps(NetworkHealth network) => (network.Statistics?.Caps ?? []).GroupBy(use => use.Cap).Select(cap => new Finding(
         "cap-nearly-used", "models", FindingLevel.Warning, cap.Key,

@@ -1,14 +1,9 @@
-using System.ClientModel;
-using System.ClientModel.Primitives;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet;
 
 /// <summary>
 /// An error that a model's server has sent. Its status alone does not say what to do: 429 can mean a short wait, an account without credit, or a
@@ -32,7 +27,7 @@ internal sealed partial class Refusal
         Param = NameOf(error?["param"]);
         Status = status > 0 ? status : GuessStatus(error);
         Kind = Sort();
-        Wait = Kind == RefusalKind.Temporary && Status == 429 && (retryAfter ?? ReadRetryDelay()) is { Ticks: > 0 } wait ? wait : null;
+        RetryAfter = Kind == RefusalKind.Temporary && (retryAfter ?? ReadRetryDelay()) is { Ticks: > 0 } wait ? wait : null;
     }
 
     public int Status { get; }
@@ -46,7 +41,10 @@ internal sealed partial class Refusal
     public string? Param { get; }
 
     /// <summary>How long the server wants no more requests, if it says so.</summary>
-    public TimeSpan? Wait { get; }
+    public TimeSpan? RetryAfter { get; }
+
+    /// <summary>The time until a rate limit ends.</summary>
+    public TimeSpan? Wait => Status == 429 ? RetryAfter : null;
 
     /// <summary>The size of the model's context in tokens, if the refusal names it.</summary>
     public int? ContextTokens =>
@@ -55,17 +53,19 @@ internal sealed partial class Refusal
     /// <summary>Returns null if the server has not refused anything: the connection broke, for example.</summary>
     public static Refusal? Of(Exception error) => CauseOf(error) switch
     {
-        ClientResultException { Status: > 0 } refused => refused.GetRawResponse() is { } response ? Of(response) : new Refusal(refused.Status, refused.Message),
         HttpRequestException { StatusCode: { } status } refused => new Refusal((int)status, refused.Message),
-        HttpRequestException or ClientResultException => null,
+        HttpRequestException => null,
+        var other when IsOfClientModel(other) => OfClientModel(other),
         var other => OfOtherClient(other),
     };
 
     public static Refusal Of(int status, string body) => new(status, body);
 
-    /// <param name="response">A response whose content is buffered.</param>
-    public static Refusal Of(PipelineResponse response) =>
-        new(response.Status, Encoding.UTF8.GetString(response.Content.ToMemory().Span), response.Status == 429 ? ReadRetryAfter(response.Headers) : null);
+    /// <param name="response">A PipelineResponse whose content is buffered.</param>
+    public static Refusal OfResponse(int status, object response) => new(
+        status,
+        $"{Read(response, "Content")}",
+        status is 429 or 503 ? ReadRetryAfter((IEnumerable<KeyValuePair<string, string>>)Read(response, "Headers")!) : null);
 
     /// <summary>Returns the exception for an error that a server has sent with the status 200.</summary>
     public static HttpRequestException InAnswer(JsonNode error)
@@ -78,12 +78,19 @@ internal sealed partial class Refusal
     public static Exception CauseOf(Exception error) => error switch
     {
         AggregateException { InnerExceptions: [.., var last] } => CauseOf(last),
-        ClientResultException { Status: 0, InnerException: { } cause } => CauseOf(cause),
+        { InnerException: { } cause } when IsOfClientModel(error) && Read(error, "Status") is 0 => CauseOf(cause),
         { InnerException: HttpRequestException cause } and not OperationCanceledException when StatusOf(error) == 0 => cause,
         _ => error,
     };
 
     public bool Mentions(params string[] words) => words.Any(word => _text.Contains(word, StringComparison.OrdinalIgnoreCase));
+
+    // OpenAI's library throws this type, whose package only programs with that library have.
+    private static bool IsOfClientModel(Exception error) => error.GetType().FullName == "System.ClientModel.ClientResultException";
+
+    private static Refusal? OfClientModel(Exception error) => Read(error, "Status") is not (int status and > 0) ? null
+        : error.GetType().GetMethod("GetRawResponse")!.Invoke(error, null) is { } response ? OfResponse(status, response)
+        : new Refusal(status, error.Message);
 
     /// <summary>Reads the exceptions of libraries that this package does not reference, such as those of Anthropic, Azure and AWS.</summary>
     private static Refusal? OfOtherClient(Exception error)
@@ -99,7 +106,7 @@ internal sealed partial class Refusal
         _ => 0,
     };
 
-    private static object? Read(Exception error, string name) => error.GetType().GetProperties().FirstOrDefault(one => one.Name == name)?.GetValue(error);
+    private static object? Read(object owner, string name) => owner.GetType().GetProperties().FirstOrDefault(one => one.Name == name)?.GetValue(owner);
 
     private static JsonObject? FindJson(string body)
     {
@@ -128,8 +135,9 @@ internal sealed partial class Refusal
     /// <summary>Accepts only names, since they are shown to users: some servers put sentences into these fields, which may quote the prompt.</summary>
     private static string? NameOf(JsonNode? node) => node?.GetValueKind() == JsonValueKind.String && Name().IsMatch($"{node}") ? $"{node}" : null;
 
-    private static TimeSpan? ReadRetryAfter(PipelineResponseHeaders headers) =>
-        headers.TryGetValue("Retry-After", out var after) && RetryConditionHeaderValue.TryParse(after, out var retry)
+    private static TimeSpan? ReadRetryAfter(IEnumerable<KeyValuePair<string, string>> headers) =>
+        headers.FirstOrDefault(header => header.Key.Equals("Retry-After", StringComparison.OrdinalIgnoreCase)).Value is { } after
+        && RetryConditionHeaderValue.TryParse(after, out var retry)
             ? retry.Delta ?? retry.Date - TimeProvider.System.GetUtcNow()
             : null;
 

@@ -1,0 +1,41 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Testing.Tests.Outages;
+
+/// <summary>Calls the function "order" once if it is offered, and then says its name. Each answer uses 1,000 tokens.</summary>
+internal sealed class FlakyModel(string name) : IChatClient
+{
+    public ConcurrentQueue<List<ChatMessage>> Requests { get; } = [];
+
+    /// <summary>Returns the status with which a request fails, or 0.</summary>
+    public Func<List<ChatMessage>, int> Status { get; set; } = _ => 0;
+
+    public string Error { get; set; } = "";
+
+    public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
+        GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
+
+    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        List<ChatMessage> request = [.. messages];
+        Requests.Enqueue(request);
+        await Task.Yield();
+        if (Status(request) is > 0 and var status) throw new HttpRequestException(Error, null, (HttpStatusCode)status);
+
+        AIContent content = options?.Tools?.Any(tool => tool.Name == "order") == true && request[^1].Role != ChatRole.Tool
+            ? new FunctionCallContent("functions.order:0", "order", new Dictionary<string, object?>())
+            : new TextContent(name);
+        yield return new ChatResponseUpdate(ChatRole.Assistant, [content, new UsageContent(new() { InputTokenCount = 500, OutputTokenCount = 500 })]);
+    }
+
+    public object? GetService(Type serviceType, object? serviceKey = null) =>
+        serviceType == typeof(ChatClientMetadata) ? new ChatClientMetadata("test", null, name) : null;
+
+    public void Dispose()
+    {
+    }
+}
