@@ -52,7 +52,7 @@ public sealed class ToolResultTests(ToolResultTests.ClientsNode node) : IClassFi
         carrier.ShouldContain($"\"type\":\"{around}\"");
         carrier.ShouldContain("image/jpeg");
         carrier.ShouldContain(Convert.ToBase64String(Pdf));
-        string.Concat(first).ShouldSatisfyAllConditions(all => all.ShouldNotContain("$type"), all => all.ShouldContain("First"), all => all.ShouldContain("a;b"));
+        first.ShouldContain(item => item.Contains("First") && item.Contains("a;b") && !item.Contains("$type"));
         replayed.Take(first.Count).ShouldBe(first);
         InputOf(server).Take(replayed.Count).ShouldBe(replayed);
     }
@@ -202,6 +202,7 @@ public sealed class ToolResultTests(ToolResultTests.ClientsNode node) : IClassFi
             new ApprovalRequiredAIFunction(AIFunctionFactory.Create(() => "Line \"one\"", "confirm")),
         ]);
 
-        private OpenAIClient OpenAI(string server) => new(new ApiKeyCredential(ModelNode.Key), new OpenAIClientOptions { Endpoint = new Uri(Servers[server].Url) });
+        private OpenAIClient OpenAI(string server) =>
+            new(new ApiKeyCredential(ModelNode.Key), new OpenAIClientOptions { Endpoint = new Uri(Servers[server].Url) });
     }
 }

@@ -56,8 +56,8 @@ internal sealed class McpConnection(McpClient client) : IToolServer
     {
         var request = new CallToolRequestParams { Name = tool, Arguments = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(call.Input.Span) };
         var result = await CallAsync(request, cancellationToken);
-        if (result.IsError == true)
-            throw new PermanentTaskException("tool-failed", TextOf(result.Content) is { Length: > 0 } text ? text : $"{tool} failed, and {Name} gave no reason.");
+        var text = TextOf(result.Content);
+        if (result.IsError == true) throw new PermanentTaskException("tool-failed", text == "" ? $"{tool} failed, and {Name} gave no reason." : text);
         if (result.StructuredContent is not { } structured) return new ToolAnswer(Write(result.Content));
 
         // Structured content has no images. Beside some, it is the result only if the tool has an output schema, since it may just repeat the text.

@@ -102,7 +102,8 @@ public sealed class DocumentFormatsTests : IDisposable
             <a:tr><a:tc><a:p/></a:tc><a:tc><a:p></a:p></a:tc><a:tc><a:p><a:t>e</a:t></a:p></a:tc></a:tr></a:tbl>
             """;
         const string Word = """
-            <w:tbl><w:tr><w:tc><w:tcPr><w:gridSpan w:val="2"/></w:tcPr><w:p><w:t>a</w:t></w:p></w:tc><w:tc><w:p><w:t>c</w:t><w:br/><w:t>d</w:t></w:p></w:tc></w:tr>
+            <w:tbl><w:tr><w:tc><w:tcPr><w:gridSpan w:val="2"/></w:tcPr><w:p><w:t>a</w:t></w:p></w:tc>
+            <w:tc><w:p><w:t>c</w:t><w:br/><w:t>d</w:t></w:p></w:tc></w:tr>
             <w:tr><w:trPr><w:gridBefore w:val="1"/></w:trPr><w:tc><w:p/></w:tc><w:tc><w:p><w:t>e</w:t></w:p></w:tc></w:tr></w:tbl>
             """;
         const string Sheet = """
@@ -122,7 +123,8 @@ public sealed class DocumentFormatsTests : IDisposable
 
     [Fact]
     public void Repeated_cells_cannot_unpack_to_a_huge_text() =>
-        ReasonAgainst("a.ods", Zip("content.xml", "<table-cell number-columns-repeated='2000000000'><p>a</p></table-cell>")).ShouldStartWith("its text is longer");
+        ReasonAgainst("a.ods", Zip("content.xml", "<table-cell number-columns-repeated='2000000000'><p>a</p></table-cell>"))
+            .ShouldStartWith("its text is longer");
 
     [Fact]
     public void A_text_about_pdf_is_a_text() => Read("a.txt", "A PDF begins with %PDF-1.7."u8.ToArray()).Format.ShouldBe("utf-8");

@@ -4,6 +4,8 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using AgentNet.Agents;
 using AgentNet.Gateway.Tests.Connections;
+using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.ReadyAgents.Tests.Models;
 using AgentNet.Tasks;
 using Microsoft.AspNetCore.Builder;
@@ -41,6 +43,20 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
         $"{shown?["mediaType"]}".ShouldBe(file);
         $"{(output as JsonObject)?["files"]![0]!["url"]}".ShouldBe($"{shown?["url"]}");
         if (shown is not null) (await (page with { Prefix = "" }).CallAsync(HttpMethod.Get, $"{shown["url"]}"[1..])).Status.ShouldBe(200);
+    }
+
+    [Fact]
+    public async Task The_parts_of_a_connected_tool_are_the_same_in_a_replay()
+    {
+        var page = app.Open();
+        var exchange = $"{(await page.SayAsync("call srv_chart confirm")).Event("start")["messageId"]}";
+        var tasks = app.Services.GetRequiredService<TaskClient>();
+        await Wait.UntilAsync(() => tasks.FindAsync(new FindTasks { Limit = 100 }), all => all.Any(task => task is { AsleepSince: > 0, EndedAt: 0 }));
+
+        await page.PostAsync($"threads/{page.Thread}/questions/{(await page.GetExchangesAsync())[0]!["questions"]![0]!["id"]}", new { answer = "yes" });
+
+        (await page.GetAsync($"/exchanges/{exchange}/stream?format=ai-sdk")).Text.ShouldBe("Fine.");
+        app.Model.Describe().ShouldBe(("Sales rose.\n[Picture 1, see below.]\n{\"total\":7}", "image/png"));
     }
 
     [Fact]
@@ -166,7 +182,8 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
             builder.Logging.AddProvider(Log);
             builder.Services.AddResponseCompression(compression => compression.MimeTypes = ["*/*"]);
             HeaderSignIn.AddTo(builder.Services);
-            builder.AddAgentNet(net => net.AddAgent(Model.AsAIAgent(name: "support", tools: [.. _tools]), "srv.chart", "srv.offer", "srv.add"));
+            var confirm = AIFunctionFactory.Create(() => "Done.", "confirm").ApprovedBy(Addressee.Person);
+            builder.AddAgentNet(net => net.AddAgent(Model.AsAIAgent(name: "support", tools: [.. _tools, confirm]), "srv.chart", "srv.offer", "srv.add"));
             var app = builder.Build();
             app.UseResponseCompression();
             app.MapAgentNet();
@@ -176,18 +193,19 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
         }
     }
 
-    /// <summary>Calls a tool for "call NAME", and cites for "cite".</summary>
+    /// <summary>Calls tools for "call NAME NAME", and cites for "cite".</summary>
     internal sealed class Model : IChatClient
     {
         private readonly ConcurrentStack<List<ChatMessage>> _requests = [];
 
         public List<ChatMessage> Last => _requests.First();
 
-        /// <summary>Returns the result of the tool in the last request, and the types of its files.</summary>
+        /// <summary>Returns the first result in the last request, and the types of its files.</summary>
         public (string Result, string Files) Describe()
         {
             var contents = Last.SelectMany(message => message.Contents).ToList();
-            return ($"{contents.OfType<FunctionResultContent>().Single().Result}", string.Concat(contents.OfType<DataContent>().Select(file => file.MediaType)));
+            var types = contents.OfType<DataContent>().Select(file => file.MediaType);
+            return ($"{contents.OfType<FunctionResultContent>().First().Result}", string.Concat(types));
         }
 
         public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
@@ -195,17 +213,19 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
         {
             await Task.Yield();
             _requests.Push([.. messages]);
-            var page = new CitationAnnotation { Url = new(Source), Title = "Lamps", AnnotatedRegions = [new TextSpanAnnotatedRegion { StartIndex = 0, EndIndex = 5 }] };
+            var word = new TextSpanAnnotatedRegion { StartIndex = 0, EndIndex = 5 };
+            var page = new CitationAnnotation { Url = new(Source), Title = "Lamps", AnnotatedRegions = [word] };
             var script = new CitationAnnotation { Url = new("javascript:a()"), Title = "Handbook" };
             yield return new ChatResponseUpdate(ChatRole.Assistant, Last[^1].Text.Split(' ') switch
             {
-                ["call", var name] => [new FunctionCallContent("1", name, new Dictionary<string, object?> { ["a"] = 1, ["b"] = 2 })],
+                ["call", .. var names] => [.. names.Select(name => new FunctionCallContent(name, name, new Dictionary<string, object?> { ["a"] = 1, ["b"] = 2 }))],
                 ["cite"] => [new TextContent("") { Annotations = [page] }, new TextContent("Lamps shine."), new AIContent { Annotations = [page, script] }],
                 _ => [new TextContent("Fine.")],
             });
         }
 
-        public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
+        public Task<ChatResponse> GetResponseAsync(
+            IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
             GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
 
         public object? GetService(Type serviceType, object? serviceKey = null) => null;
