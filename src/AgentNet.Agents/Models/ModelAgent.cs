@@ -50,7 +50,10 @@ internal sealed class ModelAgent(
         if (answer == "" && !collector.HasFile && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
 
         await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
-        return typed?.Read(answer) ?? answer;
+        if (typed is not null) return typed.Read(answer);
+
+        // A caller that has sent a plain text gets nothing but a text back.
+        return context.Exchange is { IsCutOff: true, PublishesParts: false } ? $"{answer}\n\n[Cut short: the model may write no longer answer.]" : answer;
     }
 
     /// <summary>Under another name, a member would do its work again.</summary>
@@ -72,13 +75,24 @@ internal sealed class ModelAgent(
         var later = new LaterMessages(exchange, context.CancellationToken);
         if (settings.OnNewMessage == NewMessageBehavior.Replace) _ = ReplaceAsync(later, exchange);
 
+        var unfinished = await ReadUnfinishedAsync();
+        if (unfinished.IsLastTurnReplaced && await context.TryRewindAsync()) unfinished = await ReadUnfinishedAsync();
+
+        // A result may arrive late, and a replay must leave out the same calls.
+        if (exchange.Entries[0].Replaces is not null)
+            exchange.ReplacedCalls = new ReplacedCalls(await context.Steps.FindOrRunAsync("replaced calls", ReadReplacedAsync));
+
         var log = services.GetRequiredService<ConversationLog>();
         if (await Retry.WhileUnavailableAsync(() => Task.FromResult(log.TryUse(context.History)), context.CancellationToken))
             context.Log = new SessionMessages(log, services.GetRequiredService<MessageCache>(), exchange.Owner, context.History);
 
-        var unfinished = await Retry.WhileUnavailableAsync(
-            () => UnfinishedExchanges.ReadAsync(exchange, context.History, context.CancellationToken), context.CancellationToken);
         return (unfinished, settings.OnNewMessage == NewMessageBehavior.Steer ? later : null);
+
+        Task<UnfinishedExchanges> ReadUnfinishedAsync() =>
+            Retry.WhileUnavailableAsync(() => UnfinishedExchanges.ReadAsync(exchange, context.History, context.CancellationToken), context.CancellationToken);
+
+        Task<Dictionary<string, string>> ReadReplacedAsync() =>
+            Retry.WhileUnavailableAsync(() => ReplacedCalls.ReadAsync(exchange, context.CancellationToken), context.CancellationToken);
     }
 
     private async Task ReplaceAsync(LaterMessages later, ExchangeWriter exchange)

@@ -22,6 +22,11 @@ public sealed partial class Problem
     /// <summary>The code of a task whose tenant or person has used up a cap on tokens or money. Its message is written for that person.</summary>
     internal const string CapReached = "cap-reached";
 
+    /// <summary>The words by which the message of model-refused tells blocked content from a wrong key or missing credit.</summary>
+    internal const string FilterWords = "its content filter blocked";
+
+    internal bool IsFiltered => Code == "model-refused" && Message.Contains(FilterWords, StringComparison.Ordinal);
+
     /// <summary>The code for a new task that exceeds a cap on tasks. Its message is written for the person who sent it.</summary>
     internal const string RateLimited = "rate-limited";
 

@@ -18,6 +18,9 @@ internal sealed class AgentState
 
     public bool IsEmpty => _history.Count == 0 && _values.Count == 0;
 
+    /// <summary>Returns the number of turns that the turn at this index continues.</summary>
+    public static int CountContinued(IReadOnlyList<ConversationTurn> turns, int index) => turns[index].IsRewound ? turns[index].EarlierTurns : index;
+
     public Payload? Find(string key) => _values.GetValueOrDefault(key);
 
     /// <summary>Returns the name of the stored payload that this event has made obsolete, or null.</summary>
@@ -72,11 +75,14 @@ internal sealed class AgentState
     private Payload? Add(ConversationTurn turn)
     {
         _history.Add(turn);
-        if (_history.Count <= 2) return null;
 
-        // The newest session includes all earlier ones. The one before it is kept for an attempt that may still start with it.
-        var session = _history[^3].Session;
-        _history[^3] = new ConversationTurn(_history[^3]) { Session = null };
+        // The newest session includes all earlier ones. The one that it continues is kept for an attempt that may still start with it, or replace it.
+        var before = _history.Count - 2;
+        var obsolete = turn.IsRewound || before < 0 ? before : CountContinued(_history, before) - 1;
+        if (obsolete < 0) return null;
+
+        var session = _history[obsolete].Session;
+        _history[obsolete] = new ConversationTurn(_history[obsolete]) { Session = null };
         return session;
     }
 }

@@ -42,6 +42,7 @@ public static class Feature
     internal const int ExecutorSteps = 11;   // earlier versions would find no checkpoint, and run the whole workflow again
     internal const int WorkerSteps = 11;     // with keys or retries, whose results earlier versions would refuse
     internal const int TypedQuestions = 11;  // earlier versions would accept any answer
+    internal const int Replacements = 11;    // earlier versions would answer an edited message as a further one
     internal const int SealedTexts = 11;     // earlier versions show a placeholder for the messages of progress and errors
     internal const int SealedTokens = 11;    // earlier versions accept only short tokens that are signed with the stored secret
     internal const int ConversationTable = 11;   // earlier versions write conversations only to the journal

@@ -123,6 +123,27 @@ export async function checkRules() {
   await check('AG-UI: a failure ends the run with an error', async () => {
     assert.equal((await run(connect(), 'fail')).end.type, 'RUN_ERROR');
   });
+  await check('AG-UI: failed and undone calls have an error, and the next run tries again', async () => {
+    const agent = connect();
+    await run(agent, `break+book+quit ${newId()}`);
+    const errors = agent.messages.flatMap(message => message.role === 'tool' ? [message.error] : []);
+    assert.deepEqual(errors, ['Error: the function failed.', 'This call was undone.']);
+    assert.deepEqual((await reload(agent)).messages, agent.messages);
+    assert.equal((await run(agent)).end.result.state, 'completed');
+    assert.deepEqual(textsOf(await reload(agent)), textsOf(agent));
+  });
+  await check('AG-UI: the last message can be regenerated and edited, also while its approval is open', async () => {
+    const agent = connect();
+    const first = (await run(agent, 'ramble')).end.result;
+    const [message] = agent.messages;
+    agent.setMessages([message]);
+    assert.deepEqual([first.isCutOff, (await run(agent)).end.result.id === first.id], [true, false]);
+    agent.setMessages([{ id: message.id, role: 'user', content: 'cancel 5' }]);
+    const [{ id: interruptId }] = (await run(agent)).end.outcome.interrupts;
+    agent.setMessages([{ id: message.id, role: 'user', content: 'Hello' }]);
+    await run(agent, undefined, { resume: [{ interruptId, status: 'cancelled' }] });
+    assert.deepEqual([textsOf(agent), (await reload(agent)).messages], [['Message 1: Hello'], agent.messages]);
+  });
   await check('AG-UI: a refusal has a message for the page', async () => {
     console.error = () => {};
     await assert.rejects(run(connect(), ' '),

@@ -30,7 +30,8 @@ function connect(version, id = newId(), messages = [], isDocumented = false) {
     snapshot: structuredClone,
   };
   /** @type {import('ai').PrepareSendMessagesRequest<any>} */
-  const onlyNew = ({ id, trigger, messages, messageId }) => ({ body: { id, trigger, message: messages.find(m => m.id === messageId) ?? messages.at(-1) } });
+  const onlyNew = ({ id, trigger, messages, messageId }) =>
+    ({ body: { id, trigger, messageId, message: messages.find(m => m.id === messageId) ?? messages.at(-1) } });
   const transport = new ai.DefaultChatTransport({
     api: `${root}/ai-sdk`,
     headers,
@@ -134,12 +135,38 @@ export async function checkRules(version) {
     await chat.regenerate({ messageId: chat.lastMessage.id });
     assert.deepEqual((await threads(chat.id)).exchanges.map((/** @type {any} */ exchange) => exchange.state), ['failed', 'failed']);
   });
+  await check(`${name}: the last message can be regenerated and edited, and its call runs once`, async () => {
+    for (const isDocumented of [false, true]) {
+      const chat = connect(version, newId(), [], isDocumented);
+      await chat.sendMessage({ text: 'Hello' });
+      await chat.sendMessage({ text: 'Again' });
+      await chat.regenerate();
+      assert.equal(textOf(chat), 'Message 1: Hello|Message 2: Again');
+      await chat.sendMessage({ text: 'find 8', messageId: chat.messages[2].id });
+      await chat.regenerate({ messageId: chat.lastMessage.id });
+      assert.match(textOf(chat), /^Message 1: Hello\|One moment\.\|Result: \[This call has run before.*find 8 done$/);
+      assert.deepEqual(shapeOf(await reload(chat)), shapeOf(chat));
+    }
+  });
+  await check(`${name}: cut-off answers, and failed and undone calls, are the same after a reload`, async () => {
+    const chat = connect(version);
+    await chat.sendMessage({ text: 'ramble' });
+    await chat.sendMessage({ text: `break+book+quit ${newId()}` });
+    const reloaded = await reload(chat);
+    assert.deepEqual(partsOf(chat, 'dynamic-tool').map(part => part.errorText), ['Error: the function failed.', 'This call was undone.']);
+    assert.deepEqual([chat.messages[1].metadata.isCutOff, reloaded.messages[1].metadata.isCutOff], [true, true]);
+    assert.deepEqual([shapeOf(reloaded), reloaded.lastMessage.metadata.errorText], [shapeOf(chat), chat.error?.message]);
+    await libraryOf(version).validateUIMessages({ messages: reloaded.messages });
+  });
   await check(`${name}: a denied call does not run`, async () => {
     const chat = connect(version);
     await chat.sendMessage({ text: 'cancel 4' });
     await decide(chat, false, /Result: .* ready$/s);
     assert.equal(partsOf(chat, 'dynamic-tool')[0].state, 'output-denied');
     assert.doesNotMatch(textOf(chat), /cancel 4 done/);
+    const reloaded = await reload(chat);
+    assert.equal(partsOf(reloaded, 'dynamic-tool')[0].state, 'output-denied');
+    await libraryOf(version).validateUIMessages({ messages: reloaded.messages });
   });
   await check(`${name}: a question is a data part, and its answer a request of its own`, async () => {
     const chat = connect(version);

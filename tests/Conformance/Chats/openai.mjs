@@ -78,6 +78,14 @@ export async function checkRules() {
     assert.match(`${await stream(`hold ${key}`, ids).stream.finalContent()}`, wholeAnswer);
     assert.equal((await threads(ids['X-Thread-Id'])).exchanges.length, 1);
   });
+  await check('OpenAI: an answer can be cut off, and the last message edited', async () => {
+    const first = newId();
+    const history = [{ role: 'user', content: first }, { role: 'assistant', content: await complete(first) }];
+    const send = async (/** @type {string} */ content) =>
+      (await client.chat.completions.create({ model, messages: /** @type {any} */ ([...history, { role: 'user', content }]) })).choices[0];
+    assert.equal((await send('ramble')).finish_reason, 'length');
+    assert.equal((await send('Shorter')).message.content, 'Message 2: Shorter');
+  });
   await check('OpenAI: a failure is an exception, and the client does not repeat its request', async () => {
     const ids = { 'X-Thread-Id': newId() };
     await assert.rejects(complete('fail', ids), { status: 502 });

@@ -47,6 +47,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
 
     public void Answered(ModelRun run, string messageId, ChatResponse answer)
     {
+        if (!run.IsNested) context.Exchange?.IsCutOff = answer.FinishReason == ChatFinishReason.Length;
         if (run is { Prefix: not "", IsNested: false } && run.Agent?.Agent.Id != agent.Id) _ = DeliverAsync(messageId, answer);
     }
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using AgentNet.Exchanges;
 using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
@@ -9,7 +10,7 @@ namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>
 /// Makes the answers of all chat clients alike: separates the model's thinking from its answer, marks function calls whose arguments cannot be
-/// read, and counts the used tokens only once.
+/// read, and counts the used tokens only once. In requests, it marks the results of calls that have failed.
 /// </summary>
 internal sealed partial class AnswerReader : DelegatingChatClient
 {
@@ -29,7 +30,7 @@ internal sealed partial class AnswerReader : DelegatingChatClient
 
     public override async Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var response = await base.GetResponseAsync(messages, options, cancellationToken);
+        var response = await base.GetResponseAsync(MarkErrors(messages), options, cancellationToken);
         foreach (var message in response.Messages)
         {
             var thinking = new ThinkingSplitter(mayLackBeginning: true);
@@ -43,11 +44,18 @@ internal sealed partial class AnswerReader : DelegatingChatClient
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var thinking = new ThinkingSplitter(_beginsInTemplate);
+        var split = new SplitCharacters();
         UsageContent? usage = null;
         ChatResponseUpdate? last = null;
-        await foreach (var update in base.GetStreamingResponseAsync(messages, options, cancellationToken))
+        await foreach (var update in base.GetStreamingResponseAsync(MarkErrors(messages), options, cancellationToken))
         {
             last = update;
+            foreach (var content in update.Contents)
+            {
+                if (content is TextContent text) text.Text = split.Join(text.Text);
+                if (content is TextReasoningContent reasoning) reasoning.Text = split.Join(reasoning.Text);
+            }
+
             var contents = update.Contents.SelectMany(content => Read(content, thinking)).ToList();
 
             // Microsoft.Extensions.AI drops a streamed refusal.
@@ -87,6 +95,28 @@ internal sealed partial class AnswerReader : DelegatingChatClient
         if (cited is not [.., TextContent]) cited.Add(new TextContent(""));
         cited[^1].Annotations = text.Annotations;
         return cited;
+    }
+
+    /// <summary>Clients tell the model that a call has failed (is_error) if its result has an exception, which a stored session does not keep.</summary>
+    private static List<ChatMessage> MarkErrors(IEnumerable<ChatMessage> messages)
+    {
+        return [.. messages.Select(message => message.Role == ChatRole.Tool && message.Contents.Any(IsError) ? Mark(message.Clone()) : message)];
+
+        static bool IsError(AIContent content) => content is FunctionResultContent result && CallResults.StateOf(result.Result) != ToolCallState.Completed;
+
+        static ChatMessage Mark(ChatMessage copy)
+        {
+            copy.Contents = [.. copy.Contents];
+            for (var index = 0; index < copy.Contents.Count; index++)
+            {
+                if (copy.Contents[index] is not FunctionResultContent result || !IsError(result)) continue;
+
+                copy.Contents[index] = result = result.With(result.Result);
+                result.Exception ??= new InvalidOperationException("The call has failed, or was denied.");
+            }
+
+            return copy;
+        }
     }
 
     private IEnumerable<AIContent> Read(AIContent content, ThinkingSplitter thinking)

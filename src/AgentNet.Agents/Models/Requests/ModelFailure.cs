@@ -1,6 +1,7 @@
 using System.ClientModel;
 using System.Text.Json;
 using AgentNet.Exchanges;
+using AgentNet.Messages;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 
@@ -41,9 +42,12 @@ internal static class ModelFailure
 
     /// <summary>Throws if an answer is cut off, declined or empty.</summary>
     /// <param name="isOfMember">Whether other agents go on from the answer, which may then be short or empty.</param>
-    public static void Check(ChatResponse answer, bool endsWithReason, bool isOfMember = false)
+    /// <param name="mayContinue">Whether a later message can ask for the rest of a text that is cut off.</param>
+    public static void Check(ChatResponse answer, bool endsWithReason, bool isOfMember = false, bool mayContinue = false)
     {
-        if (answer.FinishReason == ChatFinishReason.Length && !isOfMember)
+        // A call in such an answer may lack a part of its arguments.
+        var isUsable = isOfMember || (mayContinue && answer.Text != "" && !ContentsOf(answer).Any(content => content is FunctionCallContent));
+        if (answer.FinishReason == ChatFinishReason.Length && !isUsable)
             throw new PermanentTaskException("answer-cut-off", "The language model's answer was cut off: it is longer than the model may write. Ask for a shorter one, or raise the limit.");
         if (FindDeclined(answer) is { } declined) throw declined;
         if (answer.FinishReason is null && endsWithReason) throw Temporary("the connection broke before its answer was complete");
@@ -55,7 +59,7 @@ internal static class ModelFailure
     public static PermanentTaskException? FindDeclined(ChatResponse answer) =>
         answer.FinishReason == ChatFinishReason.ContentFilter
         || ContentsOf(answer).Any(content => content is ErrorContent { ErrorCode: ResponsesProtocol.Declined })
-            ? new PermanentTaskException("model-refused", "The language model declined to answer, or its content filter blocked the answer. Ask in other words.")
+            ? new PermanentTaskException("model-refused", $"The language model declined to answer, or {Problem.FilterWords} the answer. Ask in other words.")
             : null;
 
     private static IEnumerable<AIContent> ContentsOf(ChatResponse answer) => answer.Messages.SelectMany(message => message.Contents);
@@ -67,7 +71,7 @@ internal static class ModelFailure
     {
         (RefusalKind.TooLong, _) => "the text is too long for it",
         (RefusalKind.NoCredit, _) => "the account has no credit left",
-        (RefusalKind.Filtered, _) => "its content filter blocked the text",
+        (RefusalKind.Filtered, _) => $"{Problem.FilterWords} the text",
         (_, 401 or 403) => "it does not accept the key",
         (_, 404) => "its endpoint does not have this model, or is the wrong address",
         (_, 429 or 529) => "it is overloaded, or your rate limit is reached",

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Metering;
 using AgentNet.ModelSteps;
@@ -22,6 +23,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
     private readonly PromptRecorder _prompts = context.Models.Prompts;
     private readonly ContextFit _fit = (run.IsOwn ? host.OwnFit : null) ?? new ContextFit(ContextWindow.Of(client.Pipeline), context);
     private readonly ModelFiles _files = new(context.Exchange);
+    private readonly RefusedHistory _refused = new(AgentId.IsConversation(context.AgentId) ? run.Agent?.Session?.StateBag : null, context.Models.Logger);
     private ContextFit? _fallbackFit;
 
     public async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -91,6 +93,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
             if (await MoveNextAsync(meter, answer, hasOutput: false, cancellationToken) is not { } hasFirst) continue;
 
             fit.Accept();
+            _refused.Accept();
             hasNext = hasFirst;
             for (var written = 0.0; hasNext && !(written > limit * Tolerance);)
             {
@@ -132,7 +135,8 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         {
             // These providers always say why an answer ends.
             var endsWithReason = model.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
-            ModelFailure.Check(response, endsWithReason && (run.IsOwn || request.IsStreaming), isOfMember: !run.IsOwn);
+            var mayContinue = AgentId.IsConversation(context.AgentId) && request.Options?.ResponseFormat is not ChatResponseFormatJson;
+            ModelFailure.Check(response, endsWithReason && (run.IsOwn || request.IsStreaming), isOfMember: !run.IsOwn, mayContinue);
         }
         catch (Exception error)
         {
@@ -171,7 +175,9 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         var messages = fitted ?? await fit.FitAsync(conversation, options, _files);
         var (sentLimit, hasEarlierFiles) = (limit, _files.HasEarlier(conversation));
         var updates = Resend.StreamAsync(
-            () => request.SendAsync(messages, Prepare(options, sentLimit, isNearlyUsed), cancellationToken), ChangeAsync, cancellationToken);
+            () => request.SendAsync(_refused.LeaveOut(messages), Prepare(options, sentLimit, isNearlyUsed), cancellationToken),
+            ChangeAsync,
+            cancellationToken);
         await foreach (var update in updates) yield return update;
 
         async ValueTask<bool> ChangeAsync(Exception error, Refusal refusal)
@@ -199,6 +205,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
                 return true;
             }
 
+            if (_refused.TryNext(messages, refusal)) return true;
             if (refusal.Kind != RefusalKind.TooLong) return false;
             if (await fit.ShortenRefusedAsync(conversation, messages, options, _files, hasEarlierFiles, refusal) is not { } shortened) return false;
 

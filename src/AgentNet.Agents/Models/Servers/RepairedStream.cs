@@ -12,6 +12,7 @@ internal sealed class RepairedStream(Stream answer) : Stream
 
     private readonly StreamReader _lines = new(answer, Encoding.UTF8);
     private readonly AnswerRepair _repair = new();
+    private readonly SplitCharacters _split = new();
     private ReadOnlyMemory<byte> _repaired;
     private bool _hasData;
     private bool _hasEnded;
@@ -75,7 +76,7 @@ internal sealed class RepairedStream(Stream answer) : Stream
         if (string.IsNullOrWhiteSpace(line[Data.Length..])) return "\n";
 
         _hasData = true;
-        var part = JsonNode.Parse(line[Data.Length..]) as JsonObject ?? throw new JsonException("An event is not a JSON object.");
+        var part = JsonNode.Parse(_split.JoinEscapes(line[Data.Length..])) as JsonObject ?? throw new JsonException("An event is not a JSON object.");
         return $"{Data} {_repair.RepairPart(part).ToJsonString()}\n\n";
     }
 }

@@ -4,11 +4,13 @@ namespace AgentNet.Gateway.Chats;
 
 /// <summary>Writes one run of AG-UI 1.0.</summary>
 /// <param name="history">The messages that the client has. A snapshot returns them, since it replaces all messages of the client.</param>
-internal sealed class AgUiEncoder(ExchangeView view, string threadId, string runId, IReadOnlyList<JsonElement> history) : IAnswerEncoder
+/// <param name="replaced">An earlier exchange of the same message, whose answer the client may still show.</param>
+internal sealed class AgUiEncoder(ExchangeView view, string threadId, string runId, IReadOnlyList<JsonElement> history, string? replaced = null)
+    : IAnswerEncoder
 {
     // A snapshot can empty a message of reasoning, but cannot always remove it.
     private readonly HashSet<string> _shownReasoning =
-        [.. history.Where(message => IsPartOf(view, message) && message.Text("role") == "reasoning").Select(message => message.Text("id")!)];
+        [.. history.Where(message => IsPartOf(message, view.Id, replaced) && message.Text("role") == "reasoning").Select(message => message.Text("id")!)];
 
     private string? _openReasoning;
     private string? _openText;
@@ -18,7 +20,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
 
     public bool RepeatsJoinedAnswer => true;
 
-    private object Status => new { view.Id, view.State, view.Questions };
+    private object Status => new { view.Id, view.State, view.Questions, view.Error, view.IsCutOff };
 
     private object StatusEvent => new { type = "CUSTOM", name = "exchange", value = Status };
 
@@ -27,7 +29,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         _hasBegun = true;
         yield return new { type = "RUN_STARTED", threadId, runId };
         yield return StatusEvent;
-        if (view.Steps.Count > 0 || history.Any(message => IsPartOf(view, message))) yield return Snapshot();
+        if (view.Steps.Count > 0 || history.Any(message => IsPartOf(message, view.Id, replaced))) yield return Snapshot();
     }
 
     public IEnumerable<object> Encode(ExchangeUpdate update) => update switch
@@ -35,19 +37,21 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         ExchangeUpdate.ReasoningAdded added => AddReasoning(added.Text),
         ExchangeUpdate.TextAdded added => AddText(added.Text),
         ExchangeUpdate.ToolCalled => [.. Close(), .. Call(view.Step.Calls[^1])],
-        ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call =>
-            [new { type = "TOOL_CALL_RESULT", messageId = AgUiMessages.ResultId(call), toolCallId = call.Id, content = AgUiMessages.ResultOf(call) }],
+        ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call => Result(call),
         ExchangeUpdate.StepFinished => Close(),
-        ExchangeUpdate.StepRetracted or ExchangeUpdate.FileAdded or ExchangeUpdate.SourcesAdded or ExchangeUpdate.ToolEdited => [.. Close(), Snapshot()],
+        ExchangeUpdate.StepRetracted or ExchangeUpdate.FileAdded or ExchangeUpdate.SourcesAdded or ExchangeUpdate.ToolEdited or ExchangeUpdate.ToolUndone =>
+            [.. Close(), Snapshot()],
         ExchangeUpdate.Paused when view.Questions.Count > 0 => Finish(new { type = "interrupt", interrupts = view.Questions.Select(InterruptOf) }),
         ExchangeUpdate.Paused => Finish(new { type = "success" }),
         ExchangeUpdate.Ended ended => Finish(new { type = ended.State == ExchangeState.Stopped ? "cancelled" : "success" }, ended),
         _ => [],
     };
 
-    public IEnumerable<object> Fail(Problem problem) => [.. _hasBegun ? Close() : Begin(), new { type = "RUN_ERROR", problem.Message, problem.Code }];
+    public IEnumerable<object> Fail(Problem problem) =>
+        [.. !_hasBegun ? Begin() : view.Error is null ? Close() : End(), new { type = "RUN_ERROR", problem.Message, problem.Code }];
 
-    private static bool IsPartOf(ExchangeView view, JsonElement message) => message.Text("id")?.StartsWith($"{view.Id}-", StringComparison.Ordinal) == true;
+    private static bool IsPartOf(JsonElement message, params string?[] exchanges) =>
+        exchanges.Any(id => id is not null && message.Text("id")?.StartsWith($"{id}-", StringComparison.Ordinal) == true);
 
     private static object InterruptOf(QuestionView question) => new
     {
@@ -104,6 +108,20 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         new { type = "TOOL_CALL_END", toolCallId = call.Id },
     ];
 
+    /// <summary>Only the message of a result has a field for an error, so that takes a snapshot.</summary>
+    private IEnumerable<object> Result(CallView call)
+    {
+        yield return new { type = "TOOL_CALL_RESULT", messageId = AgUiMessages.ResultId(call), toolCallId = call.Id, content = AgUiMessages.ResultOf(call) };
+        if (call.Error is not null) yield return Snapshot();
+    }
+
+    private List<object> End()
+    {
+        var events = Close();
+        if (view.Calls.Any(call => call.State == ToolCallState.Interrupted)) events.Add(Snapshot());
+        return [.. events, StatusEvent];
+    }
+
     private List<object> Close()
     {
         List<object> ends = [];
@@ -118,7 +136,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         var retracted = _shownReasoning.Except(view.Steps.Where(step => step.Reasoning != "").Select(AgUiMessages.ReasoningId));
         object[] messages =
         [
-            .. history.Where(message => !IsPartOf(view, message)).Cast<object>(),
+            .. history.Where(message => !IsPartOf(message, view.Id, replaced)).Cast<object>(),
             .. AgUiMessages.AnswerOf(view),
             .. retracted.Select(id => AgUiMessages.Reasoning(id, "")),
         ];
@@ -130,6 +148,6 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         object[]? usage = ended?.Usage is { TotalTokenCount: > 0 } used
             ? [new { inputTokens = used.InputTokenCount, outputTokens = used.OutputTokenCount, totalTokens = used.TotalTokenCount }]
             : null;
-        return [.. Close(), StatusEvent, new { type = "RUN_FINISHED", threadId, runId, outcome, result = Status, usage }];
+        return [.. End(), new { type = "RUN_FINISHED", threadId, runId, outcome, result = Status, usage }];
     }
 }

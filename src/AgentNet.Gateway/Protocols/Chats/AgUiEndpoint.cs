@@ -23,23 +23,44 @@ internal static class AgUiEndpoint
     private static async Task<IResult> RunAsync(ChatRequest request)
     {
         var body = await request.ReadBodyAsync();
-        var thread = new ChatThread(request, body.Text("threadId"));
-        if (body.Text("runId") is not { Length: > 0 and <= MaxRunIdLength } runId)
+        var thread = new ChatThread(request, body.Text("threadId")) { RequestId = body.Text("runId") };
+        if (thread.RequestId is not { Length: > 0 and <= MaxRunIdLength } runId)
             throw new AgentNetException("invalid-request", $"The request needs a runId of 1 to {MaxRunIdLength} characters.");
 
         var history = body.Items("messages");
         var resume = body.Items("resume");
+        var named = body.Field("forwardedProps").Text("exchange");
         var last = history.LastOrDefault(one => one.Text("role") == "user");
-        var isNew = history is [.., var final] && final.Text("role") == "user" && await thread.FindSentAsync(final.Text("id")) is null;
-        var message = isNew ? Read(last, body, request) : null;
+        var isFinal = history is [.., var final] && final.Text("role") == "user";
+        var mayRepeat = last.ValueKind != JsonValueKind.Undefined && named is null
+            && resume.TrueForAll(entry => isFinal && entry.Text("status") == "cancelled");
+        var known = isFinal || mayRepeat ? await thread.FindSentAsync(last.Text("id")) : null;
         await RestoreFilesAsync(thread, history);
 
-        var run = await AnswerAsync(thread, resume, stopsIfCancelled: !isNew);
-        if (message is not null) run = await thread.SendAsync(message);
-        else if (run is null && body.Field("forwardedProps").Text("exchange") is { } named) run = thread.Continue(await thread.GetAsync(named));
-        else if (run is null && last.ValueKind == JsonValueKind.Undefined) throw NewMessage.Missing();
-        run ??= thread.Continue(await thread.FindRepeatedAsync(last.Text("id"), last.AllText()) ?? throw NewMessage.Missing());
-        return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, runId, history));
+        AnswerRun? run = null;
+        if (isFinal && body.Field("forwardedProps").Text("replaces") is { } replaced)
+        {
+            run = await thread.ReplaceAsync(await thread.GetAsync(replaced), last.AllText(), ReadLast);
+        }
+        else if (isFinal && known is null)
+        {
+            var message = ReadLast();
+            await AnswerAsync(thread, resume, stopsIfCancelled: false);
+            run = await thread.SendAsync(message);
+        }
+        else if (mayRepeat && known is not null)
+        {
+            // A client regenerates an answer by removing its messages. With the id of the first run, it only repeats that request.
+            var isRemoved = AgUiMessages.AnswerOf(thread.Show(known)).Any() || (known.State == ExchangeState.Stopped && resume.Count == 0);
+            run = await thread.RepeatAsync(known, last.AllText(), regenerates: isFinal && isRemoved && runId != known.RequestId, ReadLast);
+        }
+
+        var old = run is null ? null : known?.TaskId;
+        run ??= await AnswerAsync(thread, resume, stopsIfCancelled: true)
+            ?? thread.Continue(named is null ? known ?? throw NewMessage.Missing() : await thread.GetAsync(named));
+        return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, runId, history, old));
+
+        ChatMessage ReadLast() => Read(last, body, request);
     }
 
     private static JsonElement InputOf(ChatThread thread, Exchange exchange) =>

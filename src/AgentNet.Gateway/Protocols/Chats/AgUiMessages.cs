@@ -1,3 +1,5 @@
+using AgentNet.Exchanges;
+
 namespace AgentNet.Gateway.Chats;
 
 /// <summary>Writes exchanges as messages of AG-UI.</summary>
@@ -24,8 +26,11 @@ internal static class AgUiMessages
                 // The content of an assistant's message can only be text.
                 metadata = step.Files.Count + step.Sources.Count == 0 ? null : new { step.Files, step.Sources },
             };
-            foreach (var call in step.Calls.Where(call => call.Result is not null))
-                yield return new { id = ResultId(call), role = "tool", toolCallId = call.Id, content = ResultOf(call) };
+            foreach (var call in step.Calls.Where(call => call.State != ToolCallState.Pending))
+            {
+                var metadata = call.Error is null ? null : new { call.State };
+                yield return new { id = ResultId(call), role = "tool", toolCallId = call.Id, content = ResultOf(call), call.Error, metadata };
+            }
         }
     }
 
@@ -49,5 +54,5 @@ internal static class AgUiMessages
 
     public static string ArgumentsOf(CallView call) => JsonSerializer.Serialize(call.Arguments, GatewayJson.Options);
 
-    public static string ResultOf(CallView call) => call.Output!.Value.AsText() ?? JsonSerializer.Serialize(call.Output, GatewayJson.Options);
+    public static string ResultOf(CallView call) => call.Error ?? call.Output!.Value.AsText() ?? JsonSerializer.Serialize(call.Output, GatewayJson.Options);
 }

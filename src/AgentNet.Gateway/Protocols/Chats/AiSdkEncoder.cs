@@ -23,8 +23,6 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
     // The client reads each answer into its own message, so the stream of the earlier exchange shows this one.
     public bool RepeatsJoinedAnswer => false;
 
-    private IEnumerable<CallView> Calls => view.Steps.SelectMany(step => step.Calls);
-
     private string PartId => $"{_openKind}-{_parts}";
 
     public IEnumerable<object> Begin()
@@ -32,7 +30,7 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         yield return new { type = "start", messageId = view.Id, messageMetadata = AiSdkMessages.MetadataOf(view) };
 
         // A client that sends approvals automatically would repeat its request for as long as a call is in the state "approval-responded".
-        foreach (var call in Calls.Where(call => decisions.ContainsKey(call.Id)))
+        foreach (var call in view.Calls.Where(call => decisions.ContainsKey(call.Id)))
             yield return decisions[call.Id] ? Input(call) : new { type = "tool-output-denied", toolCallId = call.Id };
     }
 
@@ -56,7 +54,7 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
     [
         .. Close(),
         .. view.State == ExchangeState.Failed ? LostCalls() : [],
-        new { type = "message-metadata", messageMetadata = new { view.State, error = problem.Code } },
+        new { type = "message-metadata", messageMetadata = new { view.State, error = problem.Code, errorText = problem.Message } },
         new { type = "error", errorText = problem.Message },
         Done,
     ];
@@ -86,9 +84,10 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         ExchangeUpdate.StepFinished => [.. Close(), new { type = "finish-step" }],
         ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call =>
             [.. Output(call), .. Show(AiSdkMessages.BegunCallsOf(view.Step))],
+        ExchangeUpdate.ToolUndone undone when view.FindCall(undone) is { } call => Outcome(call),
         ExchangeUpdate.Paused => [.. Close(), .. Show(AiSdkMessages.WaitingCallsOf(view)), .. Questions(), .. Finish("other")],
         ExchangeUpdate.Ended { State: ExchangeState.Stopped } => [.. Close(), .. LostCalls(), new { type = "abort" }, .. Finish("other")],
-        ExchangeUpdate.Ended => [.. Close(), .. Finish("stop")],
+        ExchangeUpdate.Ended ended => [.. Close(), .. Finish(ended.IsCutOff ? "length" : "stop")],
         _ => [],
     };
 
@@ -96,8 +95,19 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
 
     private object[] Show(IEnumerable<CallView> calls) => [.. calls.Where(call => _shownCalls.Add(call.Id)).Select(Input)];
 
-    private object[] Output(CallView call) => IsDenied(call) || (call.Member is not null && KnownResults.Contains(call.Id)) ? [] :
-        [.. Show([call]), new { type = "tool-output-available", toolCallId = call.Id, output = call.Output, dynamic = true, providerExecuted = true }];
+    private object[] Output(CallView call) => IsDenied(call) || (call.Member is not null && KnownResults.Contains(call.Id)) ? [] : Outcome(call);
+
+    private object[] Outcome(CallView call) =>
+    [
+        .. Show([call]),
+        call.State switch
+        {
+            ToolCallState.Completed =>
+                new { type = "tool-output-available", toolCallId = call.Id, output = call.Output, dynamic = true, providerExecuted = true },
+            ToolCallState.Denied => new { type = "tool-output-denied", toolCallId = call.Id },
+            _ => (object)new { type = "tool-output-error", toolCallId = call.Id, errorText = call.Error, dynamic = true, providerExecuted = true },
+        },
+    ];
 
     private object[] Add(string kind, string delta)
     {
@@ -120,8 +130,7 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         ? new { type = "tool-approval-request", approvalId = question.Id, toolCallId = question.CallId, reason = question.Text }
         : AiSdkMessages.PartOf(question));
 
-    private IEnumerable<object> LostCalls() => Calls.Where(call => call.Result is null && !IsDenied(call)).SelectMany(call =>
-        Show([call]).Append(new { type = "tool-output-error", toolCallId = call.Id, errorText = AiSdkMessages.NoResult, dynamic = true }));
+    private IEnumerable<object> LostCalls() => view.Calls.Where(call => call.State == ToolCallState.Interrupted && !IsDenied(call)).SelectMany(Outcome);
 
     private object[] Finish(string finishReason) => [new { type = "finish", finishReason, messageMetadata = AiSdkMessages.MetadataOf(view) }, Done];
 }

@@ -36,15 +36,17 @@ internal static class AiSdkEndpoints
 
         var text = last.AllText("parts");
         var messageId = NewMessage.CheckId(last.Text("id"));
-        while (await thread.FindRepeatedAsync(messageId, text) is { } known)
-        {
-            if (!isRegenerated || known.State is not (ExchangeState.Failed or ExchangeState.Stopped)) return Stream(request, thread.Follow(known));
+        if (body.Text("replaces") is { } replaced) return Stream(request, await thread.ReplaceAsync(await thread.GetAsync(replaced), text, ReadLast));
 
-            // The transcript keeps the failed exchange, so the retry is another message.
-            messageId = $"after-{known.TaskId}";
-        }
+        // A request that names an answer which is replaced already was sent twice, or comes from another tab. It gets the newest answer.
+        var shown = isRegenerated && body.Text("messageId") is { } answerId ? await thread.FindAsync(answerId) : null;
+        var known = shown is { ReplacedBy: null, Input: [var sent] } && sent.MessageId == messageId ? shown : await thread.FindSentAsync(messageId);
+        var run = known is null
+            ? await thread.SendAsync(ReadLast())
+            : await thread.RepeatAsync(known, text, regenerates: isRegenerated && shown?.ReplacedBy is null, ReadLast) ?? thread.Follow(known);
+        return Stream(request, run);
 
-        return Stream(request, await thread.SendAsync(Read(last, messageId, request)));
+        ChatMessage ReadLast() => Read(last, messageId, request);
     }
 
     private static async Task<IResult> ApproveAsync(ChatRequest request, ChatThread thread, JsonElement message)
@@ -60,7 +62,7 @@ internal static class AiSdkEndpoints
 
         // The stream repeats the results of the last step. A call that was denied earlier must stay so.
         var decided = responded.Concat(parts.Where(part => part.Text("state") == "output-denied"));
-        var ended = parts.Where(part => part.Text("state") == "output-available").Select(CallIdOf);
+        var ended = parts.Where(part => part.Text("state") is "output-available" or "output-error").Select(CallIdOf);
         return Stream(request, run, decided.DistinctBy(CallIdOf).ToDictionary(CallIdOf, IsApproved), [.. ended]);
 
         static string CallIdOf(JsonElement part) => part.Text("toolCallId") ?? "";

@@ -5,8 +5,6 @@ namespace AgentNet.Gateway.Chats;
 /// <summary>Writes exchanges as UI messages of Vercel's AI SDK. The message of the assistant has the id of its exchange.</summary>
 internal static class AiSdkMessages
 {
-    public const string NoResult = "The answer ended before this call had a result.";
-
     public static IEnumerable<object> Of(ExchangeView exchange)
     {
         var message = exchange.Message!;
@@ -20,10 +18,11 @@ internal static class AiSdkMessages
             .Concat(exchange.Questions.Except(ApprovalsOf(exchange)).Select(PartOf));
         yield return new { exchange.Id, role = "assistant", metadata = MetadataOf(exchange), parts };
 
-        IEnumerable<object> CallParts(IEnumerable<CallView> calls) => calls.Select(call => PartOf(exchange, call, isLost: call.Result is null && !isOpen));
+        IEnumerable<object> CallParts(IEnumerable<CallView> calls) => calls.Select(call => PartOf(exchange, call));
     }
 
-    public static object MetadataOf(ExchangeView exchange) => new { exchange.State, exchange.Questions };
+    public static object MetadataOf(ExchangeView exchange) =>
+        new { exchange.State, exchange.Questions, exchange.IsCutOff, error = exchange.Error?.Code, errorText = exchange.Error?.Message };
 
     public static object? MetadataOf(string? member) => member is null ? null : new { agentnet = new { member } };
 
@@ -64,7 +63,7 @@ internal static class AiSdkMessages
         foreach (var file in step.Files) yield return PartOf(file);
     }
 
-    private static object PartOf(ExchangeView exchange, CallView call, bool isLost)
+    private static object PartOf(ExchangeView exchange, CallView call)
     {
         var approval = ApprovalsOf(exchange).FirstOrDefault(question => question.CallId == call.Id);
         return new
@@ -72,13 +71,20 @@ internal static class AiSdkMessages
             type = "dynamic-tool",
             toolCallId = call.Id,
             toolName = call.Name,
-            state = call.Result is not null ? "output-available" : isLost ? "output-error" : approval is null ? "input-available" : "approval-requested",
+            state = call.State switch
+            {
+                ToolCallState.Pending => approval is null ? "input-available" : "approval-requested",
+                ToolCallState.Completed => "output-available",
+                ToolCallState.Denied => "output-denied",
+                _ => "output-error",
+            },
             input = call.Arguments,
-            output = call.Output,
-            errorText = isLost ? NoResult : null,
+            output = call.State == ToolCallState.Completed ? call.Output : null,
+            errorText = call.State == ToolCallState.Denied ? null : call.Error,
             providerExecuted = true,
             callProviderMetadata = MetadataOf(call.Member),
-            approval = approval is null ? null : new { approval.Id, requestReason = approval.Text },
+            approval = call.State == ToolCallState.Denied ? (object)new { id = $"{call.Id}-approval", approved = false, reason = call.Error }
+                : approval is null ? null : new { approval.Id, requestReason = approval.Text },
         };
     }
 }

@@ -11,8 +11,6 @@ internal sealed class AnswerRun(ExchangeView view, Func<CancellationToken, IAsyn
     /// <summary>The number of steps that the client has already. They go into the view, but not to the encoder.</summary>
     public int KnownSteps { get; set; }
 
-    public static Problem ProblemOf(ExchangeUpdate.Ended failed) => failed.Problem ?? new Problem("internal-error", "The agent could not answer.");
-
     public async IAsyncEnumerable<object> EncodeAsync(IAnswerEncoder encoder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var appendOnly = encoder.CanRetract ? null : new AppendOnlyAnswer();
@@ -27,7 +25,7 @@ internal sealed class AnswerRun(ExchangeView view, Func<CancellationToken, IAsyn
             foreach (var update in WithAnswer(read, encoder).SelectMany(one => appendOnly?.Convert(one) ?? [one]))
             {
                 view.Apply(update);
-                var events = update is ExchangeUpdate.Ended { State: ExchangeState.Failed } failed ? encoder.Fail(ProblemOf(failed)) : encoder.Encode(update);
+                var events = view.Error is { } error ? encoder.Fail(error.ToProblem()) : encoder.Encode(update);
                 foreach (var encoded in events) yield return encoded;
             }
         }

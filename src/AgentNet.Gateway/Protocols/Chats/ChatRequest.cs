@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.AI;
 
 namespace AgentNet.Gateway.Chats;
 
@@ -13,6 +14,9 @@ internal sealed record ChatRequest(HttpContext Http, string Agent, string Pool, 
     public CancellationToken Aborted => Http.RequestAborted;
 
     public BodyFiles Files { get; } = new();
+
+    /// <summary>The files of the message that this request edits, by their links.</summary>
+    public Dictionary<string, HostedFileContent> KeptFiles { get; } = [];
 
     public T Get<T>()
         where T : notnull => Http.RequestServices.GetRequiredService<T>();

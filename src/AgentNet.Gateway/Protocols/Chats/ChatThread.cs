@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Gateway.Access;
 using AgentNet.People;
@@ -10,10 +11,11 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.Gateway.Chats;
 
 /// <summary>A conversation of the current person with the chat's agent. Each id from a client is looked up in it before it is used.</summary>
-internal sealed class ChatThread
+internal sealed partial class ChatThread
 {
     public const int PageSize = 20;
 
+    private const string IdPrefix = "chat-";
     private const int MaxIdLength = 100;
     private const int MaxAnswers = 100;
     private const int MaxOpenTasks = 100;
@@ -66,18 +68,11 @@ internal sealed class ChatThread
         var exchange = await exchanges.CreateRequestAsync(request.Agent, null, [message], new ChatOptions { ToolMode = ChatToolMode.None }, request.Aborted);
         exchange.Request.Only = CapabilityList.Of([]);
         using var admitted = await request.Get<TaskClient>().AdmitChatAsync(exchange.Request, request.Aborted);
-        var id = await SubmitAsync(request, exchange, $"chat-{Guid.NewGuid():N}");
+        var id = await SubmitAsync(request, exchange, $"{IdPrefix}{Guid.NewGuid():N}");
         return new AnswerRun(new ExchangeView(id, "", request.Options), stop => exchanges.FollowAsync(id, stop));
     }
 
-    public async Task<AnswerRun> SendAsync(ChatMessage message)
-    {
-        var exchange = await Client.CreateRequestAsync(_request.Agent, Id, [message], null, Aborted);
-        using var admitted = await Tasks.AdmitChatAsync(exchange.Request, Aborted);
-        _salt ??= await Transcripts.FindSaltAsync(Conversation, Aborted) ?? await Transcripts.AddSaltAsync(Conversation, Aborted);
-        var id = await SubmitAsync(_request, exchange, ExchangeIdOf(_salt, message.MessageId!));
-        return new AnswerRun(CreateView(id), stop => Client.FollowAsync(id, stop));
-    }
+    public Task<AnswerRun> SendAsync(ChatMessage message) => SendAsync(message, message.MessageId!, replaced: null);
 
     /// <summary>Returns the newest exchanges before a position, oldest first, and the position for the page before them.</summary>
     public Task<(IReadOnlyList<Exchange> Exchanges, long? Earlier)> ReadPageAsync(long before, int limit) =>
@@ -86,24 +81,9 @@ internal sealed class ChatThread
     /// <summary>Returns the newest exchanges, oldest first.</summary>
     public Task<IReadOnlyList<Exchange>> ReadAsync(int limit = PageSize) => Transcripts.GetAsync(Conversation, before: 0, limit, Aborted);
 
+    public Task<Exchange?> FindAsync(string exchangeId) => Transcripts.FindAsync(Conversation, exchangeId, Aborted);
+
     public async Task<Exchange> GetAsync(string exchangeId) => await FindAsync(exchangeId) ?? throw Unknown("answer");
-
-    /// <summary>Finds the exchange of a message that was sent before.</summary>
-    public async Task<Exchange?> FindSentAsync(string? messageId)
-    {
-        var id = NewMessage.CheckId(messageId);
-        _salt ??= await Transcripts.FindSaltAsync(Conversation, Aborted);
-        return _salt is null ? null : await FindAsync(ExchangeIdOf(_salt, id));
-    }
-
-    /// <summary>Also refuses a message that has changed. Files are not compared, since a reloaded page has only links.</summary>
-    public async Task<Exchange?> FindRepeatedAsync(string? messageId, string text)
-    {
-        var known = await FindSentAsync(messageId);
-        return known is null || TextOf(known) == text
-            ? known
-            : throw new AgentNetException("duplicate-id", "A message that was sent cannot be changed. Send a new one.");
-    }
 
     /// <summary>Reads an answer from its beginning.</summary>
     public AnswerRun Follow(Exchange exchange) => new(CreateView(exchange.TaskId), stop => FollowAsync(exchange, stop));
@@ -195,7 +175,7 @@ internal sealed class ChatThread
     private static AgentNetException Unknown(string kind) => new("unknown-exchange", $"This thread has no such {kind}. Reload the chat.");
 
     // The coordinator remembers the ids of deleted tasks. With the salt, a thread does not share ids with a deleted one of the same name.
-    private static string ExchangeIdOf(byte[] salt, string messageId) => $"chat-{Hash($"{Convert.ToHexString(salt)}\n{messageId}")}";
+    private static string ExchangeIdOf(byte[] salt, string messageId) => $"{IdPrefix}{Hash($"{Convert.ToHexString(salt)}\n{messageId}")}";
 
     private static async Task<string> SubmitAsync(ChatRequest request, NewExchange exchange, string id)
     {
@@ -208,6 +188,30 @@ internal sealed class ChatThread
         return id;
     }
 
+    /// <param name="key">Decides the id of the exchange.</param>
+    private async Task<AnswerRun> SendAsync(ChatMessage message, string key, Exchange? replaced)
+    {
+        var exchange = await Client.CreateRequestAsync(_request.Agent, Id, [message], null, Aborted);
+        exchange = exchange with { Input = exchange.Input with { Replaces = replaced?.Position, RequestId = RequestId } };
+        using var admitted = await Tasks.AdmitChatAsync(exchange.Request, Aborted);
+        if (replaced is not null) await EndAsync(replaced);
+
+        _salt ??= await Transcripts.FindSaltAsync(Conversation, Aborted) ?? await Transcripts.AddSaltAsync(Conversation, Aborted);
+        var id = ExchangeIdOf(_salt, key);
+        try
+        {
+            await SubmitAsync(_request, exchange, id);
+        }
+        catch (AgentNetException taken) when (taken.Code == "duplicate-id")
+        {
+            // Another request has sent this message at the same time, under an id of its own.
+            var first = await ChatInput.ReadAsync((await Tasks.GetAsync(id, Aborted)).Request.Input, _request.Get<PayloadStore>(), Aborted);
+            if (first.GetText() != message.Text) throw NotLast();
+        }
+
+        return new AnswerRun(CreateView(id), stop => Client.FollowAsync(id, stop));
+    }
+
     private async Task<JsonElement?> FindEditsAsync(GivenAnswer answer, Exchange exchange, bool isOpen)
     {
         var calls = exchange.Calls.All.Select(call => call.Proposed);
@@ -217,8 +221,6 @@ internal sealed class ChatThread
         var (question, callId) = asked.FirstOrDefault(open => open.Question.Id == answer.Question);
         return EchoedArguments.FindEdits(answer.Echo, calls.LastOrDefault(call => call.CallId == callId), question?.Edit);
     }
-
-    private Task<Exchange?> FindAsync(string exchangeId) => Transcripts.FindAsync(Conversation, exchangeId, Aborted);
 
     private ExchangeView CreateView(string exchangeId) => new(exchangeId, $"{_request.Root}/threads/{Id}", _request.Options);
 
@@ -231,7 +233,10 @@ internal sealed class ChatThread
         if (exchange.State is ExchangeState.Completed or ExchangeState.Stopped && await FindTaskAsync(exchange.TaskId) is null)
         {
             foreach (var update in ExchangeView.UpdatesOf(exchange)) yield return update;
-            yield return new ExchangeUpdate.Ended(exchange.State, Problem: null, new UsageDetails(), IsJoined: false, Answer: "");
+            yield return new ExchangeUpdate.Ended(exchange.State, Problem: null, new UsageDetails(), IsJoined: false, Answer: "")
+            {
+                IsCutOff = exchange.IsCutOff,
+            };
         }
         else
         {

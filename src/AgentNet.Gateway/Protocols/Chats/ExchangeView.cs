@@ -9,6 +9,8 @@ namespace AgentNet.Gateway.Chats;
 /// <param name="threadPath">The path below which the files of the thread are served.</param>
 internal sealed class ExchangeView(string id, string threadPath, AgentChatOptions options)
 {
+    private readonly Dictionary<(string MessageId, string CallId), CallView> _callsByMessage = [];
+    private string _messageId = "";
     private bool _isStepOpen;
 
     public string Id => id;
@@ -16,6 +18,14 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     public DateTimeOffset? SentAt { get; private set; }
 
     public ExchangeState State { get; private set; }
+
+    /// <summary>Why the exchange has failed, and what it has done before.</summary>
+    public ErrorView? Error { get; private set; }
+
+    /// <summary>True if the answer has ended at its length limit, and otherwise null.</summary>
+    public bool? IsCutOff { get; private set; }
+
+    public string? ReplacedBy { get; private set; }
 
     public MessageView? Message { get; private set; }
 
@@ -31,7 +41,13 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     [JsonIgnore]
     public StepView Step => Steps[^1];
 
-    public static IEnumerable<ExchangeUpdate> UpdatesOf(Exchange exchange) => exchange.Answer.SelectMany(UpdatesOf);
+    [JsonIgnore]
+    public IEnumerable<CallView> Calls => Steps.SelectMany(step => step.Calls);
+
+    public static IEnumerable<ExchangeUpdate> UpdatesOf(Exchange exchange) => exchange.Answer.SelectMany(UpdatesOf).Concat(
+        from call in exchange.Calls.All
+        where call is { IsUndone: true, Entry: not null }
+        select new ExchangeUpdate.ToolUndone(ExchangeServices.MessageIdOf(exchange.TaskId, call.Entry!.Value), call.Content.CallId));
 
     /// <summary>Shows a stored exchange, without its questions.</summary>
     public ExchangeView Load(Exchange exchange)
@@ -41,7 +57,9 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
         var files = input.SelectMany(message => message.Contents).OfType<HostedFileContent>().Select(ViewOf);
         Message = new MessageView(input.LastOrDefault()?.MessageId ?? $"message-{id}", string.Join('\n', input.Select(message => message.Text)), [.. files]);
         SentAt = exchange.SentAt;
+        ReplacedBy = exchange.ReplacedBy;
         State = exchange.State;
+        if (State is not (ExchangeState.Running or ExchangeState.Paused)) End(exchange.Problem, exchange.IsCutOff, exchange.Calls.HasEffects);
         return this;
     }
 
@@ -49,7 +67,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     {
         ExchangeUpdate.ReasoningAdded added => options.ShowReasoning && added.Text != "",
         ExchangeUpdate.TextAdded added => added.Text != "",
-        ExchangeUpdate.ToolCalled or ExchangeUpdate.ToolEdited or ExchangeUpdate.ToolReturned => options.ShowToolCalls,
+        ExchangeUpdate.ToolCalled or ExchangeUpdate.ToolEdited or ExchangeUpdate.ToolReturned or ExchangeUpdate.ToolUndone => options.ShowToolCalls,
 
         // The message has an exchange of its own, and its sender shows it already.
         ExchangeUpdate.Steered => false,
@@ -64,6 +82,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
         {
             case ExchangeUpdate.StepStarted started:
                 Steps.Add(new StepView($"{id}-{Steps.Count + 1}", started.Member));
+                _messageId = started.MessageId;
                 _isStepOpen = true;
                 break;
             case ExchangeUpdate.ReasoningAdded added:
@@ -81,6 +100,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
             case ExchangeUpdate.ToolCalled { Call: var call }:
                 var arguments = ToJson(call.Arguments ?? (object)new { });
                 Step.Calls.Add(new CallView($"{Step.Id}-{Step.Calls.Count + 1}", call.Name, arguments, call.CallId, Step.Member));
+                _callsByMessage[(_messageId, call.CallId)] = Step.Calls[^1];
                 Step.Calls[^1].Proposed = ProposedOf(call);
                 break;
             case ExchangeUpdate.ToolEdited { Call: var edited } when FindCall(edited.CallId) is { } shown:
@@ -94,8 +114,12 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
                 Steps.Remove(Step);
                 _isStepOpen = false;
                 break;
-            case ExchangeUpdate.ToolReturned returned:
-                if (FindCall(returned.Result.CallId) is { } answered) (answered.Result, answered.Files) = ViewOf(returned.Result);
+            case ExchangeUpdate.ToolReturned returned when FindCall(returned.Result.CallId) is { } called:
+                (called.Result, called.Files) = ViewOf(returned.Result);
+                called.State = CallResults.StateOf(returned.Result.Result);
+                break;
+            case ExchangeUpdate.ToolUndone undone:
+                FindCall(undone)?.State = ToolCallState.Undone;
                 break;
             case ExchangeUpdate.Paused paused:
                 State = ExchangeState.Paused;
@@ -103,6 +127,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
                 break;
             case ExchangeUpdate.Ended ended:
                 State = ended.State;
+                End(ended.Problem, ended.IsCutOff, ended.HasEffects);
                 break;
         }
     }
@@ -110,7 +135,12 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     public void Ask(IEnumerable<(OpenQuestion Question, string? CallId)> questions) =>
         Questions = [.. questions.Select(open => QuestionView.Of(open.Question, FindCall(open.CallId)))];
 
-    public CallView? FindCall(string? modelId) => Steps.SelectMany(step => step.Calls).LastOrDefault(call => call.ModelId == modelId);
+    public CallView? FindCall(string? modelId) => Calls.LastOrDefault(call => call.ModelId == modelId);
+
+    public CallView? FindCall(ExchangeUpdate.ToolUndone undone) => _callsByMessage.GetValueOrDefault((undone.MessageId, undone.CallId));
+
+    public FileView ViewOf(HostedFileContent file) =>
+        new($"{threadPath}/files/{Uri.EscapeDataString(file.FileId)}", file.MediaType ?? "application/octet-stream", file.Name);
 
     private static JsonElement ToJson(object? value) => JsonSerializer.SerializeToElement(value, AIJsonUtilities.DefaultOptions);
 
@@ -130,7 +160,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
         })).OfType<ExchangeUpdate>();
         if (Citations.Of(message) is [_, ..] citations) updates = updates.Append(new ExchangeUpdate.SourcesAdded(citations));
         return message.Role == ChatRole.Assistant
-            ? [new ExchangeUpdate.StepStarted("", message.AuthorName), .. updates, new ExchangeUpdate.StepFinished()]
+            ? [new ExchangeUpdate.StepStarted(message.MessageId ?? "", message.AuthorName), .. updates, new ExchangeUpdate.StepFinished()]
             : updates;
     }
 
@@ -143,6 +173,14 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
         return (ToJson(ToolResult.TextOf(parts)), files.Count == 0 ? null : files);
     }
 
-    private FileView ViewOf(HostedFileContent file) =>
-        new($"{threadPath}/files/{Uri.EscapeDataString(file.FileId)}", file.MediaType ?? "application/octet-stream", file.Name);
+    private void End(Problem? problem, bool isCutOff, bool hasEffects)
+    {
+        foreach (var call in Calls.Where(call => call.State == ToolCallState.Pending)) call.State = ToolCallState.Interrupted;
+        IsCutOff = isCutOff ? true : null;
+        if (problem is null) return;
+
+        var done = string.Join(", ", Calls.Where(call => call.State == ToolCallState.Completed).Select(call => call.Name).Distinct());
+        var effects = done != "" ? $" These calls were completed before: {done}." : hasEffects ? " A part of the work was completed before." : "";
+        Error = new ErrorView(problem.Code, problem.Message + effects);
+    }
 }

@@ -39,6 +39,12 @@ internal sealed class NewMessage(ChatRequest request)
     /// <summary>Adds a file from a data URL. Other URLs are refused, so that a person cannot make the node or its model fetch anything.</summary>
     public void AddDataUrl(JsonElement url, string? mediaType, string? name)
     {
+        if (request.KeptFiles.Count > 0 && request.KeptFiles.TryGetValue(url.AsText() ?? "", out var kept))
+        {
+            Add(kept);
+            return;
+        }
+
         var text = request.Files.Read(url);
         var comma = text.Span.IndexOf((byte)',');
         var head = Encoding.UTF8.GetString(text.Span[..Math.Min(comma < 0 ? text.Length : comma, MaxHeadLength)]);

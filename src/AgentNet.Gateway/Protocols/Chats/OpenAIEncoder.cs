@@ -23,6 +23,8 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
 
     public bool RepeatsJoinedAnswer => true;
 
+    private string FinishReason => view.IsCutOff == true ? "length" : "stop";
+
     public static object ErrorOf(Problem problem, int status)
     {
         var type = status < StatusCodes.Status500InternalServerError ? "invalid_request_error" : "server_error";
@@ -64,7 +66,7 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
             annotations = annotations.Count == 0 ? null : annotations,
             reasoning_content = reasoning == "" ? null : reasoning,
         };
-        return Envelope("chat.completion", [new { index = 0, message, finish_reason = "stop" }], UsageOf(last));
+        return Envelope("chat.completion", [new { index = 0, message, finish_reason = FinishReason }], UsageOf(last));
     }
 
     /// <summary>The protocol has only citations of the web. One whose place is unknown stands at the end of its step.</summary>
@@ -75,7 +77,8 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
         return [.. step.Sources.Where(source => source.Url is not null).Select(source =>
         {
             var (first, last) = source.Span is { Start: >= 0 } span && span.Start <= span.End && span.End <= length ? span : (length, length);
-            return new { type = "url_citation", url_citation = new { source.Url, source.Title, start_index = end - length + first, end_index = end - length + last } };
+            var citation = new { source.Url, source.Title, start_index = end - length + first, end_index = end - length + last };
+            return new { type = "url_citation", url_citation = citation };
         })];
     }
 
@@ -107,7 +110,7 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
     private IEnumerable<object> Finish(ExchangeUpdate last)
     {
         foreach (var note in Notes()) yield return Paragraph(note);
-        yield return Chunk(new { }, "stop");
+        yield return Chunk(new { }, FinishReason);
         if (includesUsage) yield return Envelope("chat.completion.chunk", [], UsageOf(last));
         yield return Done;
     }

@@ -29,10 +29,31 @@ internal static class OpenAIEndpoints
         var body = await request.ReadBodyAsync();
         if (body.Text("model") is { Length: > 0 } model && model != request.Agent)
             throw new AgentNetException("unknown-agent", $"This chat has only the model '{request.Agent}'.");
-        if (body.Items("messages") is not [.., var last] || last.Text("role") != "user") throw NewMessage.Missing();
+        if (body.Items("messages") is not [.., var last] || last.Text("role") is not ("user" or "assistant")) throw NewMessage.Missing();
 
         PageContext.ReportTools(request, body);
         var isStreamed = body.Flag("stream") == true;
+        var (run, thread) = await (last.Text("role") == "user" ? BeginAsync(request, body, last, isStreamed) : ContinueAsync(request, body));
+        var earlier = thread is null ? null : await thread.FindOpenQuestionAsync(except: run.View.Id);
+
+        var includesUsage = body.Field("stream_options").Flag("include_usage") == true;
+        var encoder = new OpenAIEncoder(run.View, request.Agent, request.Get<TimeProvider>().GetUtcNow(), includesUsage) { OpenQuestion = earlier?.Question };
+        return isStreamed ? new AnswerStream(run, encoder) : await CollectAsync(request, run, encoder);
+    }
+
+    /// <summary>Answers a request that ends with the assistant's message, which asks for the rest of it.</summary>
+    private static async Task<(AnswerRun Run, ChatThread? Thread)> ContinueAsync(ChatRequest request, JsonElement body)
+    {
+        if (!body.Items("messages").Exists(message => message.Text("role") == "user")) throw NewMessage.Missing();
+
+        var thread = await OpenAIThreads.FindAsync(request, body, messageId: "");
+        return await thread.ReadAsync(limit: 1) is [{ IsCutOff: true } last]
+            ? (await thread.SendAsync(OpenAIRepeats.ContinuationOf(last)), thread)
+            : throw NewMessage.Missing();
+    }
+
+    private static async Task<(AnswerRun Run, ChatThread? Thread)> BeginAsync(ChatRequest request, JsonElement body, JsonElement last, bool isStreamed)
+    {
         var key = request.Header("X-Message-Id") ?? (IdempotencyKey.Of(request.Http.Request) is { Length: > 0 } header ? header : null);
         var message = Read(last, NewMessage.CheckId(key ?? Guid.NewGuid().ToString("N")), request);
 
@@ -41,23 +62,15 @@ internal static class OpenAIEndpoints
             || (!isStreamed && message.Text.StartsWith("### Task:", StringComparison.Ordinal) && !OpenAIAnswers.HasDocuments(message.Text));
         var thread = isAside ? null : await OpenAIThreads.FindAsync(request, body, message.MessageId!);
         var run = thread is null ? await ChatThread.SendAsideAsync(request, message) : await SendAsync(request, thread, body, message, hasId: key is not null);
-        var earlier = thread is null ? null : await thread.FindOpenQuestionAsync(except: run.View.Id);
-
-        var includesUsage = body.Field("stream_options").Flag("include_usage") == true;
-        var encoder = new OpenAIEncoder(run.View, request.Agent, request.Get<TimeProvider>().GetUtcNow(), includesUsage) { OpenQuestion = earlier?.Question };
-        return isStreamed ? new AnswerStream(run, encoder) : await CollectAsync(request, run, encoder);
+        return (run, thread);
     }
 
     private static async Task<AnswerRun> SendAsync(ChatRequest request, ChatThread thread, JsonElement body, ChatMessage message, bool hasId)
     {
         request.Http.Response.Headers["X-Thread-Id"] = thread.Id;
-        if (hasId && await thread.FindRepeatedAsync(message.MessageId, message.Text) is { } known) return thread.Follow(known);
-
-        if (message.Contents.Any(content => content is not TextContent) || await thread.ReadAsync(limit: 1) is not [var last])
-            return await thread.SendAsync(message);
-
-        // A client without ids repeats its request when the connection is lost.
-        if (!hasId && last.State == ExchangeState.Running && ChatThread.TextOf(last) == message.Text) return thread.Follow(last);
+        if (await thread.ReadAsync(limit: 1) is not [var last]) return await thread.SendAsync(message);
+        if (await OpenAIRepeats.FindAsync(request, body, thread, message, hasId, last) is { } repeated) return repeated;
+        if (message.Contents.Any(content => content is not TextContent)) return await thread.SendAsync(message);
 
         if (await thread.FindOpenQuestionAsync() is not var (asking, question) || OpenAIAnswers.Read(question, message.Text) is not { } answer)
             return await thread.SendAsync(message);
@@ -76,8 +89,8 @@ internal static class OpenAIEndpoints
         });
         return last switch
         {
-            ExchangeUpdate.Ended { Problem: { Code: Problem.CapReached } reached } => Refuse(request.Http, reached, StatusCodes.Status429TooManyRequests),
-            ExchangeUpdate.Ended { State: ExchangeState.Failed } failed => Refuse(request.Http, AnswerRun.ProblemOf(failed), StatusCodes.Status502BadGateway),
+            _ when run.View.Error is { Code: Problem.CapReached } reached => Refuse(request.Http, reached.ToProblem(), StatusCodes.Status429TooManyRequests),
+            _ when run.View.Error is { } error => Refuse(request.Http, error.ToProblem(), StatusCodes.Status502BadGateway),
             ExchangeUpdate.Ended or ExchangeUpdate.Paused => GatewayJson.Answer(encoder.Complete(run.KnownSteps, last)),
             _ => throw new AgentNetException("stream-interrupted", "The node stops. The answer continues on another one."),
         };

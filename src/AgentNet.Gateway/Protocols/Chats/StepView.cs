@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Serialization;
+using AgentNet.Exchanges;
 using AgentNet.People;
 
 namespace AgentNet.Gateway.Chats;
@@ -38,6 +39,8 @@ internal sealed record CallView(string Id, string Name, JsonElement Arguments, [
     /// <summary>The arguments of the model, if a person has changed them.</summary>
     public JsonElement? Proposed { get; set; }
 
+    public ToolCallState State { get; set; }
+
     public JsonElement? Result { get; set; }
 
     /// <summary>The pictures and documents of the result. Null if it has none.</summary>
@@ -46,6 +49,21 @@ internal sealed record CallView(string Id, string Name, JsonElement Arguments, [
     /// <summary>The result for protocols that have no other field for its files.</summary>
     [JsonIgnore]
     public JsonElement? Output => Files is null ? Result : JsonSerializer.SerializeToElement(new { text = Result, Files }, GatewayJson.Options);
+
+    /// <summary>Says why the call has no result that counts.</summary>
+    [JsonIgnore]
+    public string? Error => State switch
+    {
+        ToolCallState.Failed or ToolCallState.Denied => Result!.Value.AsText() ?? $"{Result}",
+        ToolCallState.Undone => "This call was undone.",
+        ToolCallState.Interrupted => "The answer ended before this call had a result.",
+        _ => null,
+    };
+}
+
+internal sealed record ErrorView(string Code, string Message)
+{
+    public Problem ToProblem() => new(Code, Message);
 }
 
 internal sealed record FileView(string Url, string MediaType, string? Name);

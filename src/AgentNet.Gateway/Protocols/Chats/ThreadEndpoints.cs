@@ -54,8 +54,9 @@ internal static class ThreadEndpoints
         var nextPageToken = earlier is null ? null : $"{earlier}";
         return format is null ? GatewayJson.Answer(new { exchanges, nextPageToken }) : GatewayJson.Answer(new
         {
-            messages = exchanges.SelectMany(exchange => format == AgUi ? AgUiMessages.Of(exchange) : AiSdkMessages.Of(exchange)),
-            exchanges = exchanges.Select(exchange => new { exchange.Id, exchange.SentAt, exchange.State, exchange.Questions }),
+            messages = exchanges.Where(exchange => exchange.ReplacedBy is null)
+                .SelectMany(exchange => format == AgUi ? AgUiMessages.Of(exchange) : AiSdkMessages.Of(exchange)),
+            exchanges = exchanges.Select(one => new { one.Id, one.SentAt, one.State, one.Questions, one.Error, one.IsCutOff, one.ReplacedBy }),
             nextPageToken,
         });
     }

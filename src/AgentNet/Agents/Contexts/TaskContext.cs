@@ -68,7 +68,7 @@ public sealed partial class TaskContext : AgentContext
     public DateTimeOffset? DueAt => Schedule.FindDueTime(Labels);
 
     /// <summary>The earlier turns of this conversation. Empty outside of conversations.</summary>
-    public IReadOnlyList<ConversationTurn> History { get; }
+    public IReadOnlyList<ConversationTurn> History { get; private set; }
 
     /// <summary>Data that the agent keeps for the conversation, as the last turn has left it. A new value is stored together with the answer of this turn.</summary>
     public JsonElement? Session { get; set; }
@@ -107,6 +107,9 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>Whether it has returned a result, so that no other attempt follows.</summary>
     internal bool HasCompleted { get; set; }
 
+    /// <summary>Whether <see cref="History"/> lacks the newest turns, since their exchanges were replaced.</summary>
+    internal bool IsRewound { get; private set; }
+
     internal bool MayHaveRunBefore => !TaskHistories.IsFirstRun(_run);
 
     /// <summary>The method that does the task.</summary>
@@ -143,6 +146,25 @@ public sealed partial class TaskContext : AgentContext
 
     /// <summary>Reads the content of a payload, such as a turn of the <see cref="History"/>.</summary>
     public async Task<T?> ReadAsync<T>(Payload? payload) => (T?)AgentJson.Read((await ReadContentAsync(payload)).Span, typeof(T));
+
+    /// <summary>Goes back to the history and the session with which the last turn began. False if an earlier release has deleted that session.</summary>
+    internal async Task<bool> TryRewindAsync()
+    {
+        ConversationTurn[] earlier = [.. History.Take(AgentState.CountContinued(History, History.Count - 1))];
+        if (earlier is [.., { Session: null }]) return false;
+
+        try
+        {
+            Session = earlier is [.., var last] ? JsonElement.Parse((await ReadContentAsync(last.Session)).Span) : null;
+        }
+        catch (PermanentTaskException deleted) when (deleted.Code == "payload-missing")
+        {
+            return false;
+        }
+
+        History = earlier;
+        return IsRewound = true;
+    }
 
     internal Task<ReadOnlyMemory<byte>> ReadContentAsync(Payload? payload) => Retry.WhileUnavailableAsync(
         () => Services.GetRequiredService<ConversationLog>().ReadAsync(_run.AgentId, payload, CancellationToken), CancellationToken);

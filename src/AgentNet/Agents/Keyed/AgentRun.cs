@@ -85,6 +85,11 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
         _updates.Writer.TryWrite(update);
     }
 
+    protected void WriteCutOff(string messageId) => _updates.Writer.TryWrite(new AgentResponseUpdate
+    {
+        AgentId = name, AuthorName = name, MessageId = messageId, ResponseId = Request.Id, FinishReason = ChatFinishReason.Length,
+    });
+
     /// <summary>Makes the updates so far final.</summary>
     protected void Commit() => _draft.Clear();
 

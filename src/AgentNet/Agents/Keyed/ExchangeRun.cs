@@ -27,6 +27,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
             if (update is SourcesAdded sources) others.Add(Citations.ToContent(sources.Citations));
             if (update is FileAdded added) others.Add(await OpenAsync(added.File, stop));
             if (update is Ended ended) Write($"{taskId}-1", ChatRole.Assistant, [new TextContent(ended.Answer), .. others, new UsageContent(ended.Usage)]);
+            if (update is Ended { IsCutOff: true }) WriteCutOff($"{taskId}-1");
         }
     }
 
@@ -63,6 +64,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                 case Ended { State: ExchangeState.Completed } ended:
                     if (text.Length == 0 && ended.Answer != "") Add(new TextContent(ended.Answer));
                     Add(new UsageContent(ended.Usage));
+                    if (ended.IsCutOff) WriteCutOff($"{taskId}-{version}");
                     break;
             }
         }
@@ -126,6 +128,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                 case Ended { State: ExchangeState.Completed } ended:
                     if (ended.IsJoined) Write(id, role, new TextContent(ended.Answer));
                     Write(id, role, [.. files, new UsageContent(ended.Usage)]);
+                    if (ended.IsCutOff) WriteCutOff(id);
                     break;
             }
         }

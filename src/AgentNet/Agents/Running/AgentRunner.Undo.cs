@@ -38,7 +38,7 @@ public sealed partial class AgentRunner
 
             // The names of requests to models must not depend on how far the replay has got.
             context.ModelState = null;
-            await undos.RunAsync();
+            await undos.RunAsync(context.Exchange is { } exchange ? exchange.AddUndoAsync : null);
             return new Payload();
         }
         finally

@@ -235,7 +235,8 @@ public sealed partial class AgentRunner(
                 () => Log.SaveAsync(run.AgentId, context.Exchange!.Info.Number, input, output, log.Added, cancellationToken), cancellationToken)
             : (await SaveAsync(input), await SaveAsync(output), null);
         turn.LogLength = (context.History is [.., var last] ? last.LogLength : 0) + (context.Log?.Added.Count ?? 0);
-        if (turn.LogLength > 0) turn.EarlierTurns = context.History.Count;
+        turn.IsRewound = context.IsRewound;
+        if (turn.LogLength > 0 || turn.IsRewound) turn.EarlierTurns = context.History.Count;
         if (context.Exchange?.Positions is { } positions)
         {
             turn.LastPosition = positions.Last;

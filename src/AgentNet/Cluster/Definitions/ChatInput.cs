@@ -19,6 +19,12 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
     /// <summary>The tools whose calls go back to the caller. Only a keyed agent sets them: no request over HTTP can.</summary>
     public IReadOnlyList<Tool>? Tools { get; init; }
 
+    /// <summary>The position of the exchange that this one replaces, since its message was edited or is answered again. Only a chat sets it.</summary>
+    public long? Replaces { get; init; }
+
+    /// <summary>The id of the chat request that has sent the message, if its protocol has one.</summary>
+    public string? RequestId { get; init; }
+
     public static bool Is(Payload? input) => input?.ContentType == ContentType;
 
     public static ChatInput Of(string text) => new([new ChatMessage(ChatRole.User, text)]);

@@ -8,7 +8,7 @@ public sealed partial class Tenant
 {
     // Other messages may contain the text of an exception, or the name of a node.
     private static readonly string[] ExplainedProblems =
-        ["timed-out", "deadline-passed", "dependency-failed", "dependency-skipped", "budget-exceeded", Problem.CapReached];
+        ["timed-out", "deadline-passed", "dependency-failed", "dependency-skipped", "budget-exceeded", "file-too-large", Problem.CapReached];
 
     /// <summary>The owner of the tasks and conversations that the current code begins. Empty if there is none.</summary>
     internal string Person { get; }
@@ -53,6 +53,7 @@ public sealed partial class Tenant
 
         var message = goesOn ? "The task is waiting, and will continue."
             : problem.Code == "cancelled" ? "The task was cancelled."
+            : problem.IsFiltered ? $"The language model declined to answer, or {Problem.FilterWords} a text."
             : "The agent could not finish this. Try again later.";
         return new Problem(problem) { Message = message };
     }

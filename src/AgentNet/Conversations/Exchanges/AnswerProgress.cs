@@ -24,6 +24,8 @@ internal sealed class AnswerProgress(string taskId)
 
     public bool IsJoined { get; private set; }
 
+    public bool IsCutOff { get; private set; }
+
     public List<ExchangeUpdate> Add(AnswerPart part)
     {
         if (part.Index != Next || part.Writer < _writer) return [];
@@ -46,6 +48,7 @@ internal sealed class AnswerProgress(string taskId)
     public List<ExchangeUpdate> Add(TranscriptEntry entry)
     {
         IsJoined |= entry.JoinedTo is not null;
+        IsCutOff |= entry.IsCutOff == true;
         Calls.Add(entry);
         if (entry.Call is not null) BeginDraft();
         var updates = entry.Messages switch
@@ -53,6 +56,8 @@ internal sealed class AnswerProgress(string taskId)
             [var message] when message.Role == ChatRole.User => [.. Retract(), new Steered(message)],
             [var message] when message.Role == ChatRole.Tool => [.. Retract(), .. message.Contents.Select(Describe).OfType<ExchangeUpdate>()],
             [var message] => Finish(message),
+            _ when entry.Call is { IsUndone: true } note && Calls.Find(note.Key) is { Entry: { } index } call =>
+                [new ToolUndone(ExchangeServices.MessageIdOf(taskId, index), call.Content.CallId)],
             _ => entry.Call is null ? Retract() : [],
         };
         foreach (var call in Calls.All.Where(call => call is { Edited: not null, Entry: not null }))

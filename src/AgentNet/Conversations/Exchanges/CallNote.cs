@@ -20,4 +20,6 @@ internal sealed record CallNote(string Key)
     public JsonElement? Edits { get; init; }
 
     public ChatMessage? Result { get; init; }
+
+    public bool? IsUndone { get; init; }
 }

@@ -1,3 +1,4 @@
+using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Exchanges;
@@ -8,5 +9,20 @@ namespace AgentNet.Exchanges;
 public sealed record Exchange(
     string TaskId, long Position, DateTimeOffset SentAt, ExchangeState State, IReadOnlyList<ChatMessage> Input, IReadOnlyList<ChatMessage> Answer)
 {
+    /// <summary>Whether the answer has ended at the length limit of its model.</summary>
+    public bool IsCutOff { get; init; }
+
+    /// <summary>The task of the exchange that has taken its place, since the person has edited the message or asked for another answer.</summary>
+    public string? ReplacedBy { get; init; }
+
     internal ExchangeCalls Calls { get; init; } = new();
+
+    /// <summary>Why it has failed, in words for the person.</summary>
+    internal Problem? Problem { get; init; }
+
+    /// <summary>Whether its conversation has no later exchange.</summary>
+    internal bool IsNewest { get; init; }
+
+    /// <inheritdoc cref="Definitions.ChatInput.RequestId"/>
+    internal string? RequestId { get; init; }
 }

@@ -36,6 +36,12 @@ internal sealed class ExchangeCall(string key, FunctionCallContent content)
 
     public bool IsResultShown { get; set; }
 
+    public bool IsUndone { get; set; }
+
+    public ToolCallState State => IsUndone ? ToolCallState.Undone
+        : Result?.Contents[0] is FunctionResultContent result ? CallResults.StateOf(result.Result)
+        : ToolCallState.Pending;
+
     public static string KeyOf(string messageId, string callId) => $"{messageId} {callId}";
 
     public void Edit(JsonElement edits) => Edited = new FunctionCallContent(content.CallId, content.Name, ApprovalEdit.Apply(edits, content.Arguments))

@@ -15,6 +15,9 @@ internal sealed class ExchangeCalls
     /// <summary>The call that runs or waits unless a note says otherwise: the first one without a result in the newest message that has one.</summary>
     public ExchangeCall? Current => All.Where(call => call is { Result: null, Entry: not null }).MaxBy(call => call.Entry);
 
+    /// <summary>Whether a call has completed, and was not undone.</summary>
+    public bool HasEffects => All.Any(call => call.State == ToolCallState.Completed);
+
     /// <param name="entries">All entries of an exchange, with its input.</param>
     public static ExchangeCalls Of(IEnumerable<TranscriptEntry> entries)
     {
@@ -56,6 +59,7 @@ internal sealed class ExchangeCalls
         call.AwaitsApproval = note.AwaitsApproval ?? call.AwaitsApproval;
         call.Result ??= note.Result;
         if (note.Edits is { } edits) call.Edit(edits);
+        call.IsUndone |= note.IsUndone == true;
     }
 
     private ExchangeCall GetOrAdd(string key, FunctionCallContent content) => Find(key) ?? (_calls[key] = new ExchangeCall(key, content));

@@ -26,6 +26,10 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
         return exchange;
     }
 
+    /// <summary>Whether a finished answer can be replaced. An agent without a model would do all its work again, and could not know.</summary>
+    public async Task<bool> CanReplaceAsync(string agent, CancellationToken cancellationToken) =>
+        ChatTarget.Of(agent, await agents.FindAsync(agent, cancellationToken)).Capability.TakesMessages && format.CanUse(Feature.Replacements);
+
     /// <summary>Stores the files of a request, submits it, and adds it to the transcript. A repeated request joins the first one.</summary>
     public async Task<SubmittedTask> SendAsync(NewExchange exchange, CancellationToken cancellationToken)
     {

@@ -54,18 +54,6 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
     private static bool MayChangePause(TaskEvent happened) =>
         happened.Slept is not null || happened.Ended is not null || happened.Submitted?.Capability == Question.Capability;
 
-    /// <summary>Returns a failure without the texts that are meant for developers and operators.</summary>
-    private static Problem ForPerson(Problem? problem) => new(problem?.Code ?? Problem.AgentError, problem?.Code switch
-    {
-        "budget-exceeded" => "This answer would take more than is allowed. Ask for less.",
-        Problem.CapReached or "file-too-large" => problem.Message,
-        "context-exceeded" => "The message is too long. Send a shorter one.",
-        "answer-cut-off" => "The answer was too long. Ask for a shorter one.",
-        "model-refused" => "The assistant could not answer this message. Ask in other words, or without files.",
-        "timed-out" => "The answer took too long. Try again.",
-        _ => "The answer failed. Try again later.",
-    });
-
     private async Task RefreshAsync(CancellationToken cancellationToken) =>
         _task = await Retry.WhileUnavailableAsync(() => _tasks.GetAsync(taskId, cancellationToken), cancellationToken);
 
@@ -151,7 +139,8 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
             : _answer.End(keepsDraft: state == ExchangeState.Stopped);
         var (input, output) = (_task.Usage?.InputTokens ?? 0, _task.Usage?.OutputTokens ?? 0);
         var usage = new UsageDetails { InputTokenCount = input, OutputTokenCount = output, TotalTokenCount = input + output };
-        updates.Add(new Ended(state, state == ExchangeState.Failed ? ForPerson(_task.Problem) : null, usage, _answer.IsJoined, answer));
+        var problem = state == ExchangeState.Failed ? ExchangeFailure.ForPerson(_task.Problem) : null;
+        updates.Add(new Ended(state, problem, usage, _answer.IsJoined, answer) { IsCutOff = _answer.IsCutOff, HasEffects = _answer.Calls.HasEffects });
         return updates;
     }
 }

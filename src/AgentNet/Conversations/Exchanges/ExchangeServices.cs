@@ -43,7 +43,14 @@ internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files
     /// <summary>Adds the input of a task to the transcript, unless it is there. Both the sender and the agent do this, since either may die first.</summary>
     public async Task<TranscriptEntry> BeginAsync(TaskInfo task, ChatInput input, long afterTurn, CancellationToken cancellationToken)
     {
-        var first = new TranscriptEntry(input.Messages) { TaskId = Tenant.Current.Enter(task.Request.Id), SentAt = task.SubmittedAt, AfterTurn = afterTurn };
+        var first = new TranscriptEntry(input.Messages)
+        {
+            TaskId = Tenant.Current.Enter(task.Request.Id),
+            SentAt = task.SubmittedAt,
+            AfterTurn = afterTurn,
+            Replaces = input.Replaces,
+            RequestId = input.RequestId,
+        };
         await store.BeginAsync(OwnerOf(task.Request), task.Number, first, cancellationToken);
         return first;
     }

@@ -35,6 +35,9 @@ internal abstract record ExchangeUpdate
 
     public sealed record ToolReturned(FunctionResultContent Result) : ExchangeUpdate;
 
+    /// <param name="MessageId">The step that has the call.</param>
+    public sealed record ToolUndone(string MessageId, string CallId) : ExchangeUpdate;
+
     /// <summary>A later message of the person has joined this exchange, between two steps.</summary>
     public sealed record Steered(ChatMessage Message) : ExchangeUpdate;
 
@@ -47,5 +50,12 @@ internal abstract record ExchangeUpdate
     /// <param name="Problem">Why the exchange has failed, in words for the person. It contains no text of an exception.</param>
     /// <param name="IsJoined">Whether the message has steered an earlier exchange. It has no steps then, and the same answer.</param>
     /// <param name="Answer">The whole text of a completed exchange.</param>
-    public sealed record Ended(ExchangeState State, Problem? Problem, UsageDetails Usage, bool IsJoined, string Answer) : ExchangeUpdate;
+    public sealed record Ended(ExchangeState State, Problem? Problem, UsageDetails Usage, bool IsJoined, string Answer) : ExchangeUpdate
+    {
+        /// <inheritdoc cref="Exchange.IsCutOff"/>
+        public bool IsCutOff { get; init; }
+
+        /// <inheritdoc cref="ExchangeCalls.HasEffects"/>
+        public bool HasEffects { get; init; }
+    }
 }

@@ -16,6 +16,7 @@ internal sealed partial class ExchangeWriter
     // The calls that the agent has streamed, and whose results it has not.
     private readonly List<(string? Member, FunctionCallContent Streamed, ExchangeCall Call)> _streamedCalls = [];
     private readonly Dictionary<string, int> _callsByMember = [];
+    private readonly Dictionary<string, Invocation> _invocationsByStep = [];
     private readonly ExchangeCalls _calls;
 
     /// <summary>Stores the call of a function that is about to run, so that the next exchange knows of every call that may have had an effect.</summary>
@@ -39,8 +40,15 @@ internal sealed partial class ExchangeWriter
         ? WriteAfterStopAsync(time => StoreResultAsync(Find(invocation), result, file, time))
         : WriteAsync(() => StoreResultAsync(Find(invocation), result, file, _stop, inBackground: invocation.IsOwn));
 
+    /// <summary>Notes that work inside a step was undone, if that step is a call. The replay that has found the undo has passed the call.</summary>
+    public Task AddUndoAsync(string step) => WriteAsync(() =>
+        !_entries[^1].IsLast && _invocationsByStep.TryGetValue(step, out var invocation) && Find(invocation) is { IsUndone: false } call
+            ? AppendAsync(new([]) { Call = NoteOf(call) with { IsUndone = true } }, _stop)
+            : Task.CompletedTask);
+
     private async Task NoteAsync(Invocation invocation, bool? awaitsApproval, JsonElement? edits = null)
     {
+        _invocationsByStep[invocation.Step] = invocation;
         await Stored;
         if (invocation.IsOwn && _member is null) await StoreDraftAsync();
         var call = Find(invocation);

@@ -80,6 +80,12 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
     /// <summary>What the conversation remembers of the transcript with this turn, see <see cref="UnfinishedExchanges"/>.</summary>
     public (long Last, IReadOnlyList<long> Open)? Positions { get; set; }
 
+    /// <inheritdoc cref="Exchange.IsCutOff"/>
+    public bool IsCutOff { get; set; }
+
+    /// <summary>Null unless the exchange replaces another one, and its agent has a model.</summary>
+    public ReplacedCalls? ReplacedCalls { get; set; }
+
     private bool HasStableId => AnswerId.IsOf(_taskId, _messageId);
 
     public static Task<ExchangeWriter> OpenAsync(
@@ -234,6 +240,7 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
         await Stored;
         var index = _entries.Count;
         entry = entry with { AfterTurn = await Retry.WhileUnavailableAsync(() => Services.GetLastTurnAsync(stop), stop) };
+        if (entry.IsLast && IsCutOff) entry = entry with { IsCutOff = true };
         var writing = Retry.WhileUnavailableAsync(() => Services.Store.AddAsync(Owner, Info.Number, index, entry, stop), stop);
         if (!inBackground) await writing;
         _entries.Add(entry);

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Messages;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
@@ -77,8 +78,16 @@ public sealed class TranscriptClient
     {
         var page = await _exchanges.Store.ReadBeforeAsync(OwnerOf(conversation), before == 0 ? long.MaxValue : before, limit, cancellationToken);
         var tasks = await _exchanges.FindTasksAsync(page.Where(entries => !entries.Last().IsLast).Select(entries => entries.First()), cancellationToken);
-        return [.. page.Select(entries => Describe(
-            entries.Key, [.. entries], entries.Last().IsLast ? ExchangeState.Completed : ExchangeServices.StateOf(tasks.GetValueOrDefault(entries.Key))))];
+
+        // An exchange is replaced by the one after it, which may be on the next page.
+        var next = before is 0 or long.MaxValue ? null : await _exchanges.Store.FindNextAsync(OwnerOf(conversation), before, cancellationToken);
+        var replacing = page.Select(entries => entries.First()).Append(next).ToLookup(first => first?.Replaces, first => first?.TaskId);
+        var newest = next is null ? page.LastOrDefault()?.Key : null;
+        return [.. page.Select(entries => Describe(entries.Key, [.. entries], tasks.GetValueOrDefault(entries.Key)) with
+        {
+            ReplacedBy = replacing[entries.Key].FirstOrDefault() is { } taskId ? Tenant.Current.LeaveId(taskId) : null,
+            IsNewest = entries.Key == newest,
+        })];
     }
 
     private static string OwnerOf(string conversation) =>
@@ -86,7 +95,7 @@ public sealed class TranscriptClient
             ? Tenant.Current.EnterReceiver(conversation)
             : throw new AgentNetException("invalid-request", $"'{conversation}' is not a conversation. Name one like support@alice.");
 
-    private static Exchange Describe(long position, List<TranscriptEntry> entries, ExchangeState state)
+    private static Exchange Describe(long position, List<TranscriptEntry> entries, TaskInfo? task)
     {
         var taskId = Tenant.Current.LeaveId(entries[0].TaskId!);
         var calls = ExchangeCalls.Of(entries);
@@ -107,6 +116,13 @@ public sealed class TranscriptClient
             answer.Add(message);
         }
 
-        return new Exchange(taskId, position, DateTimeOffset.FromUnixTimeMilliseconds(entries[0].SentAt), state, entries[0].Messages, answer) { Calls = calls };
+        var state = entries[^1].IsLast ? ExchangeState.Completed : ExchangeServices.StateOf(task);
+        return new Exchange(taskId, position, DateTimeOffset.FromUnixTimeMilliseconds(entries[0].SentAt), state, entries[0].Messages, answer)
+        {
+            Calls = calls,
+            IsCutOff = entries[^1].IsCutOff == true,
+            Problem = state == ExchangeState.Failed ? ExchangeFailure.ForPerson(task!.Problem) : null,
+            RequestId = entries[0].RequestId,
+        };
     }
 }

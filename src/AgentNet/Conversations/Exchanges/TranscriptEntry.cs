@@ -14,11 +14,20 @@ internal sealed record TranscriptEntry(IReadOnlyList<ChatMessage> Messages)
     /// <summary>Only in the first entry, in milliseconds since 1970.</summary>
     public long SentAt { get; init; }
 
+    /// <inheritdoc cref="Definitions.ChatInput.Replaces"/>
+    public long? Replaces { get; init; }
+
+    /// <inheritdoc cref="Definitions.ChatInput.RequestId"/>
+    public string? RequestId { get; init; }
+
     /// <summary>A turn of the coordinator that lies before all parts of the next message. A reader follows the events from there.</summary>
     public long AfterTurn { get; init; }
 
     /// <summary>Whether the answer is complete with this entry.</summary>
     public bool IsLast { get; init; }
+
+    /// <summary>Only in the last entry: true if the answer has ended at the length limit of its model.</summary>
+    public bool? IsCutOff { get; init; }
 
     /// <summary>In an entry without a message: true when the next call begins to wait for approval, and false when it has been approved.</summary>
     public bool? AwaitsApproval { get; init; }

@@ -88,6 +88,18 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
         return Group(firsts.Count == 0 ? [] : await ReadAsync(owner, firsts[^1], end, cancellationToken));
     }
 
+    /// <summary>Returns the first entry of the oldest exchange from a position on, or null.</summary>
+    public async Task<TranscriptEntry?> FindNextAsync(string owner, long position, CancellationToken cancellationToken)
+    {
+        var rows = await database.ReadAsync(db => db.ReadListAsync<PayloadRow>(
+            $"""
+            SELECT owner, hash, content FROM payloads WHERE owner = {owner} AND hash >= {NameOf(position, 0)} AND hash < {NameOf(long.MaxValue, 0)}
+            ORDER BY hash LIMIT 1
+            """,
+            cancellationToken));
+        return rows is [var row] ? JsonSerializer.Deserialize<TranscriptEntry>(Open(owner, row), ChatInput.Json) : null;
+    }
+
     /// <summary>Returns the first entry of each of these conversations, unless it is larger than this, is damaged, or its key is missing.</summary>
     public async Task<Dictionary<string, TranscriptEntry>> ReadFirstAsync(string[] owners, int maxBytes, CancellationToken cancellationToken)
     {

@@ -14,7 +14,14 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
 {
     private const string Waits = "This call still waits, and continues by itself. Do not repeat it.";
     private const string Uncertain = "The answer ended before this call had a result. It may or may not have taken effect.";
+    private const string Undone = "This call has run, and was undone afterwards. It has no effect any more.";
     private const string NotRun = "The answer ended before this call began. It had no effect.";
+    private const string Withheld = "The call has ended. Its result is left out, since a content filter has blocked it.";
+    private const string Withdrawn = "[The person has withdrawn this message, or has asked for another answer.]";
+    private const string Discarded = "[This answer was discarded, but its calls are not taken back by that. Do not repeat them.]";
+
+    /// <summary>Whether a later exchange has replaced that of the last turn, whose session must then not be continued.</summary>
+    public bool IsLastTurnReplaced { get; private init; }
 
     public static async Task<UnfinishedExchanges> ReadAsync(ExchangeWriter own, IReadOnlyList<ConversationTurn> history, CancellationToken stop)
     {
@@ -24,19 +31,26 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
 
         // A retry repeats what its failed task has done.
         var handled = history.Select(turn => turn.TaskId).Concat(own.Info.Request.RetryOf.Select(Tenant.Current.Enter)).ToHashSet();
-        var others = all.Where(entries => (entries.Key > last || wasOpen.Contains(entries.Key)) && entries.Key != own.Info.Number)
+        var unknown = all.Where(entries => entries.Key > last || wasOpen.Contains(entries.Key)).ToList();
+        var replaced = unknown.Select(entries => entries.First().Replaces).OfType<long>().ToHashSet();
+        var others = unknown.Where(entries => entries.Key != own.Info.Number)
             .Where(entries => !handled.Contains(entries.First().TaskId!) && entries.Last().JoinedTo is null)
             .ToList();
         var tasks = await own.Services.FindTasksAsync(others.Select(entries => entries.First()), stop);
 
-        var (found, open) = (new UnfinishedExchanges([], []), new List<long>());
+        var found = new UnfinishedExchanges([], []) { IsLastTurnReplaced = await HasLastTurnAsync(replaced, own, history, stop) };
+        var open = new List<long>();
         foreach (var entries in others)
         {
             var task = tasks.GetValueOrDefault(entries.Key);
             var hasAnswer = entries.Count() > 1;
-            if (task is { EndedAt: 0 })
+            if (task is { EndedAt: 0 }) open.Add(entries.Key);
+            if (replaced.Contains(entries.Key))
             {
-                open.Add(entries.Key);
+                (task is { EndedAt: 0 } ? found.Paused : found.Ended).AddRange(CallsOf([.. entries], task));
+            }
+            else if (task is { EndedAt: 0 })
+            {
                 if (hasAnswer && task.IsUndoing) found.Paused.AddRange(Close([.. entries], Uncertain, NotRun, "[This answer has ended, and is being undone.]"));
                 else if (hasAnswer) found.Paused.AddRange(Close([.. entries], Waits, Waits, "[This request is still open.]"));
             }
@@ -45,7 +59,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
                 var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
                 var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
-                found.Ended.AddRange(Close(whole, Uncertain, NotRun, note + DescribeUndos(task)));
+                found.Ended.AddRange(Close(whole, Uncertain, NotRun, note + DescribeUndos(task), task));
             }
         }
 
@@ -56,6 +70,32 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     /// <summary>Returns the messages that an exchange has stored so far, with all its calls.</summary>
     public static List<ChatMessage> MessagesOf(ExchangeWriter own) => Close([.. own.Entries], Uncertain, NotRun, note: "");
 
+    private static async Task<bool> HasLastTurnAsync(
+        HashSet<long> positions, ExchangeWriter own, IReadOnlyList<ConversationTurn> history, CancellationToken stop)
+    {
+        if (history is not [.., var turn]) return false;
+
+        foreach (var position in positions)
+            if ((await own.Services.Store.FindNextAsync(own.Owner, position, stop))?.TaskId == turn.TaskId) return true;
+        return false;
+    }
+
+    /// <summary>Returns what a model must still know of an exchange that was replaced: its calls, if one may have had an effect.</summary>
+    private static List<ChatMessage> CallsOf(List<TranscriptEntry> entries, TaskInfo? task)
+    {
+        var calls = ExchangeCalls.Of(entries);
+        if (!calls.All.Any(call => call.State is ToolCallState.Completed or ToolCallState.Failed || MayRun(call, calls))) return [];
+
+        var messages = Close(entries, Uncertain, NotRun, note: "", task);
+        foreach (var message in messages) message.Contents = [.. message.Contents.Where(content => content is FunctionCallContent or FunctionResultContent)];
+        return
+        [
+            new(ChatRole.User, Withdrawn), .. messages.Where(message => message.Contents.Count > 0), new(ChatRole.Assistant, Discarded + DescribeUndos(task)),
+        ];
+    }
+
+    private static bool MayRun(ExchangeCall call, ExchangeCalls calls) => calls.IsRunning(call) && call.AwaitsApproval != true;
+
     /// <summary>Without this, the model would take a booking that was undone for a fact.</summary>
     private static string DescribeUndos(TaskInfo? task) => task?.Steps.Where(step => TaskStep.IsUndone(step.Name)).ToList() is [_, ..] undone
         ? $" [Afterwards, from the last call to the first: {string.Join(' ', undone.Select(step => step.What))}]"
@@ -64,12 +104,17 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     /// <summary>Returns an exchange in the form that models require: each call is followed by a result, and the agent has the last word.</summary>
     /// <param name="running">The result for a call that may be running.</param>
     /// <param name="waiting">The result for a call that waits for its turn or for approval.</param>
-    private static List<ChatMessage> Close(List<TranscriptEntry> entries, string running, string waiting, string note)
+    private static List<ChatMessage> Close(List<TranscriptEntry> entries, string running, string waiting, string note, TaskInfo? ended = null)
     {
         // The result of an earlier handoff comes again with the next message.
         List<ChatMessage> messages = [.. entries[0].Messages.SkipWhile(message => message.Role == ChatRole.Tool)];
         var calls = ExchangeCalls.Of(entries);
         var byEntry = calls.All.ToLookup(call => call.Entry);
+
+        // The request that a filter has blocked differs from the one before it only by the results after the last answer.
+        var blockedFrom = ended is { Problem.IsFiltered: true }
+            ? entries.FindLastIndex(entry => entry.Messages is [var said] && said.Role == ChatRole.Assistant)
+            : int.MaxValue;
         foreach (var (index, entry) in entries.Index().Skip(1))
         {
             // Providers refuse reasoning without its signature, and files in other messages than those of the user.
@@ -89,7 +134,11 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             if (made.Any()) messages.Add(new ChatMessage(ChatRole.Tool, [.. made.Select(ResultOf)]));
         }
 
-        AIContent ResultOf(ExchangeCall call) => call.Result?.Contents[0]
-            ?? new FunctionResultContent(call.Content.CallId, calls.IsRunning(call) && call.AwaitsApproval != true ? running : waiting);
+        AIContent ResultOf(ExchangeCall call) => call switch
+        {
+            { IsUndone: true } => new FunctionResultContent(call.Content.CallId, Undone),
+            { State: ToolCallState.Completed } when call.Entry >= blockedFrom => new FunctionResultContent(call.Content.CallId, Withheld),
+            _ => call.Result?.Contents[0] ?? new FunctionResultContent(call.Content.CallId, MayRun(call, calls) ? running : waiting),
+        };
     }
 }

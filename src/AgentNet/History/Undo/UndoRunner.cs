@@ -48,14 +48,15 @@ internal sealed class UndoRunner
     }
 
     /// <summary>Runs the undos that the <see cref="Finder"/> has found.</summary>
+    /// <param name="undoneIn">Gets the name of each step around work that is undone.</param>
     /// <exception cref="TaskSleepsException">An undo sleeps.</exception>
-    public Task RunAsync()
+    public Task RunAsync(Func<string, Task>? undoneIn)
     {
         History.Observer?.Opened(History);
         return History.RunMethodAsync(async () =>
         {
             if (History.Run.Undo.Ending.State != TaskState.Completed) WarnOfStepsThatStay();
-            foreach (var work in _plan) await RunStepAsync(work);
+            foreach (var work in _plan) await RunStepAsync(work, undoneIn);
             return true;
         });
     }
@@ -79,7 +80,7 @@ internal sealed class UndoRunner
         }
     }
 
-    private async Task RunStepAsync(Undoable work)
+    private async Task RunStepAsync(Undoable work, Func<string, Task>? undoneIn)
     {
         UndoResult result;
         try
@@ -102,6 +103,7 @@ internal sealed class UndoRunner
 
         var step = TaskStep.OfUndo($"{work.Operation.Number}", $"'{work.Name}' is undone.", History.Now);
         await History.Services.Tasks.RecordAsync(History.Run.Attempt, step, History.CancellationToken);
+        for (var outer = work.Operation.Parent; outer is not null && undoneIn is not null; outer = outer.Parent) await undoneIn(outer.Begun.Name);
     }
 
     private async Task<UndoResult> UndoAsync(Undoable work)

@@ -12,13 +12,23 @@ internal sealed class DeskModel(string gates) : IChatClient
 {
     public const string Secret = "Password=hunter2";
 
+    /// <summary>The model refuses each request that contains this word.</summary>
+    public const string Blocked = "BLOCKED";
+
     private readonly ConcurrentDictionary<string, int> _attempts = [];
 
     /// <summary>The last request for each message.</summary>
     public ConcurrentDictionary<string, (List<ChatMessage> Messages, ChatOptions? Options)> Requests { get; } = [];
 
+    /// <summary>How often the messages with this last word have failed.</summary>
+    public int CountFailures(string key) => _attempts.GetValueOrDefault(key);
+
     /// <summary>The calls that have run, such as "refund 17".</summary>
     public ConcurrentQueue<string> Calls { get; } = [];
+
+    /// <summary>Returns the texts and results in the last request for a message, joined by '|'.</summary>
+    public string Describe(string message) => string.Join('|', Requests[message].Messages.SelectMany(one => one.Contents)
+        .Select(content => (content as TextContent)?.Text ?? (content as FunctionResultContent)?.Result?.ToString()).OfType<string>()).ReplaceLineEndings(" ");
 
     public void AddTo(AgentNetBuilder net) => net
         .AddAgent(CreateAgent("support"), "ask")
@@ -30,6 +40,9 @@ internal sealed class DeskModel(string gates) : IChatClient
         Tool("cancel").ApprovedBy(Addressee.Person),
         Tool("refund").ApprovedBy(Addressee.Role("staff")),
         AIFunctionFactory.Create(string (string order) => throw new InvalidOperationException(Secret), "break"),
+        AIFunctionFactory.Create((int order) => order, "count"),
+        AIFunctionFactory.Create((string order) => Blocked, "read"),
+        Tool("book").WithUndo((string booked) => Task.Run(() => Calls.Enqueue($"undo {booked}"))),
     ]);
 
     public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
@@ -43,7 +56,16 @@ internal sealed class DeskModel(string gates) : IChatClient
         var script = text.Split(' ')[0];
         var key = text.Split(' ')[^1];
         var tools = script.Split('+');
-        if (results.Count < tools.Length && tools[0] != "hold" && tools[results.Count] is ("find" or "cancel" or "refund" or "break") and var tool)
+        if (all.SelectMany(message => message.Contents).Any(content => $"{(content as FunctionResultContent)?.Result ?? content}".Contains(Blocked)))
+        {
+            _attempts.AddOrUpdate(key, 1, (_, count) => count + 1);
+            throw new HttpRequestException("content_filter", null, System.Net.HttpStatusCode.BadRequest);
+        }
+
+        // "quit" fails only the first time.
+        if (tools.ElementAtOrDefault(results.Count) == "quit" && _attempts.TryAdd(key, 1)) throw new PermanentTaskException("model-failed", Secret);
+        if (tools[0] != "hold"
+            && tools.ElementAtOrDefault(results.Count) is ("find" or "cancel" or "refund" or "break" or "count" or "read" or "book") and var tool)
         {
             yield return Update(new TextReasoningContent("I need a tool."));
             yield return Say("One moment.");
@@ -81,6 +103,16 @@ internal sealed class DeskModel(string gates) : IChatClient
         else if (script == "fail")
         {
             throw new HttpRequestException(Secret, null, System.Net.HttpStatusCode.BadRequest);
+        }
+        else if (script == "ramble")
+        {
+            yield return Say("Chapter one \ud83d");
+            yield return Say("\ude00 Chapter tw");
+            yield return new ChatResponseUpdate { FinishReason = ChatFinishReason.Length };
+        }
+        else if (script == "curse")
+        {
+            yield return Say(Blocked);
         }
         else if (script == "draw")
         {

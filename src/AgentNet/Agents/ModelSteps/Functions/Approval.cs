@@ -10,9 +10,6 @@ namespace AgentNet.ModelSteps;
 /// <summary>Asks a person whether a call may run, and tells the model what they have decided.</summary>
 internal static class Approval
 {
-    /// <summary>The beginning of the result of a call that was denied.</summary>
-    public const string Refused = "A person has refused this call.";
-
     /// <param name="call">Null if the function was not called through a known loop.</param>
     /// <param name="appliesEdits">Whether the caller runs the function with the arguments of the answer. Otherwise edits are refused.</param>
     public static async Task<Answer> AskAsync(TaskContext context, ModelCall? call, AIFunction function, AIFunctionArguments arguments, bool appliesEdits)

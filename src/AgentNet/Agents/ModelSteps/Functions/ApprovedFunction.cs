@@ -1,4 +1,5 @@
 using System.Globalization;
+using AgentNet.Exchanges;
 using AgentNet.People;
 using AgentNet.Steps;
 using Microsoft.Extensions.AI;
@@ -37,7 +38,7 @@ internal sealed class ApprovedFunction(AIFunction function, TaskContext context)
             return $"Error: nothing was done, since the argument '{unusable}' is missing or has the wrong type. Call {Name} again with all its arguments.";
 
         var answer = await Approval.AskAsync(context, call, InnerFunction, arguments, appliesEdits: call is not null);
-        return answer.Text == Question.Yes ? null : $"{Approval.Refused} {Approval.ReasonOf(answer)}".TrimEnd();
+        return answer.Text == Question.Yes ? null : $"{CallResults.Denied} {Approval.ReasonOf(answer)}".TrimEnd();
     }
 
     private static bool IsNumber(object? value) =>

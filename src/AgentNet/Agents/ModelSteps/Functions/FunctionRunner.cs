@@ -1,3 +1,5 @@
+using AgentNet.Agents;
+using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.History;
 using AgentNet.History.Operations;
@@ -88,6 +90,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
             return $"Error: nothing was done, since the arguments of this call are not a JSON object. Call {function.Name} again with all its arguments.";
         }
 
+        if (call.Run.Host is not null && _context.Exchange?.ReplacedCalls?.Recall(call.Content, call.Run.Prefix, call.Answer) is { } earlier) return earlier;
+
         // A refusal is the same each time, and the network itself stores the result of a sub-task. The agents of the framework's
         // BackgroundAgentsProvider outlive its functions, so a replay starts them again, and finds their steps.
         if (function.GetService<RefusedFunction>() is { } refused) return await refused.InvokeAsync(invocation.Arguments, cancellationToken);
@@ -175,7 +179,27 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
 
             // Only this exception has a text that is written for the caller.
             var hasDetails = error is PermanentTaskException || call.Run.Loop?.IncludeDetailedErrors == true;
-            return hasDetails ? $"{StepReader.FunctionFailed} {error.Message}" : StepReader.FunctionFailed;
+            var details = hasDetails ? error.Message : FindWrongArgument(error);
+            return details is null ? StepReader.FunctionFailed : $"{StepReader.FunctionFailed} {details}";
+        }
+    }
+
+    /// <summary>The exception may be the function's own, so the model gets what the schema says about its arguments instead.</summary>
+    private string? FindWrongArgument(Exception error)
+    {
+        if (error is not (ArgumentException or JsonException or FormatException or InvalidCastException)) return null;
+
+        var arguments = JsonSerializer.SerializeToUtf8Bytes<IDictionary<string, object?>>(invocation.Arguments, ChatInput.Json);
+        try
+        {
+            return new PayloadSchema(invocation.Function.JsonSchema.GetRawText()).FindViolation(arguments) is { } violation
+                ? $"Its arguments do not fit its schema: {violation}"
+                : null;
+        }
+        catch (Exception invalid) when (invalid is not OutOfMemoryException)
+        {
+            // A schema that the program has written by hand may be invalid.
+            return null;
         }
     }
 

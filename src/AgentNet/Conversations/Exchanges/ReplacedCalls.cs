@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using System.Text;
+using AgentNet.Definitions;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Exchanges;
+
+/// <summary>
+/// The completed calls of the exchanges that an exchange replaces. If the model makes one of them again, it first gets the earlier result, so only a
+/// call that it repeats in spite of that has a second effect.
+/// </summary>
+/// <param name="results">The beginning of each result, by the name and arguments of its call.</param>
+internal sealed class ReplacedCalls(Dictionary<string, string> results)
+{
+    private const string NotRepeated = "[This call has run before, and was not repeated. Call it again only if it must run once more.] ";
+    private const int MaxResultLength = 2000;
+
+    private readonly ConcurrentDictionary<(string Run, string Call), int> _firstAnswers = [];
+
+    public static async Task<Dictionary<string, string>> ReadAsync(ExchangeWriter own, CancellationToken stop)
+    {
+        Dictionary<string, string> results = [];
+        for (var replaced = own.Entries[0].Replaces; replaced is { } position;)
+        {
+            var entries = await own.Services.Store.ReadAsync(own.Owner, position, 0, stop);
+            foreach (var call in ExchangeCalls.Of(entries).All.Reverse())
+            {
+                // A file was given to the person with the answer that is discarded, so its call must run again.
+                if (call is not { State: ToolCallState.Completed, Result.Contents: [FunctionResultContent result] }) continue;
+
+                var text = ToolResult.PartsOf(result.Result) is { } parts ? ToolResult.TextOf(parts) : $"{result.Result}";
+                if (text.StartsWith(NotRepeated, StringComparison.Ordinal)) continue;
+
+                // After a person has changed the arguments, the model may send either.
+                results.TryAdd(KeyOf(call.Content), Shorten(text));
+                results.TryAdd(KeyOf(call.Proposed), Shorten(text));
+            }
+
+            replaced = entries.FirstOrDefault()?.Replaces;
+        }
+
+        return results;
+    }
+
+    /// <summary>Returns the result for a call that must not run, or null. A replay gets the same, in whatever order its calls arrive.</summary>
+    /// <param name="run">The prefix of the run, since the members of a team do not see each other's results.</param>
+    /// <param name="answer">The number of the model's answer in that run.</param>
+    public string? Recall(FunctionCallContent call, string run, int answer) =>
+        KeyOf(call) is var key && results.TryGetValue(key, out var result) && _firstAnswers.GetOrAdd((run, key), answer) == answer
+            ? NotRepeated + result
+            : null;
+
+    private static string Shorten(string text) => text.Length <= MaxResultLength
+        ? text
+        : $"{text.AsSpan(0, char.IsHighSurrogate(text[MaxResultLength - 1]) ? MaxResultLength - 1 : MaxResultLength)}...";
+
+    private static string KeyOf(FunctionCallContent call)
+    {
+        var arguments = new SortedDictionary<string, object?>(call.Arguments ?? new Dictionary<string, object?>(), StringComparer.Ordinal);
+        return TaskIds.Hash(Encoding.UTF8.GetBytes($"{call.Name} {JsonSerializer.Serialize(arguments, ChatInput.Json)}"));
+    }
+}
