@@ -20,7 +20,8 @@ internal sealed class ModelAgent(
     {
         if (context.Exchange?.JoinedTo is { } joined) return await GetAnswerOfAsync(joined, context);
 
-        var input = context.Exchange?.Input ?? ChatInput.Of(message);
+        var instruction = context.Exchange?.Instruction;
+        var input = instruction is null ? context.Exchange?.Input ?? ChatInput.Of(message) : ChatInput.Of(Opening.ToPrompt(instruction));
         var (unfinished, later) = await EnterConversationAsync(context);
         var members = TeamMembers.Of(agent);
         services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, members);
@@ -49,7 +50,8 @@ internal sealed class ModelAgent(
         var answer = await session.CheckFitAsync(collector.CollectAsync(declared.Watch(updates), isJson: chat.ResponseFormat is ChatResponseFormatJson));
         if (answer == "" && !collector.HasFile && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
 
-        await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
+        // Later turns get the answer from the transcript, without the instruction.
+        if (instruction is null) await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
         if (typed is not null) return typed.Read(answer);
 
         // A caller that has sent a plain text gets nothing but a text back.
@@ -73,7 +75,8 @@ internal sealed class ModelAgent(
         // A conversation takes one turn at a time, so one that waits for days must make room.
         context.TaskHistory.SleepsWhilePaused = true;
         var later = new LaterMessages(exchange, context.CancellationToken);
-        if (settings.OnNewMessage == NewMessageBehavior.Replace) _ = ReplaceAsync(later, exchange);
+        var behavior = exchange.Instruction is null ? settings.OnNewMessage : NewMessageBehavior.Queue;
+        if (behavior == NewMessageBehavior.Replace) _ = ReplaceAsync(later, exchange);
 
         var unfinished = await ReadUnfinishedAsync();
         if (unfinished.IsLastTurnReplaced && await context.TryRewindAsync()) unfinished = await ReadUnfinishedAsync();
@@ -86,7 +89,7 @@ internal sealed class ModelAgent(
         if (await Retry.WhileUnavailableAsync(() => Task.FromResult(log.TryUse(context.History)), context.CancellationToken))
             context.Log = new SessionMessages(log, services.GetRequiredService<MessageCache>(), exchange.Owner, context.History);
 
-        return (unfinished, settings.OnNewMessage == NewMessageBehavior.Steer ? later : null);
+        return (unfinished, behavior == NewMessageBehavior.Steer ? later : null);
 
         Task<UnfinishedExchanges> ReadUnfinishedAsync() =>
             Retry.WhileUnavailableAsync(() => UnfinishedExchanges.ReadAsync(exchange, context.History, context.CancellationToken), context.CancellationToken);

@@ -231,12 +231,13 @@ public sealed class AgentActor : ReceivePersistentActor
     {
         ConversationTurn[] history = [.. _state.History];
         var starts = runs.Where(Accept).Select(run => new Attempts.Start(run, history)).ToList();
-        var hasTranscript = AgentId.IsConversation(_id) && starts.Exists(start => ChatInput.Is(start.Run.Task.Input));
+        var hasTranscript = AgentId.IsConversation(_id) && starts.Exists(start => start.Run.Task.Input?.ContentType == ChatInput.ContentType);
         foreach (var routed in starts.Where(start => start.Run.Route is not null)) HandOvers.Send(Context.System, routed.Run, history);
         starts.RemoveAll(start => start.Run.Route is not null);
         if (starts.Count > 0) _attempts.Forward(starts);
 
         // Conversations are listed, forgotten and expired by their journals. A transcript exists even if its first answer waits or fails.
+        // An opening must first check that its conversation was not deleted.
         if (LastSequenceNr == _forgottenSequenceNr && hasTranscript) Begin();
     }
 

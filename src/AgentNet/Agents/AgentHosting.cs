@@ -1,4 +1,5 @@
 using AgentNet.Messaging;
+using AgentNet.Exchanges;
 using AgentNet.Registry;
 using AgentNet.Routing;
 using AgentNet.Tasks;
@@ -14,6 +15,7 @@ internal static class AgentHosting
         .AddSingleton<AgentRegions>()
         .AddSingleton<AgentClient>()
         .AddSingleton<AgentAdmission>()
+        .AddSingleton(provider => new ThreadClient(provider.GetRequiredService<ExchangeServices>(), provider.GetRequiredService<AgentLookup>()))
         .AddSingleton<NodeHealthCheck>()
         .AddKeyedSingleton<AIAgent>(KeyedService.AnyKey, (provider, name) => CreateAgent(provider, (string)name!))
         .AddAkkaSetup((akka, provider) => akka.WithRegions(provider.GetRequiredService<AgentNetOptions>().Service))

@@ -49,6 +49,7 @@ public static class Feature
     internal const int ConversationLog = 12;   // earlier versions would find no messages in a session
     internal const int Undo = 12;        // earlier versions would end a task without undoing its work
     internal const int EditedApprovals = 12;   // earlier versions could read neither the question nor its answer
+    internal const int Openings = 12;    // earlier versions would fail a message that the agent writes first
     internal const int ApprovalReasons = 11;   // earlier versions would refuse the answer
     internal const int SleepingTrees = 12;   // earlier versions would wake a stored task without its parent and its sub-tasks
     internal const int Places = 11;      // earlier coordinators would not tell a task that it may continue after its sub-tasks

@@ -14,7 +14,7 @@ internal static class AgUiEndpoint
     public static IResult Resume(ChatThread thread, Exchange exchange)
     {
         var run = thread.Follow(exchange);
-        return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, exchange.TaskId, [InputOf(thread, exchange)]));
+        return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, exchange.TaskId, exchange.IsBegunByCode ? [] : [InputOf(thread, exchange)]));
     }
 
     // The client parses the body of an error only if its type is exactly application/json.
@@ -75,7 +75,8 @@ internal static class AgUiEndpoint
         {
             (var page, before) = await thread.ReadPageAsync(before.Value, TranscriptClient.MaxLimit);
             foreach (var exchange in page)
-                if (exchange.Input is [{ MessageId: { } id }] && missing.Remove(id, out var index)) history[index] = InputOf(thread, exchange);
+                if (exchange is { IsBegunByCode: false, Input: [{ MessageId: { } id }] } && missing.Remove(id, out var index))
+                    history[index] = InputOf(thread, exchange);
         }
     }
 

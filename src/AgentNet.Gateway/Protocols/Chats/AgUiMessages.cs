@@ -5,7 +5,8 @@ namespace AgentNet.Gateway.Chats;
 /// <summary>Writes exchanges as messages of AG-UI.</summary>
 internal static class AgUiMessages
 {
-    public static IEnumerable<object> Of(ExchangeView exchange) => [InputOf(exchange.Message!), .. AnswerOf(exchange)];
+    public static IEnumerable<object> Of(ExchangeView exchange) =>
+        exchange.Message is { } message ? [InputOf(message), .. AnswerOf(exchange)] : AnswerOf(exchange);
 
     public static IEnumerable<object> AnswerOf(ExchangeView exchange)
     {

@@ -7,9 +7,11 @@ internal static class AiSdkMessages
 {
     public static IEnumerable<object> Of(ExchangeView exchange)
     {
-        var message = exchange.Message!;
-        object[] text = message.Text == "" ? [] : [new { type = "text", message.Text }];
-        yield return new { message.Id, role = "user", parts = message.Files.Select(PartOf).Concat(text) };
+        if (exchange.Message is { } message)
+        {
+            object[] text = message.Text == "" ? [] : [new { type = "text", message.Text }];
+            yield return new { message.Id, role = "user", parts = message.Files.Select(PartOf).Concat(text) };
+        }
 
         var isOpen = exchange.State is ExchangeState.Running or ExchangeState.Paused;
         var waiting = isOpen ? WaitingCallsOf(exchange).Except(exchange.Steps.SelectMany(BegunCallsOf)) : [];

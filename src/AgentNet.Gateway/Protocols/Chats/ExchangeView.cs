@@ -27,6 +27,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
 
     public string? ReplacedBy { get; private set; }
 
+    /// <summary>Null if the person has sent nothing, since the agent writes first.</summary>
     public MessageView? Message { get; private set; }
 
     public List<StepView> Steps { get; } = [];
@@ -55,7 +56,8 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
         foreach (var update in UpdatesOf(exchange).Where(IsShown)) Apply(update);
         var input = exchange.Input.Where(message => message.Role == ChatRole.User).ToList();
         var files = input.SelectMany(message => message.Contents).OfType<HostedFileContent>().Select(ViewOf);
-        Message = new MessageView(input.LastOrDefault()?.MessageId ?? $"message-{id}", string.Join('\n', input.Select(message => message.Text)), [.. files]);
+        var text = string.Join('\n', input.Select(message => message.Text));
+        Message = exchange.IsBegunByCode ? null : new MessageView(input.LastOrDefault()?.MessageId ?? $"message-{id}", text, [.. files]);
         SentAt = exchange.SentAt;
         ReplacedBy = exchange.ReplacedBy;
         State = exchange.State;

@@ -36,7 +36,14 @@ internal static partial class OpenAIAnswers
 
     /// <summary>Whether the client has shown a question last. A repeated or regenerated "yes" must not approve the next call.</summary>
     public static bool HasSeen(ChatRequest request, JsonElement body, QuestionView question) =>
-        request.Header("X-Stainless-Retry-Count") is null or "0"
-        && (body.Items("messages") is not [.., var asked, _] || asked.Text("role") != "assistant"
-            || asked.AllText().Contains(question.Text.Trim(), StringComparison.Ordinal));
+        request.Header("X-Stainless-Retry-Count") is null or "0" && IsShown(question, body) != false;
+
+    /// <summary>Whether a message follows a question in the client's history, and answers it.</summary>
+    public static bool IsAnswerTo(QuestionView question, JsonElement body, string message) =>
+        IsShown(question, body) == true && Read(question, message) is not null;
+
+    /// <summary>Returns null if the client has sent no answer before its message.</summary>
+    private static bool? IsShown(QuestionView question, JsonElement body) => body.Items("messages") is [.., var asked, _] && asked.Text("role") == "assistant"
+        ? asked.AllText().Contains(question.Text.Trim(), StringComparison.Ordinal)
+        : null;
 }

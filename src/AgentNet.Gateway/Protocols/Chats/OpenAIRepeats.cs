@@ -24,6 +24,9 @@ internal static class OpenAIRepeats
             return await thread.RepeatAsync(known, message.Text, regenerates, () => message) ?? thread.Follow(known);
         }
 
+        // An unmarked request for a title is in the thread, but not in the client's history. The answer after it does not replace it.
+        if (await thread.FindOpenQuestionAsync() is var (_, question) && OpenAIAnswers.IsAnswerTo(question, body, message.Text)) return null;
+
         // A client without ids repeats its request when the connection is lost.
         var isSame = !hasId && ChatThread.TextOf(last) == message.Text;
         if (isSame && last.State == ExchangeState.Running && message.Contents.All(content => content is TextContent)) return thread.Follow(last);

@@ -44,19 +44,24 @@ internal static class ThreadEndpoints
         return found.ConvertAll(one => (one.Id[start.Length..], one.LastAt));
     }
 
+    /// <summary>Returns a page of exchanges. With ?wait, that is when it differs from ?version.</summary>
     private static async Task<IResult> ReadAsync(ChatRequest request, ChatThread thread)
     {
-        var query = new Query(request.Http, "format", "pageSize", "pageToken");
+        var query = new Query(request.Http, "format", "pageSize", "pageToken", "version", "wait");
         var format = query.Text("format") == "" ? null : FormatOf(query);
         var size = (int)query.Number("pageSize", ChatThread.PageSize, min: 1, max: TranscriptClient.MaxLimit);
-        var (found, earlier) = await thread.ReadPageAsync(query.Number("pageToken", 0), size);
-        var exchanges = await Task.WhenAll(found.Select(thread.ShowAsync));
-        var nextPageToken = earlier is null ? null : $"{earlier}";
-        return format is null ? GatewayJson.Answer(new { exchanges, nextPageToken }) : GatewayJson.Answer(new
+        var (before, known, wait) = (query.Number("pageToken", 0), query.Text("version"), query.Wait(request.Get<GatewayOptions>()));
+        if (wait is not null && (known == "" || before != 0)) throw Query.Invalid("wait needs the version of the newest page, and no pageToken.");
+
+        await Waiting.ForAsync(request.Http, wait, stop => ThreadPage.WaitForChangeAsync(request, thread, size, known, stop));
+        var page = await ThreadPage.ReadAsync(thread, before, size);
+        var (exchanges, nextPageToken) = (page.Exchanges, page.Earlier is null ? null : $"{page.Earlier}");
+        return format is null ? GatewayJson.Answer(new { exchanges, page.Version, nextPageToken }) : GatewayJson.Answer(new
         {
             messages = exchanges.Where(exchange => exchange.ReplacedBy is null)
                 .SelectMany(exchange => format == AgUi ? AgUiMessages.Of(exchange) : AiSdkMessages.Of(exchange)),
             exchanges = exchanges.Select(one => new { one.Id, one.SentAt, one.State, one.Questions, one.Error, one.IsCutOff, one.ReplacedBy }),
+            page.Version,
             nextPageToken,
         });
     }

@@ -180,7 +180,9 @@ public sealed partial class AgentRunner(
         var input = taskHistory?.Round?.Input.Memory ?? await tasks.Inputs.ReadAsync(run.Task, cancellationToken);
         var sent = ChatInput.Is(run.Task.Input) && taskHistory?.Round is null ? ChatInput.Read(input) : null;
         if (sent is not null) input = sent.ToInput(capability.InputSchema.Text);
+        var opening = sent?.Opening is null ? null : await ReadOpeningAsync(run, sent.Opening, cancellationToken);
         await using var exchange = context.Exchange = await OpenExchangeAsync(context, run.Attempt.Token, sent, input, reports);
+        if (sent?.Opening is { IsInstruction: true }) exchange!.Instruction = opening;
         if (taskHistory is { MayHaveRunBefore: true } && capability.FindInputProblem(input) is { } problem) await taskHistory.HoldIfBegunAsync(problem);
 
         if (undos is not null) return await UndoAsync(undos, context, () => TaskModels.WatchAsync(context, RunMethodAsync));
@@ -204,8 +206,14 @@ public sealed partial class AgentRunner(
             ? await RememberAsync(run, context, input, output, cancellationToken)
             : await _payloads.SaveAsync(run.Task.Id, output, cancellationToken: cancellationToken);
 
-        Task<byte[]> RunMethodAsync() => capability.InvokeAsync(scope.ServiceProvider, input, context, cancellationToken);
+        Task<byte[]> RunMethodAsync() => sent?.Opening is { IsInstruction: false }
+            ? Task.FromResult(JsonSerializer.SerializeToUtf8Bytes(opening, AgentJson.Options))
+            : capability.InvokeAsync(scope.ServiceProvider, input, context, cancellationToken);
     }
+
+    private async Task<string> ReadOpeningAsync(RunAttempt run, Opening opening, CancellationToken cancellationToken) =>
+        await Retry.WhileUnavailableAsync(() => Exchanges.Store.FindOpeningAsync(run.AgentId, opening, cancellationToken), cancellationToken)
+        ?? throw new PermanentTaskException("thread-deleted", "The thread was deleted before this message had its turn, so nothing was written.");
 
     private async ValueTask<ExchangeWriter?> OpenExchangeAsync(
         TaskContext context, Token attempt, ChatInput? sent, ReadOnlyMemory<byte> input, AttemptReports reports)
@@ -237,7 +245,9 @@ public sealed partial class AgentRunner(
         turn.LogLength = (context.History is [.., var last] ? last.LogLength : 0) + (context.Log?.Added.Count ?? 0);
         turn.IsRewound = context.IsRewound;
         if (turn.LogLength > 0 || turn.IsRewound) turn.EarlierTurns = context.History.Count;
-        if (context.Exchange?.Positions is { } positions)
+
+        // An opening stores no session, so the next turn must read the transcript from where the one before has stopped.
+        if (context.Exchange is { Input.Opening: null, Positions: { } positions })
         {
             turn.LastPosition = positions.Last;
             turn.OpenPositions.Add(positions.Open);

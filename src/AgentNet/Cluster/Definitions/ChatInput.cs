@@ -14,6 +14,8 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
 {
     public const string ContentType = Payload.MessagesType;
 
+    private const string OpeningContentType = "application/vnd.agentnet.opening+json";
+
     public static JsonSerializerOptions Json { get; } = new(AIJsonUtilities.DefaultOptions) { WriteIndented = false };
 
     /// <summary>The tools whose calls go back to the caller. Only a keyed agent sets them: no request over HTTP can.</summary>
@@ -25,7 +27,12 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
     /// <summary>The id of the chat request that has sent the message, if its protocol has one.</summary>
     public string? RequestId { get; init; }
 
-    public static bool Is(Payload? input) => input?.ContentType == ContentType;
+    /// <summary>Null if the exchange answers its messages.</summary>
+    public Opening? Opening { get; init; }
+
+    public static bool Is(Payload? input) => input?.ContentType is ContentType or OpeningContentType;
+
+    public static bool IsOpening(Payload? input) => input?.ContentType == OpeningContentType;
 
     public static ChatInput Of(string text) => new([new ChatMessage(ChatRole.User, text)]);
 
@@ -44,7 +51,7 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
 
     public string GetText() => string.Join("\n\n", Messages.Select(message => message.Text).Where(text => text != ""));
 
-    public Payload ToPayload() => PayloadStore.ToInline(JsonSerializer.SerializeToUtf8Bytes(this, Json), ContentType);
+    public Payload ToPayload() => PayloadStore.ToInline(JsonSerializer.SerializeToUtf8Bytes(this, Json), Opening is null ? ContentType : OpeningContentType);
 
     /// <summary>Returns what the method of a capability with this schema gets.</summary>
     public byte[] ToInput(string schema) =>

@@ -15,6 +15,9 @@ public sealed record Exchange(
     /// <summary>The task of the exchange that has taken its place, since the person has edited the message or asked for another answer.</summary>
     public string? ReplacedBy { get; init; }
 
+    /// <summary>Whether the person has sent nothing: the agent writes first, or a task has sent the input.</summary>
+    internal bool IsBegunByCode { get; init; }
+
     internal ExchangeCalls Calls { get; init; } = new();
 
     /// <summary>Why it has failed, in words for the person.</summary>

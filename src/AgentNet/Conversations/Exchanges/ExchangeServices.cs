@@ -48,6 +48,8 @@ internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files
             TaskId = Tenant.Current.Enter(task.Request.Id),
             SentAt = task.SubmittedAt,
             AfterTurn = afterTurn,
+            Opening = input.Opening,
+            IsOfSubTask = task.Request.ParentId == "" ? null : true,
             Replaces = input.Replaces,
             RequestId = input.RequestId,
         };

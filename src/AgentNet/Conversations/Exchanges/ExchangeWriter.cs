@@ -63,6 +63,9 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
 
     public string Owner { get; }
 
+    /// <summary>The text from which the model writes first. Null unless the input has such an <see cref="Opening"/>.</summary>
+    public string? Instruction { get; set; }
+
     public IReadOnlyList<TranscriptEntry> Entries => _entries;
 
     /// <summary>Whether readers get the parts of this writer. Callers that have sent a plain text expect plain parts instead.</summary>
@@ -107,6 +110,9 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
         foreach (var content in contents)
         {
             if (content is FunctionCallContent call && IsRepeated(call, messageId, member)) continue;
+
+            // Reasoning would quote the instruction.
+            if (content is TextReasoningContent && Input.Opening is not null) continue;
             if (content is FunctionResultContent result) await AddStreamedResultAsync(member, result);
             else if (content is not (UsageContent or TextContent { Text: "", Annotations: null or [] }))
                 await AddToDraftAsync(messageId, member, role ?? ChatRole.Assistant, content);

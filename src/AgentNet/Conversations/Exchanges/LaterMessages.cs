@@ -71,7 +71,8 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
     {
         var query = new FindTasks { Agent = own.Owner, Capability = _request.Capability, States = { TaskState.Pending }, Limit = MaxWaiting };
         var found = await Retry.WhileUnavailableAsync(() => _exchanges.Tasks.AskAsync<TasksFound>(query, stop), stop);
-        var waiting = found.Tasks.Where(task => task.Number > own.Info.Number && task is { AttemptCount: 0, AsleepSince: 0, Request.ParentId: "" });
+        var waiting = found.Tasks.Where(task => task.Number > own.Info.Number && task is { AttemptCount: 0, AsleepSince: 0, Request.ParentId: "" })
+            .Where(task => !ChatInput.IsOpening(task.Request.Input));
         return [.. waiting.OrderBy(task => task.Number)];
     }
 

@@ -61,10 +61,12 @@ public sealed class TranscriptClient
         foreach (var owners in conversations.Select(Tenant.Current.EnterAgent).Chunk(TitlesAtOnce))
         {
             var firsts = await _exchanges.Store.ReadFirstAsync(owners, MaxBytesForTitle, cancellationToken);
-            titles.AddRange(owners.Select(owner => firsts.GetValueOrDefault(owner)?.ToTitle()));
+            titles.AddRange(owners.Select(owner => TitleOf(firsts.GetValueOrDefault(owner))));
         }
 
         return titles;
+
+        static string? TitleOf(TranscriptEntry? first) => first?.IsOfSubTask == true && Tenant.Current.IsRestricted ? null : first?.ToTitle();
     }
 
     /// <summary>Returns a random value that differs from that of a deleted conversation with the same name.</summary>
@@ -90,7 +92,7 @@ public sealed class TranscriptClient
         })];
     }
 
-    private static string OwnerOf(string conversation) =>
+    internal static string OwnerOf(string conversation) =>
         AgentId.IsConversation(conversation) && conversation is [not '@', .., not '@'] && !conversation.Contains('\0')
             ? Tenant.Current.EnterReceiver(conversation)
             : throw new AgentNetException("invalid-request", $"'{conversation}' is not a conversation. Name one like support@alice.");
@@ -117,8 +119,10 @@ public sealed class TranscriptClient
         }
 
         var state = entries[^1].IsLast ? ExchangeState.Completed : ExchangeServices.StateOf(task);
-        return new Exchange(taskId, position, DateTimeOffset.FromUnixTimeMilliseconds(entries[0].SentAt), state, entries[0].Messages, answer)
+        var input = entries[0].Opening is null ? entries[0].Messages : [];
+        return new Exchange(taskId, position, DateTimeOffset.FromUnixTimeMilliseconds(entries[0].SentAt), state, input, answer)
         {
+            IsBegunByCode = entries[0].Opening is not null || entries[0].IsOfSubTask == true,
             Calls = calls,
             IsCutOff = entries[^1].IsCutOff == true,
             Problem = state == ExchangeState.Failed ? ExchangeFailure.ForPerson(task!.Problem) : null,

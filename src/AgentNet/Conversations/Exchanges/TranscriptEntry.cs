@@ -1,4 +1,5 @@
 using System.Globalization;
+using AgentNet.Definitions;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Exchanges;
@@ -19,6 +20,12 @@ internal sealed record TranscriptEntry(IReadOnlyList<ChatMessage> Messages)
 
     /// <inheritdoc cref="Definitions.ChatInput.RequestId"/>
     public string? RequestId { get; init; }
+
+    /// <summary>Only in the first entry of an exchange that the agent begins.</summary>
+    public Opening? Opening { get; init; }
+
+    /// <summary>True in the first entry if another task has sent the messages, which a chat must not show as the person's.</summary>
+    public bool? IsOfSubTask { get; init; }
 
     /// <summary>A turn of the coordinator that lies before all parts of the next message. A reader follows the events from there.</summary>
     public long AfterTurn { get; init; }
@@ -41,7 +48,8 @@ internal sealed record TranscriptEntry(IReadOnlyList<ChatMessage> Messages)
     /// <summary>Returns the beginning of what the user has said, in one line. Null if it has no text.</summary>
     public string? ToTitle()
     {
-        if (Messages.FirstOrDefault(message => message.Role == ChatRole.User && !string.IsNullOrWhiteSpace(message.Text))?.Text is not { } text) return null;
+        var said = Messages.FirstOrDefault(message => message.Role == ChatRole.User && !string.IsNullOrWhiteSpace(message.Text));
+        if ((Opening is null ? said?.Text : Opening.Title) is not { } text) return null;
 
         var words = text.Split((char[]?)null, MaxTitleLength, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var line = string.Join(' ', words);

@@ -23,15 +23,18 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
     /// <summary>Whether a payload is a part of a transcript, which the memory of its agent does not refer to.</summary>
     public static bool Owns(string name) => name.StartsWith(Prefix, StringComparison.Ordinal) || MessageFiles.IsId(name);
 
+    public static string OpeningNameOf(string hash) => $"{Prefix}opening {hash}";
+
+    /// <summary>An opening is left out if its conversation was forgotten meanwhile.</summary>
     public async Task BeginAsync(string owner, long position, TranscriptEntry first, CancellationToken cancellationToken)
     {
-        var row = ToRow(owner, position, 0, first);
+        var row = ToRow(owner, position, 0, first) with { Follows = first.Opening?.Name };
         var place = row with { Name = PositionNameOf(first.TaskId!), Content = payloads.ToStored(owner, JsonSerializer.SerializeToUtf8Bytes(position)) };
         var writing = TryAddAsync([row, place], cancellationToken);
         _beginnings[position] = writing;
         try
         {
-            if (!await writing) await database.WriteAsync([payloads.NoteWrite(owner), Insert(row), Insert(place)], cancellationToken);
+            if (!await writing) await database.WriteAsync([Require(row), Insert(row), Insert(place)], cancellationToken);
         }
         finally
         {
@@ -54,14 +57,26 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
     }
 
     /// <summary>Does nothing if the conversation was forgotten meanwhile.</summary>
-    public async Task AddAsync(string owner, long position, int index, TranscriptEntry entry, CancellationToken cancellationToken)
-    {
-        var row = ToRow(owner, position, index, entry) with { Follows = NameOf(position, 0) };
-        if (await TryAddAsync([row], cancellationToken)) return;
+    public Task AddAsync(string owner, long position, int index, TranscriptEntry entry, CancellationToken cancellationToken) =>
+        AddAsync(ToRow(owner, position, index, entry) with { Follows = NameOf(position, 0) }, cancellationToken);
 
-        var exists = Statement.MustChange($"UPDATE payloads SET owner = owner WHERE owner = {owner} AND hash = {row.Follows}");
-        await database.WriteAsync([exists, Insert(row)], cancellationToken);
+    /// <summary>Stores the text of an <see cref="Opening"/>. Without a title, it returns false if the conversation does not exist.</summary>
+    public async Task<bool> TryAddOpeningAsync(string owner, Opening opening, string text, CancellationToken cancellationToken)
+    {
+        var row = new PayloadGroupWriter.Row(owner, opening.Name, payloads.ToStored(owner, JsonSerializer.SerializeToUtf8Bytes(text)), MustBeNew: false);
+        if (opening.Title is null)
+        {
+            if (await ReadBeforeAsync(owner, long.MaxValue, limit: 1, cancellationToken) is not { Count: 1 } newest) return false;
+            row = row with { Follows = NameOf(newest.Single().Key, 0) };
+        }
+
+        await AddAsync(row, cancellationToken);
+        return await FindOpeningAsync(owner, opening, cancellationToken) is not null;
     }
+
+    /// <summary>Returns null if the conversation was forgotten.</summary>
+    public async Task<string?> FindOpeningAsync(string owner, Opening opening, CancellationToken cancellationToken) =>
+        await payloads.FindAsync(owner, opening.Name, cancellationToken) is { } found ? JsonSerializer.Deserialize<string>(found) : null;
 
     /// <summary>Returns the entries of one exchange, from an index on.</summary>
     public async Task<List<TranscriptEntry>> ReadAsync(string owner, long position, int from, CancellationToken cancellationToken)
@@ -159,6 +174,15 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
 
     private static Statement Insert(PayloadGroupWriter.Row row) =>
         $"INSERT INTO payloads(owner, hash, content) VALUES ({row.Owner}, {row.Name}, {row.Content}) ON CONFLICT DO NOTHING";
+
+    private Statement Require(PayloadGroupWriter.Row row) => row.Follows is null
+        ? payloads.NoteWrite(row.Owner)
+        : Statement.MustChange($"UPDATE payloads SET owner = owner WHERE owner = {row.Owner} AND hash = {row.Follows}");
+
+    private async Task AddAsync(PayloadGroupWriter.Row row, CancellationToken cancellationToken)
+    {
+        if (!await TryAddAsync([row], cancellationToken)) await database.WriteAsync([Require(row), Insert(row)], cancellationToken);
+    }
 
     private PayloadGroupWriter.Row ToRow(string owner, long position, int index, TranscriptEntry entry)
     {

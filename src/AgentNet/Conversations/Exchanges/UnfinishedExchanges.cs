@@ -8,7 +8,7 @@ namespace AgentNet.Exchanges;
 /// The exchanges of a conversation that its session lacks, since only a completed turn stores one. Each turn remembers how far it has read the
 /// transcript, so the next one reads only what is new or was still open.
 /// </summary>
-/// <param name="Ended">Exchanges that were stopped or have failed. They become a part of the session.</param>
+/// <param name="Ended">Exchanges that were stopped, have failed, or were begun by the agent. They become a part of the session.</param>
 /// <param name="Paused">Exchanges that wait. A model sees them, but they enter the session only when they end.</param>
 internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMessage> Paused)
 {
@@ -34,7 +34,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
         var unknown = all.Where(entries => entries.Key > last || wasOpen.Contains(entries.Key)).ToList();
         var replaced = unknown.Select(entries => entries.First().Replaces).OfType<long>().ToHashSet();
         var others = unknown.Where(entries => entries.Key != own.Info.Number)
-            .Where(entries => !handled.Contains(entries.First().TaskId!) && entries.Last().JoinedTo is null)
+            .Where(entries => IsOpeningWithAnswer(entries) || (!handled.Contains(entries.First().TaskId!) && entries.Last().JoinedTo is null))
             .ToList();
         var tasks = await own.Services.FindTasksAsync(others.Select(entries => entries.First()), stop);
 
@@ -53,6 +53,10 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             {
                 if (hasAnswer && task.IsUndoing) found.Paused.AddRange(Close([.. entries], Uncertain, NotRun, "[This answer has ended, and is being undone.]"));
                 else if (hasAnswer) found.Paused.AddRange(Close([.. entries], Waits, Waits, "[This request is still open.]"));
+            }
+            else if (IsOpeningWithAnswer(entries))
+            {
+                found.Ended.AddRange(Close([.. entries], Uncertain, NotRun, note: ""));
             }
             else if (hasAnswer || task?.State == TaskState.Cancelled)
             {
@@ -96,6 +100,9 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
 
     private static bool MayRun(ExchangeCall call, ExchangeCalls calls) => calls.IsRunning(call) && call.AwaitsApproval != true;
 
+    /// <summary>Its turn leaves the session as it is, so that no later answer can quote its instruction.</summary>
+    private static bool IsOpeningWithAnswer(IEnumerable<TranscriptEntry> entries) => entries.First().Opening is not null && entries.Last().IsLast;
+
     /// <summary>Without this, the model would take a booking that was undone for a fact.</summary>
     private static string DescribeUndos(TaskInfo? task) => task?.Steps.Where(step => TaskStep.IsUndone(step.Name)).ToList() is [_, ..] undone
         ? $" [Afterwards, from the last call to the first: {string.Join(' ', undone.Select(step => step.What))}]"
@@ -123,7 +130,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
         }
 
         foreach (var hidden in byEntry[null]) Add(ChatRole.Assistant, [], [hidden]);
-        if (messages[^1].Role == ChatRole.Assistant) messages[^1] = new ChatMessage(ChatRole.Assistant, $"{messages[^1].Text}\n\n{note}");
+        if (messages[^1].Role == ChatRole.Assistant) messages[^1] = new ChatMessage(ChatRole.Assistant, $"{messages[^1].Text}\n\n{note}".TrimEnd());
         else messages.Add(new ChatMessage(ChatRole.Assistant, note));
         return messages;
 

@@ -79,6 +79,18 @@ public sealed partial class TaskClient
     internal IAsyncEnumerable<Turn> FollowTurnsAsync(long after, IReadOnlyCollection<string>? storedIds, CancellationToken cancellationToken) =>
         turns.FollowAsync(after, storedIds is not null && turns.IsRelayed(storedIds.Count) ? new TaskTree(storedIds) : null, cancellationToken);
 
+    /// <summary>Returns the next turn in which a conversation gets a task, or one of these tasks starts, ends, asks, sleeps or wakes.</summary>
+    internal async Task<long> WaitForChangeAsync(string storedAgentId, HashSet<string> storedIds, long after, CancellationToken cancellationToken)
+    {
+        await using var next = turns.FollowAsync(after, new TaskTree([storedAgentId, .. storedIds]), cancellationToken).GetAsyncEnumerator(cancellationToken);
+        while (await next.MoveNextAsync() && !next.Current.Events.Any(IsChange)) continue;
+        return next.Current.Sequence;
+
+        bool IsChange(TaskEvent happened) => happened.Submitted is { } request
+            ? request.Agent == storedAgentId || (request.IsQuestion && storedIds.Contains(request.ParentId))
+            : storedIds.Contains(happened.TaskId) && happened is { Ended: not null } or { Slept: not null } or { Woken: not null } or { Started: not null };
+    }
+
     /// <summary>Returns the turns in which a conversation gets new tasks.</summary>
     internal async IAsyncEnumerable<Turn> FollowSubmissionsAsync(string storedAgentId, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -1,7 +1,9 @@
+using AgentNet.Agents;
 using AgentNet.Gateway.Access;
 using AgentNet.People;
 using AgentNet.ReadyAgents.Tests.Models;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -32,6 +34,15 @@ public sealed class ChatApplication : NodeFixture
         {
             Model.AddTo(net);
             net.AddAgent(Model.CreateAgent("steered"), options => options.OnNewMessage = NewMessageBehavior.Steer);
+            net.AddAgent("notifier", "notify", (string thread, TaskContext task) =>
+                task.CallAsync<string>("support", "INTERNAL: confide it", new TaskCallOptions { Agent = $"support@{thread}" }));
+            net.AddAgent("follower", "follow-up", async (string thread, TaskContext task) =>
+            {
+                var threads = Services.GetRequiredService<ThreadClient>();
+                await threads.PostAsync($"support@{thread}", "received", "We have it.", "Your claim");
+                await task.WaitForAsync("settled", thread);
+                return await threads.PostAsync($"support@{thread}", "settled", "It is settled.") ?? "deleted";
+            });
             net.AddAgent("clerk", "confirm", async (string text, TaskContext task) => await task.ApproveAsync(Addressee.Person, text) ? "Done." : "Not done.");
         });
 

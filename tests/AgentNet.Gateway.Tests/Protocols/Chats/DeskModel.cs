@@ -100,6 +100,11 @@ internal sealed class DeskModel(string gates) : IChatClient
             while (!File.Exists(Path.Combine(gates, key))) await Task.Delay(20, cancellationToken);
             throw new HttpRequestException(Secret);
         }
+        else if (text.Contains("confide ", StringComparison.Ordinal))
+        {
+            yield return Update(new TextReasoningContent($"I must not say {key}."));
+            yield return Say("I have news.");
+        }
         else if (script == "fail")
         {
             throw new HttpRequestException(Secret, null, System.Net.HttpStatusCode.BadRequest);
