@@ -40,7 +40,8 @@ internal sealed class ClerkAgent(IChatClient model, AgentClient agents)
                 ? throw ModelFailure.Temporary("the input that it returned is not a JSON object")
                 : await function.InvokeAsync(new AIFunctionArguments(call.Arguments), cancellationToken);
         }
-        catch (Exception error) when (error is not (PermanentTaskException or AgentNetException) && !cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is not (PermanentTaskException or TaskPostponedException or AgentNetException)
+            && !cancellationToken.IsCancellationRequested)
         {
             throw ModelFailure.Of(error);
         }

@@ -34,6 +34,18 @@ public sealed class OutageTests
         foreach (var task in tasks) (await task.ResultAsync()).ShouldContain("main");
     }
 
+    [Fact]
+    public async Task The_clerk_waits_too()
+    {
+        await using var network = await StartAsync(Waits);
+        _main.Status = _ => 503;
+
+        var task = await network.SubmitAsync<string>("fill-in", new { capability = "faq", text = "Hello" });
+        await network.AdvanceAsync(TimeSpan.FromSeconds(10));
+
+        (await task.GetAsync()).WaitsFor.ShouldContain("HTTP 503");
+    }
+
     [Theory]
     [InlineData("shop")]
     [InlineData("team")]

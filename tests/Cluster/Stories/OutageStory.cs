@@ -1,5 +1,3 @@
-using System.Net.Http.Json;
-using System.Text.Json;
 using ClusterTests.Nodes;
 
 namespace ClusterTests.Stories;
@@ -55,11 +53,8 @@ internal static class OutageStory
         await isOver;
         model.IsDown = false;
 
-        var took = await TestCluster.UntilAsync("all tasks have ended", Limit, async () =>
-        {
-            var open = await witness.Http.GetFromJsonAsync<JsonElement>("/v1/tasks?capability=writer&state=pending,assigned,in-progress&limit=1");
-            return open.GetProperty("tasks").GetArrayLength() == 0;
-        });
+        var took = await TestCluster.UntilAsync(
+            "all tasks have ended", Limit, () => stage.Client.CountTasksAsync("capability=writer&state=pending,assigned,in-progress"), open => open == 0);
         var completed = await stage.Client.CountTasksAsync("capability=writer&state=completed");
         var (answered, limited, failed) = (model.Count(200), model.Count(429), model.Count(503));
         stage.Tell($"{completed} of {Tasks} tasks completed, the last one {took.TotalSeconds:0} s after an outage of {outage.TotalSeconds:0} s. "

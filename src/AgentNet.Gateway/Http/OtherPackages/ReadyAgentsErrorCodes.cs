@@ -18,7 +18,7 @@ using AgentNet;
 [assembly: ErrorCode("index-format", 200, "The search index was made by another version",
     "Delete the file that the message names, and index the folder again.")]
 [assembly: ErrorCode("model-failed", 200, "The language model gave no answer",
-    "The message says why. The task was tried again as often as its retries allow. `agentnet config show Models` shows the model.")]
+    "The message says why. The task has used its retries, or has waited for AgentNet:Tasks:MaxModelWait. `agentnet config show Models` shows the model.")]
 [assembly: ErrorCode("model-refused", 200, "The language model refused the request",
     "Correct what the message names: the key, the account's credit, the model's name, or the question. Trying again would not help.")]
 [assembly: ErrorCode("agent-loops", 200, "The language model made the same call again and again",
