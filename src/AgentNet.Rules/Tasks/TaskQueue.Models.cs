@@ -64,7 +64,8 @@ public sealed partial class TaskQueue
         Reason = gate.Explain(task, Uptime),
         IsDown = gate.Breaker.IsDown,
         IsPaused = gate.Breaker.IsOpen || gate.Breaker.HeldUntil > Uptime || gate.RestOf(task, Uptime) > 0,
-        HasBegun = task.Info.Steps.Any(step => step is { Usage: not null, EndedAt: 0 } or { Usage.OutputTokens: > 0 } && step.Token.Equals(task.Attempt?.Token)),
+        HasBegun = task.Info.Steps.Any(step =>
+            step is { Usage: not null, EndedAt: 0 } or { Usage.OutputTokens: > 0 } && step.Token.Equals(task.Attempt?.Token)),
     };
 
     /// <summary>Ends an attempt whose request must wait. Its time of retry keeps a Retry-After for the next coordinator.</summary>

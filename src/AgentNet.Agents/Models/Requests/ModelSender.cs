@@ -205,7 +205,8 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
                 return true;
             }
 
-            if (_refused.TryNext(messages, refusal)) return true;
+            // What only a fallback refuses must stay in the conversation.
+            if (fit == _fit && _refused.TryNext(messages, refusal)) return true;
             if (refusal.Kind != RefusalKind.TooLong) return false;
             if (await fit.ShortenRefusedAsync(conversation, messages, options, _files, hasEarlierFiles, refusal) is not { } shortened) return false;
 

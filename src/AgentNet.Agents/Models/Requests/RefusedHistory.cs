@@ -1,6 +1,5 @@
 using System.Text;
 using AgentNet.Definitions;
-using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Tasks;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;

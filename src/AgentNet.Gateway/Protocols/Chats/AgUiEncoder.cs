@@ -20,7 +20,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
 
     public bool RepeatsJoinedAnswer => true;
 
-    private object Status => new { view.Id, view.State, view.Questions, view.Error, view.IsCutOff };
+    private object Status => new { view.Id, view.State, view.Questions, view.Error, view.IsCutOff, view.IsDelayed };
 
     private object StatusEvent => new { type = "CUSTOM", name = "exchange", value = Status };
 
@@ -41,6 +41,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         ExchangeUpdate.StepFinished => Close(),
         ExchangeUpdate.StepRetracted or ExchangeUpdate.FileAdded or ExchangeUpdate.SourcesAdded or ExchangeUpdate.ToolEdited or ExchangeUpdate.ToolUndone =>
             [.. Close(), Snapshot()],
+        ExchangeUpdate.Delayed => [StatusEvent],
         ExchangeUpdate.Paused when view.Questions.Count > 0 => Finish(new { type = "interrupt", interrupts = view.Questions.Select(InterruptOf) }),
         ExchangeUpdate.Paused => Finish(new { type = "success" }),
         ExchangeUpdate.Ended ended => Finish(new { type = ended.State == ExchangeState.Stopped ? "cancelled" : "success" }, ended),

@@ -85,6 +85,7 @@ internal sealed class AiSdkEncoder(ExchangeView view, int version, IReadOnlyDict
         ExchangeUpdate.ToolReturned returned when view.FindCall(returned.Result.CallId) is { } call =>
             [.. Output(call), .. Show(AiSdkMessages.BegunCallsOf(view.Step))],
         ExchangeUpdate.ToolUndone undone when view.FindCall(undone) is { } call => Outcome(call),
+        ExchangeUpdate.Delayed => [new { type = "message-metadata", messageMetadata = new { view.IsDelayed } }],
         ExchangeUpdate.Paused => [.. Close(), .. Show(AiSdkMessages.WaitingCallsOf(view)), .. Questions(), .. Finish("other")],
         ExchangeUpdate.Ended { State: ExchangeState.Stopped } => [.. Close(), .. LostCalls(), new { type = "abort" }, .. Finish("other")],
         ExchangeUpdate.Ended ended => [.. Close(), .. Finish(ended.IsCutOff ? "length" : "stop")],

@@ -25,6 +25,9 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     /// <summary>True if the answer has ended at its length limit, and otherwise null.</summary>
     public bool? IsCutOff { get; private set; }
 
+    /// <summary>Whether the answer waits for its model. Only a stream knows that, and only after a first delay.</summary>
+    public bool? IsDelayed { get; private set; }
+
     public string? ReplacedBy { get; private set; }
 
     /// <summary>Null if the person has sent nothing, since the agent writes first.</summary>
@@ -122,6 +125,9 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
                 break;
             case ExchangeUpdate.ToolUndone undone:
                 FindCall(undone)?.State = ToolCallState.Undone;
+                break;
+            case ExchangeUpdate.Delayed delayed:
+                IsDelayed = delayed.IsDelayed;
                 break;
             case ExchangeUpdate.Paused paused:
                 State = ExchangeState.Paused;

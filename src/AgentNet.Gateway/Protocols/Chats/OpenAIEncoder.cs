@@ -9,6 +9,7 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
     public const string WaitNote = "[This answer waits for a decision or an event. You can go on writing meanwhile.]";
     public const string StopNote = "[This answer was stopped.]";
 
+    private const string DelayNote = "[The assistant is busy or unavailable. This answer continues by itself.]\n\n";
     private const string StillOpenNote = "[This question is still open:]";
     private const string Done = "[DONE]";
     private const string Break = "\n\n";
@@ -42,6 +43,9 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
             ExchangeUpdate.TextAdded added => [Content(added.Text)],
             ExchangeUpdate.SourcesAdded when AnnotationsOf(view.Step, _length) is [_, ..] annotations => [Chunk(new { annotations })],
             ExchangeUpdate.FileAdded => [Paragraph(LinkTo(view.Step.Files[^1]))],
+
+            // As content, the note would stay in the answer.
+            ExchangeUpdate.Delayed { IsDelayed: true } => [Chunk(new { reasoning_content = DelayNote })],
             ExchangeUpdate.Paused or ExchangeUpdate.Ended => Finish(update),
             _ => [],
         };

@@ -41,5 +41,6 @@ internal static class PortableIds
             : null;
     }
 
-    public static bool IsPortable(string id) => id.Length is > 0 and <= MaxLength && id.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-');
+    public static bool IsPortable(string id) =>
+        id.Length is > 0 and <= MaxLength && id.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-');
 }

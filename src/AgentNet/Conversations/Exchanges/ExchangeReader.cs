@@ -20,6 +20,17 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
 
     public async IAsyncEnumerable<ExchangeUpdate> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        // A delay lasts until the answer goes on, however often its task probes the model.
+        var isDelayed = false;
+        await foreach (var update in ReadAllAsync(cancellationToken))
+        {
+            if (isDelayed != update is Delayed) yield return new Delayed(isDelayed = !isDelayed);
+            if (update is not Delayed) yield return update;
+        }
+    }
+
+    private async IAsyncEnumerable<ExchangeUpdate> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
         var now = await exchanges.GetLastTurnAsync(cancellationToken);
         await RefreshAsync(cancellationToken);
         foreach (var update in await ReadEntriesAsync(from: 0, cancellationToken)) yield return update;
@@ -29,6 +40,7 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
             var storedId = await _tasks.ResolveAsync(taskId, cancellationToken);
             var events = await FollowAsync(storedId, now, cancellationToken);
             foreach (var update in await LookForPauseAsync(cancellationToken)) yield return update;
+            if (_task.ModelWait is not null) yield return new Delayed(true);
             await foreach (var arrival in ChatInput.Is(_task.Request.Input) ? exchanges.Live.AddTo(events, _task.Number, cancellationToken) : events)
             {
                 if (arrival is TaskEvent { Ended: not null } end && end.TaskId == storedId) break;
@@ -38,6 +50,7 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
                     AnswerPart part => await AddAsync(part, cancellationToken),
                     TaskEvent { Part: not null } happened when happened.TaskId == storedId && newest?.IsNewerThan(happened.Token) != true =>
                         await ReadPartAsync(happened, cancellationToken),
+                    TaskEvent { AttemptEnded.ModelWait: not null } => [new Delayed(true)],
                     TaskEvent happened when MayChangePause(happened) => await LookForPauseAsync(cancellationToken),
                     _ => [],
                 };

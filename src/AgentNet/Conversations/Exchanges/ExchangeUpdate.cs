@@ -41,6 +41,9 @@ internal abstract record ExchangeUpdate
     /// <summary>A later message of the person has joined this exchange, between two steps.</summary>
     public sealed record Steered(ChatMessage Message) : ExchangeUpdate;
 
+    /// <summary>The answer has begun or ceased to wait for a model that is down or at its limit.</summary>
+    public sealed record Delayed(bool IsDelayed) : ExchangeUpdate;
+
     /// <summary>The answer waits for people, a time or a signal, perhaps for days. More updates follow when it continues.</summary>
     /// <param name="Call">The call that waits, if any.</param>
     /// <param name="Questions">The open questions that the reader may answer, each with the call that waits for it. Those for others are left out.</param>

@@ -1,5 +1,4 @@
 using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Models.Servers;
