@@ -32,7 +32,8 @@ public sealed class CachingTests : IAsyncLifetime
     [InlineData("gpt", true)]
     [InlineData("kimi", true)]
     [InlineData("claude", true)]
-    [InlineData("claude", false)]
+    [InlineData("own", false)]
+    [InlineData("team", true)]
     public async Task In_50_turns_each_request_extends_the_one_before_unless_it_had_to_be_shortened(string agent, bool usesLog)
     {
         _node.Settings["AgentNet:CompactConversations"] = $"{usesLog}";
@@ -151,7 +152,7 @@ public sealed class CachingTests : IAsyncLifetime
         used.InputTokens.ShouldBeInRange(150_000, 151_000);
     }
 
-    private static Func<HttpContext, Task> Say(string agent, string text) => agent == "kimi"
+    private static Func<HttpContext, Task> Say(string agent, string text) => agent is not ("gpt" or "claude")
         ? ModelServer.Say(text)
         : ModelServer.Reply(200, agent == "gpt" ? Answers.Responses(Answers.Message(text)) : Answers.AnthropicText(text));
 
@@ -161,10 +162,14 @@ public sealed class CachingTests : IAsyncLifetime
         return ModelServer.Reply(200, agent switch
         {
             "gpt" => Answers.Responses(Answers.Reasoning, Answers.Call(function, arguments.Replace("\\", "")).Replace("call_1", id)),
-            "kimi" => Answers.Chat($$$"""{"tool_calls":[{"id":"{{{id}}}","function":{"name":"{{{function}}}","arguments":"{{{arguments}}}"}}]}"""),
-            _ => Answers.Anthropic(
+            "claude" => Answers.Anthropic(
                 "tool_use",
-                [$$$"""{"type":"tool_use","id":"{{{id}}}","name":"{{{function}}}","input":{}}""", $$"""{"type":"input_json_delta","partial_json":"{{arguments}}"}"""]),
+                [
+                    $$$"""{"type":"tool_use","id":"{{{id}}}","name":"{{{function}}}","input":{}}""",
+                    $$"""{"type":"input_json_delta","partial_json":"{{arguments}}"}""",
+                ]),
+            _ => Answers.Chat(
+                $$$"""{"tool_calls":[{"index":0,"id":"{{{id}}}","type":"function","function":{"name":"{{{function}}}","arguments":"{{{arguments}}}"}}]}"""),
         });
     }
 

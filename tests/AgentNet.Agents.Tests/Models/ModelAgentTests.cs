@@ -228,7 +228,8 @@ public sealed partial class ModelAgentTests(ModelNode node) : IClassFixture<Mode
 
         node.Model.LastRequest.ElementAt(1).ShouldEndWith("x\n[Cut off here: the text has 8000 characters, which is too long for you.]");
         node.Model.LastRequest.Skip(2).ShouldBe(["assistant: One.", "user: Second?"]);
-        (await node.Tasks.GetAsync(task.Id)).Steps.ShouldContain(step => step.What == "a shorter conversation (parts of long results, texts or files left out)");
+        (await node.Tasks.GetAsync(task.Id)).Steps
+            .ShouldContain(step => step.What == "a shorter conversation (parts of long results, texts or files left out)");
     }
 
     [Theory]

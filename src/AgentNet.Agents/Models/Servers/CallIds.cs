@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using AgentNet.Metering;
 using Microsoft.Extensions.AI;
 
@@ -7,13 +8,12 @@ namespace AgentNet.ReadyAgents.Models.Servers;
 /// Replaces the ids of calls that another model has written, and that this provider refuses: they have other characters, are too long, or repeat.
 /// Ids stay as they are until that is known, since some models read them: Kimi expects its own, such as "functions.order:0".
 /// </summary>
-internal sealed class CallIds(IChatClient model) : DelegatingChatClient(model)
+internal sealed partial class CallIds(IChatClient model) : DelegatingChatClient(model)
 {
     private bool _replaces = model.GetService<ChatClientMetadata>()?.ProviderName == "anthropic";
 
     public static bool IsAboutIds(Refusal refusal) => refusal.Kind == RefusalKind.Invalid
-        && (refusal.Mentions("tool_use.id", "tool_use_id", "toolUseId", "ids must be unique") || refusal.Param?.EndsWith("call_id", StringComparison.Ordinal) == true
-            || (refusal.Param?.EndsWith("].id", StringComparison.Ordinal) == true && refusal.Param.Contains("tool_calls", StringComparison.Ordinal)));
+        && (refusal.Mentions("tool_use.id", "tool_use_id", "toolUseId", "ids must be unique") || IdField().IsMatch(refusal.Param ?? ""));
 
     public override Task<ChatResponse> GetResponseAsync(
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -22,6 +22,9 @@ internal sealed class CallIds(IChatClient model) : DelegatingChatClient(model)
     public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => Resend.StreamAsync(
         () => base.GetStreamingResponseAsync(Prepare(messages), options, cancellationToken), ChangeAsync, cancellationToken);
+
+    [GeneratedRegex(@"(call_id|tool_calls\[\d+\]\.id)$")]
+    private static partial Regex IdField();
 
     private IEnumerable<ChatMessage> Prepare(IEnumerable<ChatMessage> messages) => _replaces ? PortableIds.Replace(messages) : messages;
 

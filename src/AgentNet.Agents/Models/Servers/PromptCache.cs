@@ -76,7 +76,7 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
             .Any(content => content.AdditionalProperties?.GetValueOrDefault(MarkProperty) is not (null or JsonElement));
 
     private T Send<T>(
-        IEnumerable<ChatMessage> messages, ChatOptions? options, Func<IEnumerable<ChatMessage>, ChatOptions?, CancellationToken, T> send, CancellationToken stop)
+        IEnumerable<ChatMessage> messages, ChatOptions? options, Func<List<ChatMessage>, ChatOptions?, CancellationToken, T> send, CancellationToken stop)
     {
         List<ChatMessage> sent = [.. messages];
         var mayMark = !_wasRefused && _metadata is not null && !Refusing.TryGetValue(_metadata, out _) && options?.RawRepresentationFactory is null;

@@ -34,7 +34,8 @@ internal sealed partial class ModelPrices(IConfiguration configuration)
         var (input, output) = (ReadPrice("InputPrice"), ReadPrice("OutputPrice"));
         var (cached, reasoning) = (ReadPrice("CachedInputPrice") ?? input, ReadPrice("ReasoningPrice") ?? output);
         var written = ReadPrice("CacheWritePrice") ?? (input * UsualWriteFactor);
-        return new ModelPrice(entry.Key, entry["Name"] ?? "", (input ?? output) is not null, input ?? 0, cached ?? 0, written ?? 0, output ?? 0, reasoning ?? 0);
+        return new ModelPrice(
+            entry.Key, entry["Name"] ?? "", (input ?? output) is not null, input ?? 0, cached ?? 0, written ?? 0, output ?? 0, reasoning ?? 0);
 
         double? ReadPrice(string name) => entry[name] is not { Length: > 0 } text ? null
             : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var price) && double.IsFinite(price) && price >= 0 ? price

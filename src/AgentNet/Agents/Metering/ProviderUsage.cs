@@ -10,10 +10,11 @@ internal static class ProviderUsage
 
     public static long CacheWritesOf(UsageDetails? usage) => Math.Max(0, usage?.AdditionalCounts?.GetValueOrDefault(CacheWrites) ?? 0);
 
-    /// <summary>Returns the input that Anthropic names in the first event of an answer. Its client reports it only for an answer that is read to the end.</summary>
+    /// <summary>Returns the input that Anthropic names in the first event of an answer. Its client reports it only at the end.</summary>
     public static UsageDetails? FindAnnounced(ChatResponseUpdate first)
     {
-        if (first.RawRepresentation?.GetType() is not { Namespace: { } library } type || !library.StartsWith("Anthropic.", StringComparison.Ordinal)) return null;
+        var type = first.RawRepresentation?.GetType();
+        if (type?.Namespace?.StartsWith("Anthropic.", StringComparison.Ordinal) != true) return null;
         if (type.GetProperty("Json")?.GetValue(first.RawRepresentation) is not JsonElement { ValueKind: JsonValueKind.Object } json) return null;
         if (JsonObject.Create(json)!["message"]?["usage"] is not JsonObject usage) return null;
 
