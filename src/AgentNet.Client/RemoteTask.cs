@@ -65,6 +65,9 @@ public sealed record RemoteTask(
     /// <summary>All that agents may use for the task, if that is limited.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 
+    /// <summary>The untrusted sources that the task has read, itself or through other work.</summary>
+    public IReadOnlyList<string>? Untrusted { get; init; }
+
     /// <summary>The resources that the task needs on its node.</summary>
     public IReadOnlyList<string>? Needs { get; init; }
 

@@ -765,7 +765,7 @@ export class Worker {
   /**
    * Offers a function of the input and the task.
    * @param {string} name
-   * @param {{ description?: string, inputSchema?: Json, outputSchema?: Json, needs?: string[] }} description
+   * @param {{ description?: string, inputSchema?: Json, outputSchema?: Json, needs?: string[], untrusted?: boolean }} description
    * @param {Handler} handler
    */
   capability(name, description, handler) {

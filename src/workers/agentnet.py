@@ -346,7 +346,7 @@ class Worker:
         self._failure: BaseException | None = None
 
     def capability(self, name: str, **description: Any) -> Callable[[H], H]:
-        """Offers a function of the input and the Task. The description may have inputSchema and outputSchema."""
+        """Offers a function of the input and the Task. The description may have inputSchema, outputSchema and untrusted."""
 
         def add(handler: H) -> H:
             self._handlers[name] = handler

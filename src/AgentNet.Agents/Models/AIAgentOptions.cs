@@ -17,4 +17,7 @@ public class AIAgentOptions
 
     /// <summary>The maximum size of each file in a message, in bytes.</summary>
     public int MaxFileSize { get; set; } = 5 << 20;
+
+    /// <summary>Whether the files in messages are untrusted. A conversation that gets one is then marked with the source "upload".</summary>
+    public bool UntrustedFiles { get; set; }
 }

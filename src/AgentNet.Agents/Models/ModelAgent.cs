@@ -29,6 +29,7 @@ internal sealed class ModelAgent(
         var session = await StoredSession.OpenAsync(agent, members, unfinished.Paused, context);
         var declared = new DeclaredTools(input, agent, session.Session);
         var messages = declared.PairCalls([.. session.Missed, .. await KeyedMembers.PinAsync(unfinished.Ended, agent, members, context)]);
+        context.Exchange?.HasUntrustedFiles = settings.UntrustedFiles;
         var files = new ModelFiles(context.Exchange);
         var fit = agent.GetService<IChatClient>() is { } client ? new ContextFit(ContextWindow.Of(client), context) : null;
 

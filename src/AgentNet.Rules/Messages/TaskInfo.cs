@@ -66,6 +66,7 @@ public sealed partial class TaskInfo
     internal TaskEnded ToEnded() => new()
     {
         State = State, Result = Result, Problem = Problem, AgentId = Attempts.LastOrDefault()?.AgentId ?? "", ParentWaits = ParentWaits,
+        Untrusted = Untrusted,
     };
 
     internal TaskInfo ToInMemory() => new()

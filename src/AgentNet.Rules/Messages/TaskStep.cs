@@ -8,6 +8,7 @@ public sealed partial class TaskStep
     private const string Refused = "refused ";
     private const string Warning = "warning ";
     private const string Undo = "undo ";
+    private const string Untrusted = "untrusted ";
     private const string Try = " try ";
 
     /// <summary>Creates the step of a task that tried to use something that it may not use.</summary>
@@ -23,6 +24,9 @@ public sealed partial class TaskStep
     /// <summary>Whether a step reports an undo, or a stage of undoing. Its <see cref="What"/> is a sentence.</summary>
     public static bool IsUndo(string name) => name.StartsWith(Undo, StringComparison.Ordinal);
 
+    /// <summary>Whether a step reports that the task reads something untrusted. Its <see cref="What"/> names the sources.</summary>
+    public static bool IsUntrusted(string name) => name.StartsWith(Untrusted, StringComparison.Ordinal);
+
     /// <summary>Whether a step reports that an operation is undone. It is named by the number of that operation.</summary>
     internal static bool IsUndone(string name) => IsUndo(name) && char.IsAsciiDigit(name[^1]);
 
@@ -34,6 +38,9 @@ public sealed partial class TaskStep
 
     internal static TaskStep OfUndo(string name, string what, long at) =>
         new() { Name = $"{Undo}{name}", What = what, StartedAt = at, EndedAt = at, Token = new Token() };
+
+    internal static TaskStep OfUntrusted(UntrustedSources read, long at) =>
+        new() { Name = Untrusted + read.Names[0], What = $"reads untrusted content from {read.Describe()}", StartedAt = at, EndedAt = at, Token = new Token() };
 
     /// <param name="subject">The capability or step that the warning is about.</param>
     internal static TaskStep OfWarning(Problem warning, string subject, long at) =>

@@ -187,6 +187,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             case ReportProgress report: return new ProgressRecorded { Attempt = report.Attempt, NextPart = tasks.Report(report) };
             case RenewLeases renewal: return Renew(renewal);
             case BeginEffect effect: return tasks.Allow(effect);
+            case MarkTask mark: return tasks.Mark(mark);
             case FindTasks query: return Find(query);
             case GetVersions: return tasks.ReportVersions();
             case ChangeRollout change: return tasks.ChangeRollout(change);
@@ -265,7 +266,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         {
             AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = request, HasBudget = tasks.LimitsModels(task),
             Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory, IsFirstSend = isFirst, Route = task.Attempt!.Route,
-            Undo = task.Info.Undo, Origin = tasks.DescribeOrigin(task),
+            Undo = task.Info.Undo, Origin = tasks.DescribeOrigin(task), Untrusted = task.Info.Untrusted, UntrustedAtStart = task.Info.UntrustedAtStart,
             RenewedAt = tasks.Uptime - Math.Max(0, tasks.Now - task.RenewedAt), ClockEpoch = tasks.Epoch,
         });
     }

@@ -389,6 +389,7 @@ public sealed partial class TaskQueue
 
         var token = new Token { Epoch = _epoch, Number = _lastAttempt + 1 };
         assigned.Number = task.Info.AttemptCount + 1;
+        MarkIfUntrusted(task, assigned.AgentId);
         Decide(task.Id, token, new TaskEvent { Assigned = assigned });
         _agents.CountChoice(task, now);
         return true;

@@ -101,6 +101,7 @@ public sealed partial class TaskQueue
         info.AwaitsQuestion = slept.AwaitsQuestion;
         info.MayLeaveMemory = slept.MayLeaveMemory;
         if (slept.StartsOver) (info.Failures, info.Crashes, info.RoundAfterNumber) = (0, 0, _lastNumber);
+        if (slept.StartsOver) info.UntrustedAtStart = info.Untrusted;
         if (slept.Memory is { } memory) info.Memory = new TaskMemory(memory) { Content = memory.Content ?? info.Memory?.Content };
         BeginSleep(task);
         if (task.Parent is not null || task.SubTasks.Count > 0 || task.IsConversation || task.Dependants.Exists(IsOpen))

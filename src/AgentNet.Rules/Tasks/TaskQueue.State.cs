@@ -42,6 +42,7 @@ public sealed partial class TaskQueue
         else if (happened.Step is not null) ApplyStep(happened);
         else ApplyToTask(happened, _open[happened.TaskId]);
         if (happened.Undo is { } undo) ApplyUndo(_open[happened.TaskId], undo.Clone());
+        if (happened.Mark is { } mark) ApplyMark(_open[happened.TaskId].Info, mark);
     }
 
     public CoordinatorSnapshot ToSnapshot() => new()
@@ -115,6 +116,7 @@ public sealed partial class TaskQueue
         if (request.ParentId != "" && _open.GetValueOrDefault(request.ParentId)?.Info is { Labels.Count: > 0 } parent)
             info.InheritedLabels.Add(TaskLabels.Inherit(parent.Labels, request));
         else if (origin is not null) info.InheritedLabels.Add(TaskLabels.Inherit(origin.Labels, request));
+        info.Untrusted = info.UntrustedAtStart = UntrustedSources.Union(_open.GetValueOrDefault(request.ParentId)?.Info.Untrusted, origin?.Untrusted);
         if (!_rates.IsEmpty) info.RetryAt = _rates.Count(info, at);
         Open(new OpenTask(info));
     }
@@ -224,6 +226,7 @@ public sealed partial class TaskQueue
         info.Undo = null;
         info.ModelWait = null;
         info.ParentWaits = ended.ParentWaits;
+        task.Parent?.Info.Untrusted = UntrustedSources.Union(task.Parent.Info.Untrusted, info.Untrusted);
         _open.Remove(task.Id);
         CountOpen(task, -1);
         if (task.Parent is { } parent) RemoveSubTask(parent, task);

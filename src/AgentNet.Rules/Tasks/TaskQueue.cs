@@ -238,6 +238,7 @@ public sealed partial class TaskQueue(
         var attempt = task.Attempt;
         var ended = new TaskEnded { State = state, Result = result, Problem = problem, Version = attempt?.Version ?? "" };
         ended.ParentWaits = LeavesParentWithoutPlace(task);
+        ended.Untrusted = task.Info.Untrusted;
         if (attempt is null) Waiting.Remove(task);
         else (ended.AgentId, ended.Node, ended.StartedAt) = (attempt.AgentId, attempt.Node, attempt.StartedAt);
         SetAlarm(task, 0);

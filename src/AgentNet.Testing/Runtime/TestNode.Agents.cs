@@ -26,7 +26,8 @@ internal sealed partial class TestNode : ITurnSource
         switch (message)
         {
             case AgentMessage sent:
-                Start(new Work(run: null, timeline, trace: null), () => services.GetRequiredService<MessageReceiver>().ReceiveAsync(sent), answer);
+                var read = MemoryOf(sent.AgentId).Untrusted;
+                Start(new Work(run: null, timeline, trace: null), () => services.GetRequiredService<MessageReceiver>().ReceiveAsync(sent, read), answer);
                 break;
             case RecallValue recall:
                 answer(new ValueRemembered { Key = recall.Key, Value = MemoryOf(recall.AgentId).Find(recall.Key) });
@@ -104,6 +105,7 @@ internal sealed partial class TestNode : ITurnSource
     {
         if (_isStopped || !_assigned.TryDequeue(out var run)) return false;
         if (_imported.Contains(run.Task.Id)) run.IsFirstSend = false;
+        run = MemoryOf(run.AgentId).AddMarkTo(run);
 
         var work = new Work(run, timeline, Trace?.Add(run));
         var reports = new InlineActor<Attempts>(system, (report, _) => Report(run.Attempt, report));

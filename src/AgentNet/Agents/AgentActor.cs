@@ -86,7 +86,8 @@ public sealed class AgentActor : ReceivePersistentActor
         Command<AgentMessage>(message =>
         {
             _isForgotten = false;
-            Task.Run(() => messages.ReceiveAsync(message)).PipeTo(Sender, Self);
+            var read = _state.Untrusted;
+            Task.Run(() => messages.ReceiveAsync(message, read)).PipeTo(Sender, Self);
         });
         Command<SetAgentStatus>(set =>
         {
@@ -230,7 +231,7 @@ public sealed class AgentActor : ReceivePersistentActor
     private void Run(IEnumerable<RunAttempt> runs)
     {
         ConversationTurn[] history = [.. _state.History];
-        var starts = runs.Where(Accept).Select(run => new Attempts.Start(run, history)).ToList();
+        var starts = runs.Where(Accept).Select(run => new Attempts.Start(_state.AddMarkTo(run), history)).ToList();
         var hasTranscript = AgentId.IsConversation(_id) && starts.Exists(start => start.Run.Task.Input?.ContentType == ChatInput.ContentType);
         foreach (var routed in starts.Where(start => start.Run.Route is not null)) HandOvers.Send(Context.System, routed.Run, history);
         starts.RemoveAll(start => start.Run.Route is not null);

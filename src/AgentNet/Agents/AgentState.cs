@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Running;
 using AgentNet.Storage;
 
 namespace AgentNet.Agents;
@@ -16,12 +17,17 @@ internal sealed class AgentState
 
     public IReadOnlyList<ConversationTurn> History => _history;
 
+    /// <summary>The untrusted sources that the conversation has read, or null.</summary>
+    public UntrustedSources? Untrusted { get; private set; }
+
     public bool IsEmpty => _history.Count == 0 && _values.Count == 0;
 
     /// <summary>Returns the number of turns that the turn at this index continues.</summary>
     public static int CountContinued(IReadOnlyList<ConversationTurn> turns, int index) => turns[index].IsRewound ? turns[index].EarlierTurns : index;
 
     public Payload? Find(string key) => _values.GetValueOrDefault(key);
+
+    public RunAttempt AddMarkTo(RunAttempt run) => Untrusted is null ? run : new RunAttempt(run) { UntrustedInConversation = Untrusted };
 
     /// <summary>Returns the name of the stored payload that this event has made obsolete, or null.</summary>
     public string? Apply(IMessage happened)
@@ -47,6 +53,7 @@ internal sealed class AgentState
     {
         _values.Clear();
         _history.Clear();
+        Untrusted = null;
     }
 
     public AgentSnapshot ToSnapshot() => new()
@@ -67,6 +74,7 @@ internal sealed class AgentState
 
     private Payload? Replace(ValueRemembered value)
     {
+        Untrusted = UntrustedSources.Union(Untrusted, MarkKeeper.ReadKey(value.Key));
         _values.Remove(value.Key, out var last);
         if (value.Value is not null) _values.Add(value.Key, value.Value);
         return last?.Equals(value.Value) == true ? null : last;

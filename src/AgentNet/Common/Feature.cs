@@ -51,6 +51,7 @@ public static class Feature
     internal const int EditedApprovals = 12;   // earlier versions could read neither the question nor its answer
     internal const int Openings = 12;    // earlier versions would fail a message that the agent writes first
     internal const int ApprovalReasons = 11;   // earlier versions would refuse the answer
+    internal const int Untrusted = 12;   // earlier versions would lose the mark of work that has read something untrusted
     internal const int SleepingTrees = 12;   // earlier versions would wake a stored task without its parent and its sub-tasks
     internal const int Places = 11;      // earlier coordinators would not tell a task that it may continue after its sub-tasks
 }

@@ -57,6 +57,9 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
     {
         Debug.Assert(history.Lock.IsHeldByCurrentThread);
         if (operation is StepOperation step) DescribeFailure(step, outcome);
+
+        // A replay leaves out the code inside a step, so the outcome carries what that has read. A call has the mark of its sub-task.
+        if (operation is not CallOperation) outcome.End.Untrusted = history.Untrusted.All;
         operation.Outcome = outcome;
         history.Waits.Remove(operation);
         history.Recorder.RecordEnd(operation, outcome);
@@ -129,6 +132,7 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
         if (operation is WaitOperation or { Begun.Name: Question.Capability }) DeliveriesUntilLastWait = Deliveries;
         history.Replay.NotePassed(new Mark(operation.Record!, operation.Outcome!.End));
         history.Activity.NoteEvent();
+        history.Untrusted.See((operation.Record!.End ?? operation.Outcome.End).Untrusted);
         if (operation.Outcome.Error is not null) history.Failures.Add(operation);
         history.Waits.NoteLosers(operation);
         history.DeadQuestions.NoteDelivery();

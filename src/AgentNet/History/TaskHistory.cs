@@ -2,6 +2,7 @@ using System.Diagnostics;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 
 namespace AgentNet.History;
 
@@ -60,6 +61,8 @@ internal sealed partial class TaskHistory
     public WarningReporter Warnings { get; }
 
     public AttemptEnd End { get; }
+
+    public UntrustedMark Untrusted { get; } = UntrustedMark.Current ?? new UntrustedMark();
 
     /// <summary>The operations that the code has begun, and whose outcomes it has not received.</summary>
     public IReadOnlySet<Operation> Open => _open;

@@ -74,6 +74,7 @@ public sealed partial class MessageClient(
         try
         {
             var reply = await WaitObserver.Report(asked).WaitAsync(timeout, clock, cancellationToken);
+            await UntrustedMark.AddToCurrentAsync(reply.Untrusted, cancellationToken);
             if (reply.Problem is null) reply.Content = PayloadStore.ToInline(await payloads.ReadAsync(reply.Content, cancellationToken), reply.Content.ContentType);
             return Tenant.Current.Leave(reply);
         }

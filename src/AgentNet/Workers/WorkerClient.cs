@@ -75,6 +75,8 @@ public sealed partial class WorkerClient(
 
         RequireOwn(id);
         format.Require(descriptor.AwayFor > 0 ? Feature.AwayWorkers : Feature.Workers);
+        var untrusted = descriptor.Capabilities.Where(capability => capability.IsUntrusted).Select(capability => capability.Name).ToList();
+        if (untrusted.Count > 0) format.Require(Feature.Untrusted);
         if (registry.View.Find(id) is null or { Status: AgentStatus.Removed })
             await new AgentAdmission(tasks, options, format).AdmitWorkerAsync(id, cancellationToken);
         await descriptors.SaveAsync(descriptor, cancellationToken);
@@ -93,6 +95,7 @@ public sealed partial class WorkerClient(
             Host = _instance?.Node ?? "",
             Region = _instance is null ? WorkerRules.RegionOf(descriptor) : options.Region ?? "",
             AwayFor = descriptor.AwayFor,
+            UntrustedCapabilities = { untrusted },
         };
         if (descriptor.HasWeight) worker.Weight = descriptor.Weight;
         if (registry.View.Find(id) is null && await state.FindAsync(StatusKey, StateConsistency.Local, cancellationToken) is { } paused) worker.Status = paused.Get<AgentStatus>(id);

@@ -77,6 +77,21 @@ public sealed partial class OriginTests
         found.ShouldBe(Table.Select(row => $"{row.Name}: {(defaults == "0.2" ? row.Released : row.Passed)}"));
     }
 
+    [Theory]
+    [InlineData("0.2", false)]
+    [InlineData("0.3", true)]
+    public async Task Each_way_passes_on_that_its_work_has_read_something_untrusted(string defaults, bool leavesOrigin)
+    {
+        await using var network = await OriginNetwork.StartAsync(defaults);
+
+        foreach (var (index, row) in Table.Index())
+        {
+            using var tenant = Tenant.Use($"t{index}");
+            var start = new Start(row.Name, $"text{index}", Leaves: leavesOrigin && row.Way is not null, ReadsMail: true);
+            (await StartAsync(network, "ann", start)).Untrusted.ShouldBe(["mail"], row.Name);
+        }
+    }
+
     [Fact]
     public void Each_way_and_each_file_that_submits_tasks_has_a_row()
     {

@@ -17,7 +17,7 @@ internal sealed class Probe(ConcurrentDictionary<string, Arrival> arrivals)
         var step = new TaskStep { Name = "model 1", Usage = new Usage { OutputTokens = 1_000_000 } };
         var allowed = await context.Budget.ReserveAsync(step);
         await context.Budget.RecordAsync(new TaskStep(step) { Usage = new Usage() });
-        arrivals.TryAdd(text, new Arrival(context.Request, allowed?.OutputTokens ?? int.MaxValue));
+        arrivals.TryAdd(text, new Arrival(context.Request, allowed?.OutputTokens ?? int.MaxValue, context.Untrusted));
         return text;
     }
 
@@ -29,4 +29,4 @@ internal sealed class Probe(ConcurrentDictionary<string, Arrival> arrivals)
 }
 
 /// <param name="Tokens">The number of tokens that the task could use.</param>
-internal sealed record Arrival(TaskRequest Task, long Tokens);
+internal sealed record Arrival(TaskRequest Task, long Tokens, IReadOnlyList<string> Untrusted);

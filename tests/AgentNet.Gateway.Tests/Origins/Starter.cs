@@ -22,6 +22,7 @@ internal sealed class Starter(
     [Capability("start")]
     public async Task StartAsync(Start start, TaskContext context)
     {
+        if (start.ReadsMail) await context.MarkUntrustedAsync("mail");
         using var scope = start.Leaves ? CurrentOrigin.Suppress() : null;
         await BeginAsync(start.Way, start.Text, context);
     }
@@ -93,7 +94,7 @@ internal sealed class Starter(
     }
 }
 
-internal sealed record Start(string Way, string Text, bool Leaves = false);
+internal sealed record Start(string Way, string Text, bool Leaves = false, bool ReadsMail = false);
 
 internal sealed class OutboxDb(DbContextOptions<OutboxDb> options) : DbContext(options)
 {

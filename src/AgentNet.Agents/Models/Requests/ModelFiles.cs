@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
 using AgentNet.Exchanges;
+using AgentNet.Messages;
 using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Files;
+using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 using static AgentNet.Exchanges.MessageFiles;
 
@@ -19,6 +21,7 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
     private const int ExpectedFileBytes = 5 << 20;
 
     private static readonly ByteBudget Memory = new(Heap.Bytes / 8);
+    private static readonly UntrustedSources? Upload = UntrustedSources.Of(["upload"]);
 
     private readonly Dictionary<string, DataContent?> _loaded = [];
     private readonly ConditionalWeakTable<AIContent, AIContent> _references = [];
@@ -36,6 +39,7 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
         {
             var message = loaded[index];
             if (!message.Contents.Any(RefersToFiles)) continue;
+            if (message.Role == ChatRole.User && exchange is { HasUntrustedFiles: true }) await UntrustedMark.AddToCurrentAsync(Upload, exchange.Ended);
 
             List<AIContent> contents = [];
             foreach (var content in message.Contents) contents.Add(RefersToFiles(content) ? await LoadContentAsync(message.Role, content) : content);

@@ -111,6 +111,7 @@ internal static class TaskCommand
         ("used", task.Usage is null ? null : UsageOf(task.Usage, task.Budget)),
         ("by member", UsageByMember(task)),
         ("may use", task.Only is null ? null : task.Only.Count == 0 ? "nothing" : $"only {string.Join(", ", task.Only)}"),
+        ("untrusted", task.Untrusted is null ? null : $"has read {string.Join(", ", task.Untrusted)}"),
         ("region", task.Region),
         ("refused", RefusalsOf(task)),
         .. WarningsOf(task).Where(step => task.IsHeld != true || task.Problem?.Message.StartsWith(step.What, StringComparison.Ordinal) != true)
@@ -204,6 +205,7 @@ internal static class TaskCommand
             if (TaskStep.IsRefusal(step.Name)) events.Add((step.StartedAt!.Value, step.Name, attempt, "the task may not use this"));
             else if (TaskStep.FindWarningCode(step.Name) is { } warning) events.Add((step.StartedAt!.Value, "warning", attempt, $"{step.What} ({warning})"));
             else if (TaskStep.IsUndo(step.Name)) events.Add((step.StartedAt!.Value, step.Name, attempt, step.What));
+            else if (TaskStep.IsUntrusted(step.Name)) events.Add((step.StartedAt!.Value, "marked", attempt, step.What));
             else if (step.IsFailed == true) events.Add((step.StartedAt!.Value, $"{member}{step.What} failed", attempt, $"{took}, see --steps"));
             else if (step.Usage is null) events.Add((step.StartedAt!.Value, $"{member}used {step.What}", attempt, took));
             else events.Add((step.StartedAt!.Value, $"{member}asked {step.What}", attempt, $"{took}, {UsageOf(step.Usage)}"));

@@ -22,6 +22,9 @@ public sealed record TaskResource(
     /// <summary>All that agents may use for the task, if that is limited.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 
+    /// <summary>The untrusted sources that the task has read, itself or through other work.</summary>
+    public IReadOnlyList<string>? Untrusted { get; init; }
+
     /// <summary>The time before which the task does not start, if it has one.</summary>
     public DateTimeOffset? StartAt { get; init; }
 
@@ -91,6 +94,7 @@ public sealed record TaskResource(
             Client = request.Client.OrNull(),
             Person = request.Person.OrNull(),
             Only = request.Only?.Names,
+            Untrusted = task.Untrusted?.Names,
             Needs = request.Needs.Count == 0 ? null : request.Needs,
             Region = request.Region.OrNull(),
             StartAt = request.StartAt.ToTime(),

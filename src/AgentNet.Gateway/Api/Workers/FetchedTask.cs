@@ -20,6 +20,9 @@ public sealed record FetchedTask(
     /// <summary>All capabilities that may be used for the task; missing if there is no limit.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 
+    /// <summary>The untrusted sources that the task has read, itself or through other work.</summary>
+    public IReadOnlyList<string>? Untrusted { get; init; }
+
     /// <summary>The tokens and money that were left for the task when this attempt began; missing if there is no limit.</summary>
     public BudgetBody? Budget { get; init; }
 
@@ -36,6 +39,7 @@ public sealed record FetchedTask(
         Tenant = TenantId.TenantOf(run.Task.Id).OrNull(),
         Person = run.Task.Person.OrNull(),
         Only = run.Task.Only?.Names,
+        Untrusted = run.Untrusted?.Names,
         Budget = BudgetBody.Of(run.Origin?.Budget),
         Memory = RawJson.Of(run.Memory?.Content),
         Signals = run.Memory is not { Signals.Count: > 0 } memory ? null : memory.Received.ToDictionary(signal => signal.Key, signal => RawJson.Of(signal.Value)!),

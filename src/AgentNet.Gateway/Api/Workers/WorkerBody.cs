@@ -84,6 +84,7 @@ public sealed record WorkerBody(
                 InputSchema = TextOf(capability.InputSchema),
                 OutputSchema = TextOf(capability.OutputSchema),
                 Needs = { capability.Needs ?? [] },
+                IsUntrusted = capability.Untrusted == true,
             },
         },
     };

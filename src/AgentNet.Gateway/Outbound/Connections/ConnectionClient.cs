@@ -106,8 +106,9 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
     private async Task<IReadOnlyList<string>> OfferAsync(string name, Connection connection, AgentKind kind, IReadOnlyList<Tool> tools, CancellationToken cancellationToken)
     {
         var names = ConnectedTool.NameCapabilities(tools, name);
+        var isUntrusted = _settings.GetValueOrDefault(name)?.Untrusted == true;
         var offered = tools.Where(tool => ConnectedTool.Of(tool, connection).IsApproved)
-            .Select(tool => ConnectedTool.ToCapability(tool, names[tool.Name]))
+            .Select(tool => new Capability(ConnectedTool.ToCapability(tool, names[tool.Name])) { IsUntrusted = isUntrusted })
             .Where(capability => registry.View.Offering(capability.Name).All(agent => agent.Name == name));
         var agents = new List<string>();
         foreach (var capabilities in Split(offered))

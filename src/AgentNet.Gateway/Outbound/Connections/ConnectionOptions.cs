@@ -17,4 +17,7 @@ public sealed class ConnectionOptions
 
     /// <summary>The arguments of <see cref="Command"/>.</summary>
     public string[] Arguments { get; set; } = [];
+
+    /// <summary>Whether its tools read what outsiders can write, such as mail. Their callers are then marked. Set it on all nodes.</summary>
+    public bool Untrusted { get; set; }
 }

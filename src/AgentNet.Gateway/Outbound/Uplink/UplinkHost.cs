@@ -158,6 +158,7 @@ internal sealed class UplinkHost(
                 KeepsPerson = node.Tasks.PassOrigin,
                 IsHidden = true,
                 Budget = node.Tasks.PassOrigin ? task.Budget?.ToMessage() : null,
+                Untrusted = UntrustedSources.Of(task.Untrusted ?? []),
             };
             await SubmitAsync(request, origin, stop);
         }

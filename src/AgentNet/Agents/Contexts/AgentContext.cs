@@ -2,6 +2,7 @@ using System.ComponentModel;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.State;
+using AgentNet.Tenants;
 
 namespace AgentNet;
 
@@ -25,6 +26,16 @@ public abstract partial class AgentContext
 
     /// <summary>Cancelled when the task is cancelled, times out, or is given to another agent.</summary>
     public CancellationToken CancellationToken { get; }
+
+    /// <summary>The names of the untrusted sources that this work has read so far, itself or through others. See docs/secure/prompt-injection.md.</summary>
+    public IReadOnlyList<string> Untrusted => [.. UntrustedMark.Seen?.Names ?? []];
+
+    internal UntrustedMark UntrustedMark { get; } = UntrustedMark.Current ?? new UntrustedMark();
+
+    /// <summary>Marks this work before it reads text that outsiders can write. Returns once the mark is stored.</summary>
+    /// <param name="sources">Names such as "web", which people see in questions. They are not encrypted, so put no content into them.</param>
+    /// <exception cref="ArgumentException">A name is empty.</exception>
+    public Task MarkUntrustedAsync(params IEnumerable<string> sources) => UntrustedMark.AddAsync(UntrustedSources.Of(sources), CancellationToken);
 
     /// <summary>Sends a message to "writer-1", any "writer", or "writer@alice".</summary>
     public Task SendAsync(string agent, string type, object? content = null, TimeSpan? timeToLive = null) =>

@@ -75,6 +75,7 @@ public sealed partial class TaskContext
         var ended = submitted.Existing && await _tasks.GetAsync(id, CancellationToken) is { EndedAt: > 0 } earlier
             ? earlier.ToEnded()
             : await _tasks.WaitAsync(id, isOpen: true, CancellationToken);
+        await UntrustedMark.AddAsync(ended.Untrusted, CancellationToken);
         if (ended.State != TaskState.Completed) throw new SubTaskException(id, request.Capability, ended);
         await follower.EndAsync(id, ended, CancellationToken);
     }

@@ -60,6 +60,8 @@ public sealed partial class AgentRunner(
 
     private MessageReceiver Receiver => field ??= GetService<MessageReceiver>();
 
+    private MarkKeeper Marks => field ??= new MarkKeeper(tasks, regions, _payloads);
+
     private FailureStore Failures => field ??= GetService<FailureStore>();
 
     /// <summary>The version of the program, which each attempt records.</summary>
@@ -74,6 +76,7 @@ public sealed partial class AgentRunner(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
     {
         using var tenant = Tenant.UseFor(TenantId.TenantOf(run.Task.Id), new Work(run.Task, run.Origin, options.Tasks.PassOrigin));
+        var mark = UntrustedMark.Current = Marks.Create(run);
         var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now(), Version = Version, Route = run.Route };
         result.IsOfUndo = run.Undo is { HasBegun: true };
         var timeout = TimeSpan.FromMilliseconds(TaskRequestRules.TimeoutOf(run.Task, options.Tasks, result.IsOfUndo));
@@ -88,6 +91,8 @@ public sealed partial class AgentRunner(
         {
             var capability = DurableMessage.IsForHandler(run.Task) ? null : catalog.Find(run.AgentId)?.Find(run.Task.Capability)
                 ?? throw new PermanentTaskException("unknown-capability", $"{run.AgentId} does not offer '{run.Task.Capability}'.");
+            await Marks.BeginAsync(run, time.End);
+            if (capability is { IsUntrusted: true }) await mark.AddAsync(UntrustedSources.Of([capability.Name]), time.End);
             taskHistory = await OpenHistoryAsync(run, capability, time);
 
             // An agent that ignores the token goes on, but its attempt ends in time.

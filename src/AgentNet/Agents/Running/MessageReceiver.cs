@@ -28,9 +28,15 @@ public sealed class MessageReceiver(
 {
     private long Now => messages.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public async Task<AgentReply> ReceiveAsync(AgentMessage message)
+    private MarkKeeper Marks => field ??= new MarkKeeper(tasks, regions, payloads);
+
+    public Task<AgentReply> ReceiveAsync(AgentMessage message) => ReceiveAsync(message, inConversation: null);
+
+    /// <param name="inConversation">The untrusted sources that the receiver has read.</param>
+    internal async Task<AgentReply> ReceiveAsync(AgentMessage message, UntrustedSources? inConversation)
     {
         using var tenant = Tenant.UseFor(message.Tenant, Work.Of(message, options.Tasks.PassOrigin));
+        var mark = UntrustedMark.Current = Marks.Create(message, inConversation);
 
         // Earlier versions set neither.
         if (message.SentAt == 0) (message.SentAt, message.CorrelationId) = (Now, message.Id);
@@ -59,6 +65,7 @@ public sealed class MessageReceiver(
             reply.Problem = Problem.Of(error);
         }
 
+        reply.Untrusted = mark.All;
         if (message.ReplyTo != "" && (reply.Content is not null || reply.Problem is not null)) Send(reply, message);
         span.End(reply.Problem is null ? "handled" : "failed", reply.Problem);
         return reply;
@@ -108,6 +115,7 @@ public sealed class MessageReceiver(
     private async Task<Payload> HandleAsync(AgentMessage message, CapabilityMethod handler)
     {
         var context = new MessageContext(message, new AgentMemory(message.AgentId, regions, payloads), state, messages, CancellationToken.None);
+        await context.UntrustedMark.AddAsync(message.Origin?.Untrusted, context.CancellationToken);
         await using var scope = scopes.CreateAsyncScope();
         var answer = await handler.InvokeAsync(scope.ServiceProvider, await payloads.ReadAsync(message.Content), context, context.CancellationToken);
         MessageClient.CheckSize(answer.Length);

@@ -118,6 +118,7 @@ public sealed class AgentDefinition
             select new CapabilityMethod(capability.Name, capability.Description, found.Method, typeof(TaskContext), services => create(services, null))
             {
                 Needs = ReadNeeds(capability),
+                IsUntrusted = capability.Untrusted,
             },
             from method in methods
             let handler = method.GetCustomAttribute<MessageHandlerAttribute>()

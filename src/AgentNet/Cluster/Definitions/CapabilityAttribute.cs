@@ -14,4 +14,7 @@ public sealed class CapabilityAttribute(string name) : Attribute
 
     /// <summary>The resources that each task needs on its node, such as "gpu=1" or "gpu=1,memory=4Gi". Nodes declare what they have in AgentNet:Resources.</summary>
     public string Needs { get; init; } = "";
+
+    /// <summary>Whether it reads what outsiders can write, such as mail. Its tasks and their callers are then marked.</summary>
+    public bool Untrusted { get; init; }
 }

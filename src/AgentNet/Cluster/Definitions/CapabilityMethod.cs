@@ -74,6 +74,8 @@ public sealed class CapabilityMethod
     /// <summary>Set for an agent with a language model, which gets whole messages.</summary>
     internal FileLimits? Files { get; init; }
 
+    internal bool IsUntrusted { get; init; }
+
     internal bool TakesContext { get; }
 
     /// <summary>Changes with the assembly that contains the method.</summary>
@@ -82,7 +84,7 @@ public sealed class CapabilityMethod
     public Capability Describe() => new()
     {
         Name = Name, Description = Description, InputSchema = InputSchema.Text, OutputSchema = OutputSchema.Text, Needs = { Needs.Select(need => need.ToString()) },
-        TakesMessages = Files is not null, FileTypes = { Files?.Types ?? [] }, MaxFileSize = Files?.MaxSize ?? 0,
+        TakesMessages = Files is not null, FileTypes = { Files?.Types ?? [] }, MaxFileSize = Files?.MaxSize ?? 0, IsUntrusted = IsUntrusted,
     };
 
     /// <summary>Calls the method and returns its result as JSON.</summary>

@@ -20,7 +20,13 @@ public sealed partial class Tenant
     internal static IDisposable UseFor(TaskRequest task) => UseFor(TenantId.TenantOf(task.Id), new Work(task, Origin: null, PassesAll: false));
 
     /// <summary>Returns what work gets that the current code begins in this way, or null if no agent begins it.</summary>
-    internal WorkOrigin? PassOn(Way way) => _work?.PassOn(way);
+    internal WorkOrigin? PassOn(Way way)
+    {
+        // Work that leaves its origin can still carry the text that was read.
+        var origin = _work?.PassOn(way);
+        if (UntrustedMark.Current?.All is { } read) (origin ??= new WorkOrigin { Tenant = Name }).Untrusted = read;
+        return origin;
+    }
 
     /// <summary>Limits a sub-task that an agent submits without its context. The coordinator knows the rest of its origin.</summary>
     internal void LimitSubTask(TaskRequest task)

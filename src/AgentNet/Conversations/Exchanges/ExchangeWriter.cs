@@ -89,6 +89,9 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
     /// <summary>Null unless the exchange replaces another one, and its agent has a model.</summary>
     public ReplacedCalls? ReplacedCalls { get; set; }
 
+    /// <summary>Whether the task is marked as untrusted before a model gets a file of the user, or only its name.</summary>
+    public bool HasUntrustedFiles { get; set; }
+
     private bool HasStableId => AnswerId.IsOf(_taskId, _messageId);
 
     public static Task<ExchangeWriter> OpenAsync(

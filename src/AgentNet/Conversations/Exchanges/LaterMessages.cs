@@ -35,7 +35,7 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
 
         foreach (var task in (await FindWaitingAsync()).Where(task => !taken.Contains(task.Request.Id)))
         {
-            if (!HasSameRights(task.Request) || task.Request.UsesResults) break;
+            if (!HasSameRights(task.Request) || task.Request.UsesResults || task.Untrusted is not null) break;
 
             var input = await ChatInput.ReadAsync(task.Request.Input, _exchanges.Payloads.Patient, stop);
             if (input is not { Options: null, ResultSchema: null, Replaces: null, Messages: [var message] } || message.Role != ChatRole.User) break;

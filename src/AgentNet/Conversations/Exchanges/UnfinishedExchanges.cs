@@ -43,6 +43,10 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
         foreach (var entries in others)
         {
             var task = tasks.GetValueOrDefault(entries.Key);
+
+            // A message that was stopped before its turn has not marked the conversation.
+            if (task is { EndedAt: > 0 }) await UntrustedMark.AddToCurrentAsync(task.UntrustedAtStart, stop);
+
             var hasAnswer = entries.Count() > 1;
             if (task is { EndedAt: 0 }) open.Add(entries.Key);
             if (replaced.Contains(entries.Key))

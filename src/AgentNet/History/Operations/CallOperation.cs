@@ -145,7 +145,7 @@ internal sealed partial class CallOperation : Operation
             History.EndLooking(this, isNew: isPaused && existing is null);
         }
 
-        return await Services.Tasks.WaitAsync(id, isOpen: existing is null, Scope.Stop);
+        return await Services.Tasks.WaitUnmarkedAsync(id, isOpen: existing is null, Scope.Stop);
     }
 
     /// <param name="retries">How many tasks the parent continues.</param>
@@ -198,6 +198,7 @@ internal sealed partial class CallOperation : Operation
 
     private async Task<Outcome> ReadAsync(TaskEnded ended, bool wasRead)
     {
+        await History.Untrusted.StoreAsync(ended.Untrusted, History.CancellationToken);
         Outcome outcome;
         if (ended.State != TaskState.Completed)
         {
@@ -219,6 +220,7 @@ internal sealed partial class CallOperation : Operation
         }
 
         outcome.End.TaskId = SubTaskId;
+        outcome.End.Untrusted = ended.Untrusted;
         return outcome;
     }
 }

@@ -63,7 +63,9 @@ public sealed partial class RetryClient
 
         try
         {
-            var origin = (await _tasks.GetAsync(taskId, cancellationToken)).Origin;
+            // The retry reuses results of the failed task, and so begins with all that this has read.
+            var failed = await _tasks.GetAsync(taskId, cancellationToken);
+            var origin = failed.Untrusted is null ? failed.Origin : new WorkOrigin(failed.Origin ?? new WorkOrigin()) { Untrusted = failed.Untrusted };
             var submitted = await _tasks.SubmitForAsync(origin, request, cancellationToken);
             return submitted.Existing ? new RetryPlan(plan.TaskId, plan.RetryId) { Existing = true } : plan;
         }

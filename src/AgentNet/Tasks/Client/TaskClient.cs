@@ -78,6 +78,7 @@ public sealed partial class TaskClient(
     {
         using var span = Tracing.Start("submit", tasks.Count == 1 ? tasks.First().Capability : "batch", ActivityKind.Producer, tasks.FirstOrDefault()?.TraceParent ?? "");
         var tenant = Tenant.Current;
+        if (origin?.Untrusted is not null) format.Require(Feature.Untrusted);
         var requests = tasks.Select(task => Identify(task, origin)).ToArray();
         foreach (var task in requests) await admission.CheckAsync(task, cancellationToken);
         if (tenant.IsRestricted) await ResolveDependenciesAsync(requests, cancellationToken);
@@ -147,6 +148,14 @@ public sealed partial class TaskClient(
 
     /// <param name="isOpen">Whether the task was accepted a moment ago, so that this node cannot have missed its end.</param>
     internal async Task<TaskEnded> WaitAsync(string taskId, bool isOpen, CancellationToken cancellationToken)
+    {
+        var ended = await WaitUnmarkedAsync(taskId, isOpen, cancellationToken);
+        await UntrustedMark.AddToCurrentAsync(ended.Untrusted, cancellationToken);
+        return ended;
+    }
+
+    /// <summary>Waits without marking the current work with what the task has read, for a caller that chooses the moment of that itself.</summary>
+    internal async Task<TaskEnded> WaitUnmarkedAsync(string taskId, bool isOpen, CancellationToken cancellationToken)
     {
         // This node or its relay learns of all tasks that end from now on. If it does not know the result soon, the task may have ended before.
         var tenant = Tenant.Current;
@@ -323,6 +332,10 @@ public sealed partial class TaskClient(
         var record = new RecordStep { Attempt = attempt, Step = step, CanWait = canWait };
         if (format.TryUse(Feature.Steps)) await Retry.WhileUnavailableAsync(() => AskAsync<StepRecorded>(record, cancellationToken), cancellationToken);
     }
+
+    /// <summary>Adds sources to the mark of an open task, and returns when that is stored.</summary>
+    internal Task MarkAsync(MarkTask mark, CancellationToken cancellationToken) =>
+        Retry.WhileUnavailableAsync(() => AskAsync<TaskMarked>(mark, cancellationToken), cancellationToken);
 
     /// <summary>Returns the statistics of all tasks. Those of a tenant count only its tasks that are still stored, without latencies and rates.</summary>
     public Task<Statistics> GetStatisticsAsync(CancellationToken cancellationToken = default) => Tenant.Current is { Name: "", IsRestricted: false }

@@ -24,7 +24,7 @@ internal sealed class InputResolver(TaskClient tasks, PayloadStore payloads)
         using var json = JsonDocument.Parse(input);
         var results = new Dictionary<string, JsonElement?>();
         foreach (var id in InputReference.FindAll(json.RootElement).Select(reference => reference.TaskId).Distinct())
-            results.Add(id, await ReadResultAsync(task.FindStoredId(id), cancellationToken));
+            results.Add(id, await ReadResultAsync(task.FindStoredId(id), task.Id, cancellationToken));
 
         var filled = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(filled, AsIs)) Fill(json.RootElement, results, writer);
@@ -80,7 +80,7 @@ internal sealed class InputResolver(TaskClient tasks, PayloadStore payloads)
                 "template-unresolved", $"The result of task '{reference.TaskId}' has no '{reference.Path}'. See it with: agentnet task {reference.TaskId}");
     }
 
-    private async Task<JsonElement?> ReadResultAsync(string taskId, CancellationToken cancellationToken)
+    private async Task<JsonElement?> ReadResultAsync(string taskId, string readerId, CancellationToken cancellationToken)
     {
         var ended = await FindOutcomeAsync(taskId, cancellationToken);
         if (ended is { State: not TaskState.Completed }) return null;
@@ -88,6 +88,9 @@ internal sealed class InputResolver(TaskClient tasks, PayloadStore payloads)
         // The result of a deleted conversation is gone, although its task may still be known.
         if (ended?.Result is not { } result)
             throw new PermanentTaskException("payload-missing", $"The result of task '{taskId}' was deleted.");
+
+        // The input of a worker is read outside of any attempt.
+        if (ended.Untrusted is { } read) await tasks.MarkAsync(new MarkTask { TaskId = readerId, Sources = read }, cancellationToken);
 
         var content = await payloads.ReadAsync(result, cancellationToken);
         return result.ContentType == "" ? JsonElement.Parse(content.Span) : JsonSerializer.SerializeToElement(Encoding.UTF8.GetString(content.Span));

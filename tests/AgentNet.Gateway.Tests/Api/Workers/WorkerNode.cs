@@ -20,9 +20,9 @@ public class WorkerNode : NodeFixture
     }
 
     /// <summary>Sends a POST request if there is a body, and else a GET request. Returns the answer, whatever its status.</summary>
-    public async Task<JsonNode> SendAsync(string path, object? body = null, string client = "full")
+    public async Task<JsonNode> SendAsync(string path, object? body = null, string client = "full", HttpMethod? method = null)
     {
-        using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, Url + path);
+        using var request = new HttpRequestMessage(method ?? (body is null ? HttpMethod.Get : HttpMethod.Post), Url + path);
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", client);
         if (body is not null) request.Content = JsonContent.Create(body is string json ? JsonNode.Parse(json) : body);
         using var answer = await _http.SendAsync(request);
