@@ -70,20 +70,18 @@ internal sealed class Network : IAsyncDisposable
 
     public AgentNetClient Shop => _shop!;
 
-    public static async Task<Network> StartAsync()
+    public async Task StartAsync()
     {
-        var network = new Network();
-        network.Dashboard = await network.RunAsync("nodes", "--nodes", "3", "--set", "AgentNet:HostedWorkers:clock:Command=echo 'It is late.'; sleep 600");
-        network.SignInLink = await network.RunAsync("guarded", "--set", $"Gateway:ApiKeys:0={Key}", "--set", $"Gateway:ReadOnlyKeys:0={ReadOnlyKey}");
+        Dashboard = await RunAsync("nodes", "--nodes", "3", "--set", "AgentNet:HostedWorkers:clock:Command=echo 'It is late.'; sleep 600");
+        SignInLink = await RunAsync("guarded", "--set", $"Gateway:ApiKeys:0={Key}", "--set", $"Gateway:ReadOnlyKeys:0={ReadOnlyKey}");
 
         Environment.SetEnvironmentVariable("AgentNet__Name", "shop");
         Environment.SetEnvironmentVariable("AgentNet__Service", "shop");
         Environment.SetEnvironmentVariable("AgentNet__Tasks__ChangedCalls", "hold");
-        network._shop = await AgentNetClient.JoinAsync(
-            new Uri(network.Dashboard, "/").ToString(),
+        _shop = await AgentNetClient.JoinAsync(
+            new Uri(Dashboard, "/").ToString(),
             net => net.AddAgent<Support>().AddAgent<Archivist>().AddAgent<Writer>().AddAgent<Postman>().AddAgent<Checkout>().AddAgent(HelpDesk.CreateAgent()));
-        _ = network.KeepBusyAsync();
-        return network;
+        _ = KeepBusyAsync();
     }
 
     public async Task<string> AskAsync(CustomerQuestion question) =>

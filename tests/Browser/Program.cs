@@ -18,7 +18,8 @@ command.SetAction(async (options, _) =>
     await using (chats) await RunAsync(chats.All);
     if (chosen is [] || chosen.Except(desk.Concat(chats.All).Select(story => story.Name)).Any())
     {
-        await using var network = await Network.StartAsync();
+        await using var network = new Network();
+        await network.StartAsync();
         await RunAsync(new Stories(network, visitor).All(options.GetValue(pictures)));
     }
 

@@ -9,7 +9,7 @@ internal static class StorageHosting
         .AddSingleton<PostgresSetup>()
         .AddSingleton(CreateDatabase)
         .AddSingleton(CreateReplicas)
-        .AddHostedService<LostWrites>()
+        .AddHostedService(CreateLostWrites)
         .AddSingleton<StoreLock>()
         .AddSingleton<ProcessLock>()
         .AddSingleton<NodeStore>()
@@ -24,6 +24,13 @@ internal static class StorageHosting
         services.GetRequiredService<ILogger<Database>>(),
         services.GetRequiredService<TimeProvider>(),
         services.GetRequiredService<PostgresSetup>());
+
+    /// <summary>Creates the actor system before the first hosted service takes the database. A node that joins a network learns its folder there.</summary>
+    private static LostWrites CreateLostWrites(IServiceProvider services)
+    {
+        services.GetRequiredService<ActorSystem>();
+        return ActivatorUtilities.CreateInstance<LostWrites>(services);
+    }
 
     private static ReplicatedStore CreateReplicas(IServiceProvider services)
     {
