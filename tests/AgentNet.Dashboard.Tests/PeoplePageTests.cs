@@ -104,7 +104,8 @@ public sealed class PeoplePageTests(GuardedNode node) : IClassFixture<GuardedNod
     {
         using var scope = Tenant.Use(tenant);
         await Tasks.RunAsync(new TaskRequest { Capability = "greet", Agent = $"greeter@{thread}", Person = person, Input = Payload.FromObject("Ada") });
-        await Tasks.SubmitAsync(new TaskRequest { Capability = Question.Capability, Person = person, Input = Payload.FromObject(new Question($"Go {thread}?")) });
+        await Tasks.SubmitAsync(
+            new TaskRequest { Capability = Question.Capability, Person = person, Input = Payload.FromObject(new Question($"Go {thread}?")) });
     }
 
     private async Task<BunitContext> OpenAsync(string address, string role = "full", string? may = null)

@@ -28,7 +28,7 @@ internal static class Accessibility
             }
             document.activeElement.blur();
             if (document.documentElement.scrollWidth > innerWidth) found.push(`the page is ${document.documentElement.scrollWidth} pixels wide`);
-            found.push(...all.filter(element => element.matches('.log') && element.scrollWidth > element.clientWidth).map(element => broken('too wide', element)));
+            for (const log of all.filter(element => element.role === 'log' && element.scrollWidth > element.clientWidth)) found.push(broken('too wide', log));
             return found;
         }
         """;

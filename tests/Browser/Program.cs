@@ -6,7 +6,7 @@ using BrowserTests.SupportDesk;
 var pictures = new Option<string?>("--pictures") { Description = "Also writes a picture of each page into this folder, light and dark.", HelpName = "FOLDER" };
 var chromium = new Option<string>("--chromium") { Description = "The browser.", DefaultValueFactory = _ => "/usr/bin/chromium" };
 var names = new Option<string[]>("--story") { Description = "Runs these only.", AllowMultipleArgumentsPerToken = true };
-var command = new RootCommand("Uses the dashboard, the chat and the sample SupportDesk as people do, in a browser, while nodes die.") { pictures, chromium, names };
+var command = new RootCommand("Uses the dashboard, the chat and the sample SupportDesk in a browser, while nodes die.") { pictures, chromium, names };
 command.SetAction(async (options, _) =>
 {
     await using var visitor = await Visitor.OpenAsync(options.GetValue(chromium)!);

@@ -28,6 +28,10 @@ internal sealed partial class ChatStories
         await page.Locator(".failures a", new() { HasText = "find_parcel" }).WaitForAsync();
         await visitor.CheckAsync(pictures, "overview-chats");
 
+        await page.GetByRole(AriaRole.Link, new() { Name = "People" }).ClickAsync();
+        await page.GetByRole(AriaRole.Group, new() { Name = "People" }).GetByText("c-1042").WaitForAsync();
+        await visitor.CheckAsync(pictures, "people");
+
         await page.GetByRole(AriaRole.Link, new() { Name = "Conversations" }).ClickAsync();
         await page.Locator("tr", new() { HasText = "The shade of my lamp" }).GetByRole(AriaRole.Link, new() { Name = "c-1042" }).WaitForAsync();
         await visitor.CheckAsync(pictures, "conversations");

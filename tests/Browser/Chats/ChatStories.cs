@@ -27,7 +27,10 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         ("a chat asks questions", AnswerQuestionsAsync),
         ("an approval in a chat has an edit or a reason", ApproveAsync),
         ("another site uses a chat with a token, its colors and its texts", UseTokenAsync),
+        ("a chat shows what its agent writes first", WriteFirstAsync),
+        ("a chat tries again, regenerates, edits and continues", TryAgainAsync),
         ("the staff find a customer", FindCustomerAsync),
+        ("a chat waits for a model that is down", WaitForModelAsync),
     ];
 
     private ChatApplication App => _app!;
@@ -42,7 +45,8 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         List<string> requests = [];
         chat.Page.Request += (_, request) => requests.Add(request.Url);
         var answer = ModelServer.Say(
-            "## Your order\n\nIt has **two** items &amp; a [receipt](/receipts/17).\n\n| Item | Price |\n|---|--:|\n| Desk lamp | 49.00 |\n| Teapot | 24.50 |\n\n",
+            "## Your order\n\nIt has **two** items &amp; a [receipt](/receipts/17).\n\n",
+            "| Item | Price |\n|---|--:|\n| Desk lamp | 49.00 |\n| Teapot | 24.50 |\n\n",
             "1. Pack it.\n2. Write `R-17` on the box.\n\n```\nlabel print --order 17 --format a4 --carrier post\n```\n\n");
         Model.Answer(async http =>
         {
@@ -163,7 +167,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
     private async Task AnswerQuestionsAsync()
     {
         var chat = await OpenAsync("quinn");
-        Model.Answer(ModelServer.Call("ask_color", new { }), ModelServer.Call("ask_return", new { }), ModelServer.Call("replace", new { }), ModelServer.Say("Done."));
+        Model.Answer([.. ((string[])["ask_color", "ask_return", "replace"]).Select(name => ModelServer.Call(name, new { })), ModelServer.Say("Done.")]);
         await chat.SendAsync("I want another lamp.");
         await chat.ClickAsync("Teal");
         await chat.Page.GetByLabel("Item count").FillAsync("2");
@@ -198,6 +202,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         await chat.Page.GetByLabel("Reason").FillAsync("I keep the teapot.");
         await chat.ClickAsync("Decline");
         await chat.SeeAnswerAsync("As you wish.");
+        await chat.SeeAsync("refund: declined");
         Expect(App.Refunds is [50], $"The refunds are {string.Join(", ", App.Refunds)}.");
         Expect(Model.LastRequest.Last().Contains("I keep the teapot.", StringComparison.Ordinal), "The model did not get the reason.");
     }
