@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Balancing;
+using AgentNet.CallRules;
 using AgentNet.Scores;
 using AgentNet.Storage;
 
@@ -49,6 +50,25 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
         ArgumentException.ThrowIfNullOrEmpty(capability);
         ArgumentNullException.ThrowIfNull(score);
         services.AddSingleton(Scorer.OfCode(capability, TaskScore.CheckName(name), score));
+        return this;
+    }
+
+    /// <summary>
+    /// Adds a rule that allows, refuses or asks a person about each call that an agent of this program makes. A rule that throws refuses the call.
+    /// See docs/secure/call-rules.md.
+    /// </summary>
+    /// <param name="reportOnly">Whether its verdict only goes to the audit log, and has no effect.</param>
+    public AgentNetBuilder AddCallRule(Func<PendingCall, CallVerdict> rule, bool reportOnly = false)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        return AddCallRule(call => Task.FromResult(rule(call)), reportOnly);
+    }
+
+    /// <inheritdoc cref="AddCallRule(Func{PendingCall, CallVerdict}, bool)"/>
+    public AgentNetBuilder AddCallRule(Func<PendingCall, Task<CallVerdict>> rule, bool reportOnly = false)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        services.AddSingleton(new CallRule(rule, reportOnly));
         return this;
     }
 

@@ -65,6 +65,7 @@ public static class ModelAgentHosting
 
             try
             {
+                if (NamedCallRule.Of(section.Key, agent) is { } rule) net.Services.AddSingleton(rule);
                 Add(
                     net,
                     section.Key,

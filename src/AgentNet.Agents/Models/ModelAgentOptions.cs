@@ -14,4 +14,16 @@ public sealed class ModelAgentOptions : AIAgentOptions
 
     /// <summary>The name of an entry of the section "Models", or the key of an IChatClient that the program has added.</summary>
     public string Model { get; set; } = ModelOptions.Default;
+
+    /// <summary>The tools whose calls wait for an approval. A name may end with *, as in "crm.*".</summary>
+    public string[] Ask { get; set; } = [];
+
+    /// <summary>The tools whose calls are refused. A name may end with *.</summary>
+    public string[] Refuse { get; set; } = [];
+
+    /// <summary>Who approves the calls of Ask: "person", or a role such as "role:staff". If it is empty, only clients with keys can.</summary>
+    public string Approver { get; set; } = "";
+
+    /// <summary>Whether Ask and Refuse only write to the audit log what they would do.</summary>
+    public bool ReportOnly { get; set; }
 }

@@ -83,6 +83,7 @@ internal sealed partial class StoredHistory
                 Operations.Add(new RecordedOperation(Operations.Count + 1, entry.Begun, entry.Begun.Parent == 0 ? null : At(entry.Begun.Parent)));
                 Operations[^1].EndsBefore = EndCount;
                 _marks.Add(new Mark(Operations[^1]));
+                NoteIfVerdict(Operations[^1]);
                 break;
             case HistoryEntry.KindOneofCase.Ended:
                 End(At(entry.Ended.Operation), entry.Ended);

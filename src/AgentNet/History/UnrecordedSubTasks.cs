@@ -56,6 +56,9 @@ internal sealed class UnrecordedSubTasks(TaskHistory history, StoredHistory stor
     /// <summary>The slot of a call is the end of its sub-task's id, or all of it if the code has chosen the id.</summary>
     private bool IsUsed(TaskInfo subTask)
     {
+        // The question of a rule belongs to the operation of its call.
+        if (subTask.Request.IsQuestion && subTask.Request.Id.EndsWith(StoredVerdict.ApprovalName, StringComparison.Ordinal)) return true;
+
         var (id, prefix) = (Tenant.Current.Enter(subTask.Request.Id), TaskIds.OfCall(history.TaskId, "", 1));
         return history.IsSlotUsed(subTask.Request.Id) || history.IsSlotUsed(id)
             || (id.StartsWith(prefix, StringComparison.Ordinal) && history.IsSlotUsed(id[prefix.Length..]));

@@ -40,10 +40,11 @@ public sealed partial class TaskContext
         RunCallAsync<TResult>(capability, input, key, options is null ? null : options.ApplyTo);
 
     /// <summary>Runs a sub-task for a model, which also gets the parts of a connected tool's answer that its result lacks.</summary>
-    internal async Task<JsonElement> CallToolAsync(string capability, object? input)
+    /// <param name="member">The member of a team whose model makes the call, or "".</param>
+    internal async Task<JsonElement> CallToolAsync(string capability, object? input, string member)
     {
         CallOperation? call = null;
-        var result = await RunCallAsync<JsonElement>(capability, input, key: null, configure: null, created: one => call = one);
+        var result = await RunCallAsync<JsonElement>(capability, input, key: null, configure: null, created: one => call = one, member: member);
 
         // The capabilities of a connection have its name before a dot.
         if (!capability.Contains('.') || result.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array)) return result;
@@ -56,8 +57,9 @@ public sealed partial class TaskContext
 
     /// <summary>Runs a sub-task whose request differs from attempt to attempt. This also works in a method without a history.</summary>
     /// <param name="identity">The JSON by which the call is recognized, instead of its input.</param>
+    /// <param name="arguments">What the rules over calls see of it.</param>
     /// <exception cref="SubTaskException">The sub-task was not completed.</exception>
-    internal async Task FollowCallAsync(TaskRequest request, byte[] identity, ISubTaskFollower follower)
+    internal async Task FollowCallAsync(TaskRequest request, byte[] identity, JsonElement? arguments, ISubTaskFollower follower)
     {
         var hash = HashOf($"run {request.Capability}", identity);
         (request.ParentId, request.Person) = (TaskId, _run.Task.Person);
@@ -65,7 +67,10 @@ public sealed partial class TaskContext
         using var scope = Tenant.Current.IsRestricted ? Tenant.UseFor(_run.Task) : null;
         if (TaskHistory is not null)
         {
-            await TaskHistory.RunAsync(new CallOperation(request, hash, hasKey: false, hasOwnId: false, typeof(JsonElement), follower) { Input = identity });
+            await TaskHistory.RunAsync(new CallOperation(request, hash, hasKey: false, hasOwnId: false, typeof(JsonElement), follower)
+            {
+                Input = identity, Arguments = arguments, Rules = JudgeOf(request, member: null),
+            });
             return;
         }
 
@@ -82,9 +87,10 @@ public sealed partial class TaskContext
 
     /// <param name="inputType">The declared type of the input of a typed call; null for any other call.</param>
     /// <param name="created">Gets the operation before it begins.</param>
+    /// <param name="member">Null if code makes the call, and not a model.</param>
     private async Task<TResult> RunCallAsync<TResult>(
         string capability, object? input, string? key, Action<TaskRequest>? configure, Type? inputType = null, string addressee = "",
-        Action<CallOperation>? created = null)
+        Action<CallOperation>? created = null, string? member = null)
     {
         if (key is not null) ArgumentException.ThrowIfNullOrEmpty(key);
         var content = JsonSerializer.SerializeToUtf8Bytes(input, inputType ?? typeof(object), AgentJson.Options);
@@ -107,7 +113,10 @@ public sealed partial class TaskContext
         Limit(request);
 
         var hasOwnId = request.Id != id && request.Id != "";
-        var call = new CallOperation(request, hash, hasKey: key is not null, hasOwnId, typeof(TResult)) { Input = content, IsTyped = inputType is not null };
+        var call = new CallOperation(request, hash, hasKey: key is not null, hasOwnId, typeof(TResult))
+        {
+            Input = content, IsTyped = inputType is not null, Rules = JudgeOf(request, member),
+        };
         created?.Invoke(call);
 
         // The agent's code may act as a person, who could not submit a sub-task.

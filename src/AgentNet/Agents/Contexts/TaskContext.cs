@@ -190,15 +190,21 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>Limits a sub-task to what this task may use. Its own list can only be narrower.</summary>
     internal void Limit(TaskRequest subTask) => subTask.Narrow(_run.Task.Only, _run.Task.May);
 
-    /// <summary>Records a refusal in the audit log and, once for each name, in the steps of the task. Returns the error.</summary>
+    /// <summary>Records a refusal in the steps of the task, once for each name.</summary>
+    internal async Task NoteRefusalAsync(string name)
+    {
+        bool isNew;
+        lock (_lock) isNew = (_refused ??= []).Add(name);
+        if (isNew) await Budget.RecordAsync(TaskStep.OfRefusal(name, Clock.GetUtcNow().ToUnixTimeMilliseconds()));
+    }
+
+    /// <summary>Records a refusal in the audit log and in the steps of the task. Returns the error.</summary>
     internal async Task<AgentNetException> RefuseAsync(string name)
     {
         var tenant = TenantId.TenantOf(TaskId);
         var refusal = new AuditEntry($"tasks.use.{CapabilityFunction.NameOf(name)}", TenantId.RemoveFromId(tenant, TaskId), Problem.NotAllowed);
         _audit.Record(refusal with { Client = _run.Task.Client, Tenant = tenant });
-        bool isNew;
-        lock (_lock) isNew = (_refused ??= []).Add(name);
-        if (isNew) await Budget.RecordAsync(TaskStep.OfRefusal(name, Clock.GetUtcNow().ToUnixTimeMilliseconds()));
+        await NoteRefusalAsync(name);
 
         if (MayUse(name)) return new AgentNetException(Problem.NotAllowed, $"The client '{_run.Task.Client}' may not use '{name}', so agents may not use it for this task either.");
 

@@ -25,6 +25,9 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
     /// <summary>The task of the run. If an earlier attempt of the caller has submitted it, this becomes that attempt's request.</summary>
     public TaskRequest Request { get; private set; } = request;
 
+    /// <summary>The text of the messages, if there are rules over calls.</summary>
+    public JsonElement? Arguments { get; set; }
+
     protected TaskClient Tasks => tasks;
 
     /// <summary>Whether this attempt has submitted the task.</summary>
@@ -130,23 +133,32 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
         {
             Models?.ThrowIfFailed();
             var identity = identify(Models is null ? "" : StepScope.NameOf(caller));
-            await caller.FollowCallAsync(Request, identity, this);
+            await caller.FollowCallAsync(Request, identity, Arguments, this);
         }
         catch (TaskSleepsException sleep)
         {
             Models?.Fail(sleep);
             throw;
         }
+        catch (AgentNetException refused) when (refused.Code == Problem.NotAllowed)
+        {
+            FailIfHidden(refused);
+            throw;
+        }
         catch (SubTaskException failed)
         {
             if (caller.Exchange is not null) await caller.Exchange.HaltIfEndedAsync();
             var failure = FailureOf(failed.Outcome, failed);
-
-            // A model learns that its tool has failed, as it does for a capability. A workflow would hide the failure.
-            Models?.NoteFailure(failure, isOfAgent: false);
-            if (Models?.Host?.FindMember(AIAgent.CurrentRunContext!.Agent) is { FailsInSilence: true }) Models.Fail(failure);
+            FailIfHidden(failure);
             throw failure;
         }
+    }
+
+    /// <summary>A model learns that its tool has failed, as it does for a capability. A workflow would hide the failure.</summary>
+    private void FailIfHidden(AgentNetException failure)
+    {
+        Models?.NoteFailure(failure, isOfAgent: false);
+        if (Models?.Host?.FindMember(AIAgent.CurrentRunContext!.Agent) is { FailsInSilence: true }) Models.Fail(failure);
     }
 
     private async Task FollowAsync(string taskId, CancellationToken stop)

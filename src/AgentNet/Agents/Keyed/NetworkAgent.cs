@@ -67,11 +67,18 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         if (session is not null && Services?.IsWorker(target.Agent) == true) session = null;
         var (conversation, isNew) = (RunSession.ConversationOf(session), RunSession.IsNew(session, caller));
         var request = target.CreateRequest(input, conversation, Services?.CanSend(target.Capability) == true).Request;
+        JsonElement? arguments = null;
         if (TaskContext.Current is { } context && !Tenant.Current.IsDetached)
         {
             // An agent that runs this one during a task cannot give it more than the task may use.
             await context.CheckAsync(request.Capability);
             context.Limit(request);
+            if (context.Gate is { } gate)
+            {
+                arguments = JsonSerializer.SerializeToElement(string.Join("\n", sent.Select(message => message.Text)), AgentJson.Options);
+                if (caller?.TaskHistory is null) await gate.CheckWithoutHistoryAsync(request.Capability, arguments.Value);
+            }
+
             if (caller is null) Tenant.Current.PassOn(Way.KeyedAgent)?.ApplyTo(request);
         }
 
@@ -80,6 +87,7 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         AgentRun run = ChatInput.Is(request.Input)
             ? new ExchangeRun(name, new(request, input), tasks, Services!.Exchanges) { Caller = caller, IsStreamed = isStreamed, HasCalls = hasCalls }
             : new TextRun(name, request, tasks) { Caller = caller, IsStreamed = isStreamed };
+        run.Arguments = arguments;
         await foreach (var update in run.RunAsync(place => RunMessages.Identify(input, place, isNew ? "new" : conversation), stop)) yield return update;
         if (isNew) RunSession.Continue(session!, run.Request.Agent);
     }

@@ -1,3 +1,4 @@
+using AgentNet.History;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
 
@@ -40,6 +41,9 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
     public bool IsNested => run.IsNested;
 
     public bool IsApproved { get; set; }
+
+    /// <summary>What the rules over calls have decided, if any apply.</summary>
+    public StoredVerdict? Verdict { get; set; }
 
     /// <summary>The approval, if it has edits or a reason.</summary>
     public Answer? Amendment { get; set; }

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.CallRules;
 using AgentNet.Messaging;
 
 namespace AgentNet.Running;
@@ -8,6 +9,7 @@ internal static class RunningHosting
     public static IServiceCollection AddRunning(this IServiceCollection services) => services
         .AddSingleton<AgentRunner>()
         .AddSingleton<MessageReceiver>()
+        .AddSingleton<CallJudge>()
         .AddScoped(_ => GetContext())
         .AddActor<Attempts>("attempts");
 

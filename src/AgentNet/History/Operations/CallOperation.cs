@@ -107,9 +107,10 @@ internal sealed partial class CallOperation : Operation
         if (_request.IsQuestion && !await History.DeadQuestions.TryReplaceAsync(this, _request.Id)) return null;
 
         _request.HasUndo = Undo is not null;
-        var existing = History.Undoer is not null
-            ? await SubmitForUndoAsync()
-            : await FindInFailedTasksAsync() ?? await History.Unrecorded.FindTwinAsync(this, _request.Id) ?? await SubmitAsync();
+        var existing = History.Undoer is not null ? null : await FindInFailedTasksAsync() ?? await History.Unrecorded.FindTwinAsync(this, _request.Id);
+        if (existing is null && Rules is not null && !await PassRulesAsync(Rules)) return null;
+
+        existing ??= await (History.Undoer is not null ? SubmitForUndoAsync() : SubmitAsync());
         SubTaskId = Tenant.Current.Enter(existing?.Request.Id ?? _request.Id);
         if (existing is { EndedAt: > 0 })
         {
@@ -119,21 +120,21 @@ internal sealed partial class CallOperation : Operation
         }
 
         _follower?.Begin(SubTaskId, Scope.Stop);
-        var ended = await WaitAsync(SubTaskId, existing);
+        var ended = await WaitAsync(SubTaskId, existing, _request.IsQuestion);
         if (ended.ParentWaits) await History.WaitForPlaceAsync(this);
         return await ReadAsync(ended, wasRead: false);
     }
 
     /// <summary>Waits for the end of an open sub-task. From the moment at which that has paused, the call no longer keeps its task awake.</summary>
     /// <param name="existing">Null if the sub-task is new.</param>
-    private async Task<TaskEnded> WaitAsync(string id, TaskInfo? existing)
+    private async Task<TaskEnded> WaitAsync(string id, TaskInfo? existing, bool isQuestion)
     {
-        var isChosen = History.SleepsWhilePaused || (_request.IsQuestion ? Services.Options.SleepOnQuestions : Services.Options.SleepOnCalls);
+        var isChosen = History.SleepsWhilePaused || (isQuestion ? Services.Options.SleepOnQuestions : Services.Options.SleepOnCalls);
 
         // An id that the code has chosen may belong to the sub-task of another task, whose end would not wake this one.
         var isOwn = existing is null || Tenant.Current.Enter(existing.Request.ParentId) == Tenant.Current.Enter(History.TaskId);
         var maySleep = isChosen && isOwn && Services.Format.TryUse(Feature.History);
-        var isPaused = _request.IsQuestion || existing is { PausedSince: > 0 };
+        var isPaused = isQuestion || existing is { PausedSince: > 0 };
         if (!maySleep || !isPaused) History.EndLooking(this, isNew: existing is null);
         if (maySleep)
         {

@@ -24,6 +24,12 @@ public sealed record Addressee
     /// <summary>Returns "person", or a role as "role:staff".</summary>
     public override string ToString() => _text;
 
+    /// <summary>Whether an approval by one addressee makes that of another needless. Null stands for clients with keys, who can answer all questions.</summary>
+    internal static bool Covers(Addressee? one, Addressee? other) => one is null || one == other || other == Person;
+
+    /// <summary>Chooses who answers if two approvals are needed for one call. Of two roles, that is the first.</summary>
+    internal static Addressee? Stricter(Addressee? first, Addressee? second) => Covers(second, first) ? second : first;
+
     internal static Addressee? Read(string text) => text == "" ? null : new(text);
 
     /// <summary>Writes an addressee as in <see cref="ToString"/>.</summary>

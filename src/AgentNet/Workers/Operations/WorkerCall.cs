@@ -9,18 +9,22 @@ using AgentNet.Tenants;
 namespace AgentNet.Workers.Operations;
 
 /// <summary>The sub-task of a worker's call. Its id follows from the call's slot, so every request and every attempt finds the same one.</summary>
-internal sealed class WorkerCall(WorkerHistory history, AuditLog audit, OperationBegun begun, TaskRequest call)
+internal sealed class WorkerCall(WorkerHistory history, WorkerClient workers, AuditLog audit, OperationBegun begun, TaskRequest call)
 {
+    private readonly WorkerRuleCheck _rules = new(history, workers, begun);
     private TaskInfo? _ended;
     private Problem? _refusal;
 
     public string Id { get; } = TaskIds.OfCall(history.TaskId, begun.Slot, 1);
 
-    /// <summary>When the call has ended, as far as <see cref="LookAsync"/> has seen; null while it is open. A refusal comes before all else.</summary>
-    public long? EndedAt => _refusal is null ? _ended?.EndedAt : 0;
+    /// <summary>When the call has ended, as far as <see cref="LookAsync"/> has seen; null while it is open. A refusal at once comes before all else.</summary>
+    public long? EndedAt => _refusal is null ? _ended?.EndedAt : _rules.DeniedAt;
 
     /// <summary>Whether the sub-task, or one of its own, slept or asked a person at the last look, and the parent may sleep meanwhile.</summary>
     public bool IsPaused { get; private set; }
+
+    /// <summary>The id of the question for whose answer the sub-task waited at the last look, or null.</summary>
+    public string? ApprovalId { get; private set; }
 
     private TaskRequest Parent => history.Request;
 
@@ -35,6 +39,7 @@ internal sealed class WorkerCall(WorkerHistory history, AuditLog audit, Operatio
         List<string> ids = [Id, .. Parent.RetryOf.Select(failed => TaskIds.OfCall(failed, begun.Slot, 1))];
         var found = await history.Services.FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, cancellationToken);
         var known = ids.Select(found.GetValueOrDefault).FirstOrDefault(task => task is not null);
+        ApprovalId = null;
         if (found.ContainsKey(Id) || known?.State == TaskState.Completed) _ended = known!.EndedAt > 0 ? known : null;
         else _refusal = await SubmitAsync(known, cancellationToken);
         IsPaused = history.Services.Options.SleepOnCalls && found.GetValueOrDefault(Id) is { EndedAt: 0, PausedSince: > 0 };
@@ -48,8 +53,17 @@ internal sealed class WorkerCall(WorkerHistory history, AuditLog audit, Operatio
     public Task WaitAsync(CancellationToken stop)
     {
         if (_ended is not null) return Tasks.WaitForPlaceAsync(history.TaskId, stop);
+        if (ApprovalId is not null) return Tasks.WaitAsync(ApprovalId, stop);
         if (history.Services.Options.SleepOnCalls && !IsPaused) return Tasks.WaitUnlessPausedAsync(Id, isOpen: false, isUrgent: false, stop);
         return Tasks.WaitAsync(Id, stop);
+    }
+
+    /// <summary>Cancels the sub-task, or the question before it.</summary>
+    public async Task CancelAsync(string reason, CancellationToken cancellationToken)
+    {
+        if (await _rules.FindQuestionIdAsync(cancellationToken) is { } question)
+            await Tasks.CancelAsync(new CancelTasks { TaskId = question, Reason = reason }, cancellationToken);
+        await Tasks.CancelAsync(new CancelTasks { TaskId = Id, Reason = reason }, cancellationToken);
     }
 
     /// <summary>Returns the outcome of a call that has ended.</summary>
@@ -93,7 +107,8 @@ internal sealed class WorkerCall(WorkerHistory history, AuditLog audit, Operatio
         Activity.Current = null;
         try
         {
-            await Tasks.SubmitAsync(request, cancellationToken);
+            ApprovalId = await _rules.CheckAsync(request, cancellationToken);
+            if (ApprovalId is null) await Tasks.SubmitAsync(request, cancellationToken);
             return null;
         }
         catch (AgentNetException refused) when (refused.Code == "duplicate-id")

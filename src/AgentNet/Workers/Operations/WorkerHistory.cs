@@ -23,6 +23,9 @@ internal sealed class WorkerHistory(TaskHistories services, WorkToken work, Task
 
     public string TaskId => request.Id;
 
+    /// <summary>Held while rules judge a call, so that parallel calls see each other.</summary>
+    public SemaphoreSlim Judging { get; } = new(1);
+
     /// <summary>Reads the history, and stores what the function adds to it. The function may run several times.</summary>
     /// <exception cref="AgentNetException">The worker no longer has the task. Nothing is stored then.</exception>
     public async Task<T> UpdateAsync<T>(WorkerClient workers, Func<HistoryChange, T> decide, CancellationToken cancellationToken)

@@ -32,6 +32,8 @@ internal sealed partial class WorkerOperations
                     until = 0;
                 else if (begun.Kind is OperationKind.Delay or OperationKind.Signal)
                     until = Math.Min(until, begun.Until);
+                else if (begun.Kind == OperationKind.Call && await FindApprovalAsync(history, begun) is { } approval)
+                    sleep.AwaitedQuestions.Add(approval);
                 else if (begun.Kind == OperationKind.Call && (begun.Name == Question.Capability || services.Options.SleepOnCalls))
                     sleep.AwaitedQuestions.Add(TaskIds.OfCall(history.TaskId, begun.Slot, 1));
                 else
@@ -42,6 +44,13 @@ internal sealed partial class WorkerOperations
 
             sleep.RetryAfter = Math.Max(1, until - now.ToUnixTimeMilliseconds());
         }
+
+        // If the approval has just been given, its question wakes the task at once.
+        async Task<string?> FindApprovalAsync(WorkerHistory history, OperationBegun call) =>
+            await new WorkerRuleCheck(history, workers, call).FindQuestionIdAsync(cancellationToken) is { } question
+            && !(services.Options.SleepOnCalls && await services.FindAsync(TaskIds.OfCall(history.TaskId, call.Slot, 1), cancellationToken) is not null)
+                ? question
+                : null;
     }
 
     /// <summary>Ends the attempt with a failure, and tells the coordinator how far the task has come.</summary>

@@ -22,7 +22,7 @@ internal sealed class WorkerWait(
     IReadOnlyList<WorkerOperation> requests)
 {
     private readonly WorkerCall?[] _calls =
-        [.. contenders.Zip(requests, (contender, request) => request.Call is { } call ? new WorkerCall(history, audit, contender.Begun, call) : null)];
+        [.. contenders.Zip(requests, (one, request) => request.Call is { } call ? new WorkerCall(history, workers, audit, one.Begun, call) : null)];
 
     /// <summary>The index of the contender that has won, or null while that is open.</summary>
     public int? Winner { get; private set; } = operation.Begun.Kind == OperationKind.Race ? null : 0;
@@ -30,7 +30,7 @@ internal sealed class WorkerWait(
     /// <summary>Whether the task may sleep meanwhile. A short delay is not worth a new attempt.</summary>
     public bool CanSleep => Candidates.All(index => contenders[index].Begun.Kind switch
     {
-        OperationKind.Call => contenders[index].Begun.Name == Question.Capability || _calls[index] is { IsPaused: true },
+        OperationKind.Call => contenders[index].Begun.Name == Question.Capability || _calls[index] is { IsPaused: true } or { ApprovalId: not null },
         OperationKind.Delay => contenders[index].Begun.Until - Now > Services.Times.LongestWaitInPlace.TotalMilliseconds,
         _ => true,
     });
@@ -64,7 +64,7 @@ internal sealed class WorkerWait(
 
         // The outcome is stored last, so that the next request cancels the losers if this one is interrupted.
         foreach (var loser in _calls.Where((call, index) => call is not null && index != winner))
-            await Services.Tasks.CancelAsync(new CancelTasks { TaskId = loser!.Id, Reason = "Another contender of its race was faster." }, cancellationToken);
+            await loser!.CancelAsync("Another contender of its race was faster.", cancellationToken);
         return await history.UpdateAsync(workers, change => change.End(change.Get(contenders[winner].Number), end), cancellationToken);
     }
 

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
+using AgentNet.History;
 using AgentNet.People;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
@@ -12,24 +13,30 @@ internal static class Approval
 {
     /// <param name="call">Null if the function was not called through a known loop.</param>
     /// <param name="appliesEdits">Whether the caller runs the function with the arguments of the answer. Otherwise edits are refused.</param>
-    public static async Task<Answer> AskAsync(TaskContext context, ModelCall? call, AIFunction function, AIFunctionArguments arguments, bool appliesEdits)
+    public static Task<Answer> AskAsync(TaskContext context, ModelCall? call, AIFunction function, AIFunctionArguments arguments, bool appliesEdits) =>
+        ObserveAsync(call, () =>
+        {
+            var addressed = function.GetService<AddressedFunction>();
+            if (addressed is null && call?.Verdict is not { Asks: true }) return AskAsync(context, function.Name, arguments, call?.Run.MemberName ?? "");
+
+            // A rule that asks too shares this question.
+            var question = ApprovalQuestion.Write(addressed?.Question, function, arguments);
+            var edit = appliesEdits ? addressed?.CreateEdit(arguments) : null;
+            return AskAsync(context, ApproverOf(function, call?.Verdict), call?.Verdict?.AskReason, question, edit);
+        });
+
+    /// <summary>Asks about a call only because a rule wants that.</summary>
+    public static Task<Answer> AskForRuleAsync(TaskContext context, ModelCall call, AIFunction function, AIFunctionArguments arguments) =>
+        ObserveAsync(call, () => AskForRuleAsync(context, call.Verdict!, function, arguments));
+
+    public static Task<Answer> AskForRuleAsync(TaskContext context, StoredVerdict verdict, AIFunction function, AIFunctionArguments arguments) =>
+        AskAsync(context, verdict.To, verdict.AskReason, ApprovalQuestion.Write(template: null, function, arguments), edit: null);
+
+    /// <summary>Returns who approves the call of a function that needs an approval by itself.</summary>
+    public static Addressee? ApproverOf(AIFunction function, StoredVerdict? verdict)
     {
-        var observer = call?.Run.Host?.Calls;
-        if (observer is not null) await observer.BeginApprovalAsync(call!);
-
-        // A call that waits keeps its question if an update rewords it.
-        var answer = await (function.GetService<AddressedFunction>() is { } addressed
-            ? context.AskForApprovalAsync(
-                addressed.To,
-                context.TaskHistory.GetValue("question", ApprovalQuestion.Write(addressed.Question, function, arguments)),
-                appliesEdits ? addressed.CreateEdit(arguments) : null)
-            : AskAsync(context, function.Name, arguments, call?.Run.MemberName ?? ""));
-        if (answer.Text != Question.Yes || call is null) return answer;
-
-        call.IsApproved = true;
-        call.Amendment = answer is { Arguments: null, Reason: null } ? null : answer with { By = null };
-        if (observer is not null) await observer.EndApprovalAsync(call);
-        return answer;
+        var own = function.GetService<AddressedFunction>()?.To;
+        return verdict is { Asks: true } ? Addressee.Stricter(verdict.To, own) : own;
     }
 
     public static Task<Answer> AskAsync(TaskContext context, string tool, IEnumerable<KeyValuePair<string, object?>>? arguments, string member = "")
@@ -59,5 +66,23 @@ internal static class Approval
         var json = FunctionResult.Write(result, call).Result;
         var text = json.ValueKind is JsonValueKind.String or JsonValueKind.Null ? $"{json}" : JsonSerializer.Serialize(json, ChatInput.Json);
         return $"{note}\n{text}".TrimEnd();
+    }
+
+    /// <summary>A call that waits keeps its question if an update rewords it.</summary>
+    private static Task<Answer> AskAsync(TaskContext context, Addressee? to, string? reason, string question, ApprovalEdit? edit) =>
+        context.AskForApprovalAsync(to, context.TaskHistory.GetValue("question", string.IsNullOrEmpty(reason) ? question : $"{reason} {question}"), edit);
+
+    private static async Task<Answer> ObserveAsync(ModelCall? call, Func<Task<Answer>> ask)
+    {
+        var observer = call?.Run.Host?.Calls;
+        if (observer is not null) await observer.BeginApprovalAsync(call!);
+
+        var answer = await ask();
+        if (answer.Text != Question.Yes || call is null) return answer;
+
+        call.IsApproved = true;
+        call.Amendment = answer is { Arguments: null, Reason: null } ? null : answer with { By = null };
+        if (observer is not null) await observer.EndApprovalAsync(call);
+        return answer;
     }
 }

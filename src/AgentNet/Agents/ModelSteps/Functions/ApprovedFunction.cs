@@ -1,5 +1,5 @@
 using System.Globalization;
-using AgentNet.Exchanges;
+using AgentNet.History;
 using AgentNet.People;
 using AgentNet.Steps;
 using Microsoft.Extensions.AI;
@@ -16,7 +16,12 @@ internal sealed class ApprovedFunction(AIFunction function, TaskContext context)
     public async Task<(string? Refusal, AIFunctionArguments Approved)> AskAsync(AIFunctionArguments arguments)
     {
         var call = ModelCall.Current is { } current && current.Function?.GetService<ApprovedFunction>() == this ? current : null;
-        if (call is not { IsApproved: true } && await FindRefusalAsync(call, arguments) is { } refusal) return (refusal, arguments);
+        if (call is not { IsApproved: true } && await FindRefusalAsync(call, arguments) is { } refusal)
+        {
+            context.TaskHistory.WithdrawVerdict(call?.Verdict);
+            return (refusal, arguments);
+        }
+
         if (call?.Amendment?.Arguments is not { } edits) return (null, arguments);
 
         var edited = new AIFunctionArguments(ApprovalEdit.Apply(edits, arguments)) { Services = arguments.Services, Context = arguments.Context };
@@ -38,7 +43,7 @@ internal sealed class ApprovedFunction(AIFunction function, TaskContext context)
             return $"Error: nothing was done, since the argument '{unusable}' is missing or has the wrong type. Call {Name} again with all its arguments.";
 
         var answer = await Approval.AskAsync(context, call, InnerFunction, arguments, appliesEdits: call is not null);
-        return answer.Text == Question.Yes ? null : $"{CallResults.Denied} {Approval.ReasonOf(answer)}".TrimEnd();
+        return StoredVerdict.FindDenial(answer) ?? (call is null ? null : await new FunctionRules(context, call).JudgeEditAsync(InnerFunction, arguments));
     }
 
     private static bool IsNumber(object? value) =>

@@ -39,6 +39,8 @@ internal sealed class FittedFunction : DelegatingAIFunction
 
     public override JsonElement JsonSchema { get; }
 
+    public string OriginalName => InnerFunction.Name;
+
     /// <summary>Gives each function a unique name. The same functions in the same order get the same names on every node.</summary>
     public static IList<AITool> Fit(IEnumerable<AITool> tools)
     {
@@ -46,13 +48,17 @@ internal sealed class FittedFunction : DelegatingAIFunction
         return [.. tools.Select(tool => tool is AIFunction function ? Fit(function, names) : tool)];
     }
 
-    protected override ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)
+    /// <summary>Returns the arguments as the function gets them.</summary>
+    public AIFunctionArguments Unwrap(AIFunctionArguments arguments)
     {
         // Some models send the fields of the input without the field around them.
         if (_isWrapped && arguments.TryGetValue(CapabilityFunction.Input, out var input) && JsonSerializer.SerializeToElement(input, AIJsonUtilities.DefaultOptions) is { ValueKind: JsonValueKind.Object } fields)
             arguments = new AIFunctionArguments(fields.EnumerateObject().ToDictionary(field => field.Name, object? (field) => field.Value)) { Services = arguments.Services, Context = arguments.Context };
-        return base.InvokeCoreAsync(arguments, cancellationToken);
+        return arguments;
     }
+
+    protected override ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken) =>
+        base.InvokeCoreAsync(Unwrap(arguments), cancellationToken);
 
     private static AIFunction Fit(AIFunction function, HashSet<string> names)
     {

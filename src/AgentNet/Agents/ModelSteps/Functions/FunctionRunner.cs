@@ -95,8 +95,10 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         // A refusal is the same each time, and the network itself stores the result of a sub-task. The agents of the framework's
         // BackgroundAgentsProvider outlive its functions, so a replay starts them again, and finds their steps.
         if (function.GetService<RefusedFunction>() is { } refused) return await refused.InvokeAsync(invocation.Arguments, cancellationToken);
-        if (function.GetService<NetworkFunction>() is not null || IsOfBackgroundAgents(function) || !call.Run.IsStored)
-            return await RunUnstoredAsync(cancellationToken);
+        if (function.GetService<NetworkFunction>() is not null) return await RunUnstoredAsync(cancellationToken);
+
+        await new FunctionRules(_context, call).JudgeAsync(invocation);
+        if (IsOfBackgroundAgents(function) || !call.Run.IsStored) return await RunUnstoredAsync(cancellationToken);
 
         var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true) { MayRunAgain = MayRunAgain(function) };
         var stored = await History.RunAsync(step);
@@ -161,7 +163,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         {
             // The program's own invoker may do the work without calling the function.
             var approved = hook.HasOwnInvoker ? invocation.Function.GetService<ApprovedFunction>() : null;
-            var result = (approved is null ? null : (await approved.AskAsync(invocation.Arguments)).Refusal)
+            var result = await new FunctionRules(_context, call).EnforceAsync(invocation)
+                ?? (approved is null ? null : (await approved.AskAsync(invocation.Arguments)).Refusal)
                 ?? await hook.RunAsync(invocation, cancellationToken);
 
             // A team that runs as a function returns a result although a member has failed or sleeps.
@@ -177,8 +180,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
             _step.Failed = true;
             History.ReportFailure(error);
 
-            // Only this exception has a text that is written for the caller.
-            var hasDetails = error is PermanentTaskException || call.Run.Loop?.IncludeDetailedErrors == true;
+            // Only these exceptions have a text that is written for the caller.
+            var hasDetails = error is PermanentTaskException or AgentNetException { Code: Problem.NotAllowed } || call.Run.Loop?.IncludeDetailedErrors == true;
             var details = hasDetails ? error.Message : FindWrongArgument(error);
             return details is null ? StepReader.FunctionFailed : $"{StepReader.FunctionFailed} {details}";
         }

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
@@ -23,12 +24,14 @@ internal sealed class NetworkFunction(Capability capability, TaskContext context
         try
         {
             await waitForAgent();
-            var result = await context.CallToolAsync(capability.Name, _function.InputOf(arguments));
+            var result = await context.CallToolAsync(capability.Name, _function.InputOf(arguments), ModelCall.Current?.Run.MemberName ?? "");
             return result.ValueKind == JsonValueKind.String ? result.GetString() : result;
         }
         catch (Exception failed) when (failed is SubTaskException or AgentNetException)
         {
             if (context.Exchange is not null) await context.Exchange.HaltIfEndedAsync();
+
+            if (failed is AgentNetException && failed.Message.StartsWith(CallResults.Denied, StringComparison.Ordinal)) return failed.Message;
 
             // The model may correct its input, or find another way. It may also repeat what it reads to a customer.
             return $"Error: {(context.Person is not null || context.Exchange?.PublishesParts == true ? Redact(failed) : failed.Message)}";

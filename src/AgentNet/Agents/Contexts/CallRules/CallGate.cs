@@ -1,0 +1,81 @@
+using AgentNet.Agents;
+using AgentNet.History;
+using AgentNet.Messages;
+
+namespace AgentNet.CallRules;
+
+/// <summary>Gets the verdicts on the calls of one attempt. Each is stored before it has an effect, and later attempts only read it.</summary>
+internal sealed class CallGate(TaskContext context, CallJudge judge)
+{
+    // Of parallel calls, each must see those before it.
+    private readonly SemaphoreSlim _judging = new(1);
+
+    private TaskHistory History => context.TaskHistory;
+
+    /// <summary>Returns the key of the verdict on the arguments that a person has edited.</summary>
+    public static string KeyOfEdit(string key) => $"{key} edited";
+
+    /// <summary>Returns the verdict on the function of a model, or null if no rule applies.</summary>
+    /// <param name="storesArguments">False if they may contain a sealed value.</param>
+    public async ValueTask<StoredVerdict?> JudgeFunctionAsync(string key, string tool, JsonElement arguments, string member, bool storesArguments) =>
+        History.FindVerdict(key) ?? await JudgeAsync(key, Describe(tool, arguments, member), outer: null, storesArguments);
+
+    /// <summary>Returns the verdict on a sub-task, or null if no rule applies.</summary>
+    /// <param name="member">Null if code makes the call, and not a model.</param>
+    public async Task<StoredVerdict?> JudgeSubTaskAsync(string key, string capability, JsonElement input, string? member)
+    {
+        if (History.FindVerdict(key) is { } known && known.HoldsFor(context.Request, input)) return known;
+
+        // A function that passes its arguments on to a capability of the same name makes one call, not two.
+        var outer = member is null ? FindOuter(capability) : null;
+        if (outer?.Arguments is { } arguments && JsonElement.DeepEquals(arguments, input)) return null;
+
+        return await JudgeAsync(key, Describe(capability, input, member), outer, storesArguments: true);
+    }
+
+    /// <summary>Checks a call of a method without a history, which can neither store a verdict nor wait for a person.</summary>
+    public async Task CheckWithoutHistoryAsync(string capability, JsonElement input)
+    {
+        var verdict = await judge.JudgeAsync("", Describe(capability, input, member: null));
+        if (verdict is { Refusal: null, Asks: false }) return;
+
+        await context.NoteRefusalAsync(capability);
+        throw new AgentNetException(
+            Problem.NotAllowed, verdict.Refusal ?? $"A rule wants an approval of {capability}. To wait for it, the calling method must take a TaskContext.");
+    }
+
+    private PendingCall Describe(string tool, JsonElement arguments, string? member) => new(context.Request, context.AgentId, tool, arguments)
+    {
+        Member = member == "" ? null : member, Context = context, CancellationToken = context.CancellationToken,
+    };
+
+    private StoredVerdict? FindOuter(string capability) =>
+        FunctionStepNames.FindCall(History.CurrentStep?.Record) is { } step && (History.FindVerdict(KeyOfEdit(step)) ?? History.FindVerdict(step)) is { } outer
+        && CapabilityFunction.NameOf(outer.Tool) == CapabilityFunction.NameOf(capability) ? outer : null;
+
+    /// <exception cref="OperationCanceledException">The attempt has ended, so the verdict is not stored.</exception>
+    private async Task<StoredVerdict?> JudgeAsync(string key, PendingCall call, StoredVerdict? outer, bool storesArguments)
+    {
+        // The replay that looks for undos runs nothing new.
+        if (History.Finder is not null || !judge.HasRulesFor(context.AgentId)) return null;
+
+        using var awake = History.KeepAwake(endsByItself: true);
+        StoredVerdict verdict;
+        await _judging.WaitAsync(context.CancellationToken);
+        try
+        {
+            call.EarlierVerdicts = History.ListPassedCalls(key, outer?.Key);
+            verdict = await judge.JudgeAsync(key, call, outer);
+            if (!storesArguments) verdict = verdict with { Arguments = null };
+            if (!History.TryAddVerdict(verdict)) throw new OperationCanceledException();
+        }
+        finally
+        {
+            _judging.Release();
+        }
+
+        if (!await History.WriteAsync()) throw new OperationCanceledException();
+        if (verdict.Refusal is not null) await context.NoteRefusalAsync(call.Tool);
+        return verdict;
+    }
+}

@@ -1,0 +1,86 @@
+using System.Runtime.InteropServices;
+using AgentNet.CallRules;
+using AgentNet.Definitions;
+using AgentNet.History;
+using AgentNet.People;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>Applies the rules over calls to one call of a function. Those of capabilities are checked with their sub-tasks.</summary>
+internal readonly struct FunctionRules(TaskContext context, ModelCall call)
+{
+    private TaskHistory History => context.TaskHistory;
+
+    /// <summary>Gets the verdict before the step of the call begins. So a step that has begun without one is older than the rules, and goes on.</summary>
+    public async ValueTask JudgeAsync(FunctionInvocationContext invocation)
+    {
+        if (context.Gate is not { } gate) return;
+
+        if (History.Expects(call.Step) || History.HasValue(Slots.OfStep(call.Step)))
+        {
+            call.Verdict = History.FindVerdict(call.Step);
+            return;
+        }
+
+        var tool = invocation.Function.GetService<FittedFunction>()?.OriginalName ?? invocation.Function.Name;
+        call.Verdict = await JudgeAsync(gate, call.Step, tool, ArgumentsOf(invocation));
+    }
+
+    /// <summary>Asks a person if the verdict wants that. Returns the result for the model if the function may not run.</summary>
+    public async ValueTask<string?> EnforceAsync(FunctionInvocationContext invocation)
+    {
+        if (call.Verdict?.Refusal is { } refusal) return $"Error: {refusal}";
+        if (call.Verdict is not { Asks: true } || call.IsApproved) return null;
+
+        var arguments = ArgumentsOf(invocation);
+        if (invocation.Function.GetService<ApprovedFunction>() is { } approved && (await approved.AskAsync(arguments)).Refusal is { } denied) return denied;
+        if (call.IsApproved) return null;
+
+        var denial = StoredVerdict.FindDenial(await Approval.AskForRuleAsync(context, call, invocation.Function, invocation.Arguments));
+        if (denial is not null) History.WithdrawVerdict(call.Verdict);
+        return denial;
+    }
+
+    /// <summary>Checks the arguments that a person has changed in their approval. Returns the result for the model if the function may not run.</summary>
+    public async Task<string?> JudgeEditAsync(AIFunction function, AIFunctionArguments arguments)
+    {
+        if (call.Amendment?.Arguments is not { } edits || context.Gate is not { } gate) return null;
+
+        History.WithdrawVerdict(call.Verdict);
+        var edited = new AIFunctionArguments(ApprovalEdit.Apply(edits, arguments));
+        var verdict = await JudgeAsync(gate, CallGate.KeyOfEdit(call.Step), function.Name, edited);
+
+        // The new values may need the approval of another person.
+        var refusal = verdict is { Asks: true } && !Addressee.Covers(Approval.ApproverOf(function, call.Verdict), verdict.To)
+            ? StoredVerdict.FindDenial(await Approval.AskForRuleAsync(context, verdict, function, edited))
+            : verdict?.Refusal;
+        if (refusal is null) return null;
+
+        History.WithdrawVerdict(verdict);
+        call.IsApproved = false;
+        call.Amendment = null;
+        return $"Error: nothing was done. A person has changed arguments of this call to {JsonSerializer.Serialize(edits, ChatInput.Json)}. {refusal}";
+    }
+
+    private static AIFunctionArguments ArgumentsOf(FunctionInvocationContext invocation) =>
+        invocation.Function.GetService<FittedFunction>()?.Unwrap(invocation.Arguments) ?? invocation.Arguments;
+
+    private async Task<StoredVerdict?> JudgeAsync(CallGate gate, string key, string tool, AIFunctionArguments arguments)
+    {
+        var json = JsonSerializer.SerializeToElement(arguments.Where(argument => argument.Value is not TaskContext).ToDictionary(), ChatInput.Json);
+
+        // A model whose answers are not stored may make another call at this place in the next attempt.
+        if (!call.Run.IsStored) key = $"{key} {tool} {TaskIds.Hash(JsonMarshal.GetRawUtf8Value(json).ToArray())}";
+        try
+        {
+            return await gate.JudgeFunctionAsync(key, tool, json, call.Run.MemberName, call.Run.IsStored);
+        }
+        catch (OperationCanceledException)
+        {
+            await History.HaltIfEndedAsync();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using System.Runtime.InteropServices;
+using System.Text.Json.Serialization;
+using AgentNet.Exchanges;
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Storage;
+using AgentNet.Tasks;
+
+namespace AgentNet.History;
+
+/// <summary>What the rules have decided about a call. The history keeps it as a value, which has no place in the order of a replay.</summary>
+/// <param name="Key">The step of a function, or the slot of a sub-task.</param>
+/// <param name="Hash">The hash of the arguments.</param>
+/// <param name="Retries">The number of failed tasks that the task continues.</param>
+internal sealed record StoredVerdict(string Key, string Tool, string Hash, int Retries)
+{
+    /// <summary>The name of the values.</summary>
+    public const string Name = "verdict";
+
+    /// <summary>The end of the id of the question before a sub-task.</summary>
+    public const string ApprovalName = "call-approval";
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
+
+    /// <summary>Null if they are too large, or must not be stored.</summary>
+    [JsonIgnore]
+    public JsonElement? Arguments
+    {
+        get => Text is null ? null : JsonElement.Parse(Text);
+        init => Text = value?.GetRawText();
+    }
+
+    /// <summary>The message for the caller, if the call is refused.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>Null unless a person is asked.</summary>
+    public string? AskReason { get; init; }
+
+    public Addressee? To { get; init; }
+
+    [JsonIgnore]
+    public bool Asks => AskReason is not null;
+
+    /// <summary>The key of the entry which says that the call does not run after all.</summary>
+    [JsonIgnore]
+    public string WithdrawalKey => $"{Key} withdrawn {Retries}";
+
+    // As text, since the input of a capability may be null.
+    [JsonInclude]
+    private string? Text { get; init; }
+
+    public static StoredVerdict Of(string key, string tool, JsonElement arguments, TaskRequest task) => new(key, tool, HashOf(arguments), task.RetryOf.Count)
+    {
+        Arguments = JsonMarshal.GetRawUtf8Value(arguments).Length <= PayloadStore.MaxInlineSize ? arguments : null,
+    };
+
+    public static StoredVerdict Read(RecordedOperation value) => JsonSerializer.Deserialize<StoredVerdict>(value.Begun.Value, Json)!;
+
+    /// <summary>Returns the input of a sub-task as rules see it. One that is not JSON becomes a text in base64.</summary>
+    public static JsonElement ReadInput(ReadOnlyMemory<byte> input)
+    {
+        try
+        {
+            return JsonElement.Parse(input.Span);
+        }
+        catch (JsonException)
+        {
+            return JsonSerializer.SerializeToElement(input);
+        }
+    }
+
+    public static string ApprovalIdOf(string subTaskId) => TaskIds.OfCall(subTaskId, ApprovalName, 1);
+
+    /// <summary>Returns the message for the caller, or null if the person has approved.</summary>
+    /// <param name="answer">Null if the question was cancelled.</param>
+    public static string? FindDenial(Answer? answer) => answer switch
+    {
+        null => "The question about this call was cancelled.",
+        { Text: Question.Yes } => null,
+        { Reason: null } => CallResults.Denied,
+        _ => $"{CallResults.Denied} Their reason: {answer.Reason}",
+    };
+
+    public OperationBegun ToEntry() =>
+        new() { Kind = OperationKind.Value, Name = Name, Identity = Key, Value = JsonSerializer.Serialize(this, Json), IsUnordered = true };
+
+    public StoredVerdict ToWithdrawal() => new(WithdrawalKey, Tool, Hash, Retries) { Refusal = CallResults.Denied };
+
+    /// <summary>A retry of a failed task is judged anew. So is a call with a key whose input has changed, unless a person was asked about it.</summary>
+    public bool HoldsFor(TaskRequest task, JsonElement input) => Retries == task.RetryOf.Count && (Asks || Hash == HashOf(input));
+
+    /// <summary>Returns the input about which the person is asked, since that of a call with a key may change meanwhile.</summary>
+    /// <exception cref="AgentNetException">It has changed, and the first one was not stored.</exception>
+    public JsonElement RestoreInput(JsonElement input) => Hash == HashOf(input) ? input : Arguments ?? throw new AgentNetException(
+        Problem.NotAllowed, $"The input of {Tool} has changed while it waited for its approval. Compute an input of more than 16 KiB in a step.");
+
+    public TaskRequest CreateQuestion(TaskRequest task, string subTaskId, JsonElement input)
+    {
+        // Texts keep their quotation marks, so that one cannot pass for further arguments.
+        var values = input.ValueKind == JsonValueKind.Object
+            ? string.Join(", ", input.EnumerateObject().Select(field => $"{Quote(field.Name)}: {field.Value.GetRawText()}"))
+            : input.ValueKind == JsonValueKind.Null ? "" : input.GetRawText();
+        var text = $"{AskReason} Approve {Tool}{(values == "" ? "" : $" ({values})")}?".TrimStart();
+        return new TaskRequest
+        {
+            Id = ApprovalIdOf(subTaskId),
+            Capability = Question.Capability,
+            Input = Payload.FromObject(new Question(text, [Question.Yes, Question.No])),
+            ParentId = task.Id,
+            Person = task.Person,
+            Addressee = To is null || (To == Addressee.Person && task.Person == "") ? "" : To.ToString(),
+            TraceParent = task.TraceParent,
+        };
+
+        static string Quote(string name) => name.All(letter => char.IsLetterOrDigit(letter) || letter == '_') ? name : JsonSerializer.Serialize(name, Json);
+    }
+
+    private static string HashOf(JsonElement arguments) => TaskIds.Hash(JsonMarshal.GetRawUtf8Value(arguments).ToArray());
+}

@@ -1,0 +1,100 @@
+using AgentNet.CallRules;
+using AgentNet.History;
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tasks;
+
+namespace AgentNet.Workers.Operations;
+
+/// <summary>Applies the rules of this node to the call of a worker. The verdict is in the history, so every node finds the same one.</summary>
+internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient workers, OperationBegun begun)
+{
+    /// <summary>When a person has refused the call, or 0.</summary>
+    public long DeniedAt { get; private set; }
+
+    private TaskHistories Services => history.Services;
+
+    /// <summary>Returns the id of the question before a call, or null if no rule has asked one.</summary>
+    public async Task<string?> FindQuestionIdAsync(CancellationToken cancellationToken) =>
+        await history.UpdateAsync(workers, change => change.Stored.FindVerdict(begun.Slot), cancellationToken) is { Asks: true }
+            ? StoredVerdict.ApprovalIdOf(TaskIds.OfCall(history.TaskId, begun.Slot, 1))
+            : null;
+
+    /// <summary>Returns the id of the question for which the sub-task must wait, or null. An approved one gets the input that the person has seen.</summary>
+    /// <exception cref="AgentNetException">A rule or a person has refused the call.</exception>
+    public async Task<string?> CheckAsync(TaskRequest subTask, CancellationToken cancellationToken)
+    {
+        var judge = Services.Provider.GetRequiredService<CallJudge>();
+        if (subTask.Capability == Question.Capability) return null;
+        if (!judge.HasRulesFor(history.Work.AgentId) && await history.UpdateAsync(workers, change => change.Stored.VerdictCount, cancellationToken) == 0)
+            return null;
+
+        var input = StoredVerdict.ReadInput(await Services.Payloads.ReadAsync(subTask.Input, cancellationToken));
+        var verdict = await JudgeAsync(judge, input, cancellationToken);
+        if (verdict?.Refusal is { } refusal) throw new AgentNetException(Problem.NotAllowed, refusal);
+        if (verdict is not { Asks: true }) return null;
+
+        var asked = verdict.RestoreInput(input);
+        var request = verdict.CreateQuestion(history.Request, subTask.Id, asked);
+        var question = await Services.FindAsync(request.Id, cancellationToken);
+        if (question is null) await Services.Tasks.SubmitAsync(request, cancellationToken);
+        if (question is not { EndedAt: > 0 }) return request.Id;
+
+        var answer = question.State == TaskState.Completed ? await Services.Payloads.ReadAsync<Answer>(question.Result, cancellationToken) : null;
+        if (StoredVerdict.FindDenial(answer) is { } denial)
+        {
+            DeniedAt = question.EndedAt;
+            await history.UpdateAsync(
+                workers, change => change.Stored.FindVerdict(verdict.WithdrawalKey) ?? Add(change, verdict.ToWithdrawal()), cancellationToken);
+            throw new AgentNetException(Problem.NotAllowed, denial);
+        }
+
+        if (!JsonElement.DeepEquals(asked, input)) subTask.Input = Payload.FromObject(asked);
+        return null;
+    }
+
+    private static StoredVerdict Add(HistoryChange change, StoredVerdict verdict)
+    {
+        change.Begin(verdict.ToEntry());
+        return verdict;
+    }
+
+    private async Task<StoredVerdict?> JudgeAsync(CallJudge judge, JsonElement input, CancellationToken cancellationToken)
+    {
+        await history.Judging.WaitAsync(cancellationToken);
+        try
+        {
+            while (true)
+            {
+                var (known, earlier, count) = await history.UpdateAsync(
+                    workers,
+                    change => (change.Stored.FindVerdict(begun.Slot), change.Stored.ListPassedCalls(begun.Slot), change.Stored.VerdictCount),
+                    cancellationToken);
+                if (known is not null && known.HoldsFor(history.Request, input)) return known;
+                if (!judge.HasRulesFor(history.Work.AgentId)) return null;
+
+                var call = new PendingCall(history.Request, history.Work.AgentId, begun.Name, input)
+                {
+                    EarlierVerdicts = earlier, CancellationToken = cancellationToken,
+                };
+                var verdict = await judge.JudgeAsync(begun.Slot, call);
+
+                // Another node may have judged a call meanwhile, which the rules must see.
+                if (await history.UpdateAsync(workers, change => change.Stored.VerdictCount == count ? Add(change, verdict) : null, cancellationToken) is null)
+                    continue;
+
+                if (verdict.Refusal is not null)
+                {
+                    var step = TaskStep.OfRefusal(begun.Name, Services.Clock.GetUtcNow().ToUnixTimeMilliseconds());
+                    await Services.Tasks.RecordAsync(history.Work.Attempt, step, cancellationToken);
+                }
+
+                return verdict;
+            }
+        }
+        finally
+        {
+            history.Judging.Release();
+        }
+    }
+}
