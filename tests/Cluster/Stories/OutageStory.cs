@@ -47,6 +47,9 @@ internal static class OutageStory
         await submitting;
         await Task.Delay(outage / 3);
         await ExpectFindingAsync();
+
+        // The requests that were on their way have failed by now.
+        var beforeProbes = model.Count(503);
         victim.Kill();
         await cluster.StartAsync();
         await ExpectFindingAsync();
@@ -62,7 +65,7 @@ internal static class OutageStory
         stage.Expect(completed == Tasks, $"{Tasks - completed} tasks have failed");
         stage.Expect(answered == Tasks, "a task was answered twice");
         stage.Expect(limited < 0.05 * (answered + limited + failed), "5 % of the requests or more got a 429");
-        stage.Expect(failed < 100 + (outage.TotalSeconds / 10), "the model got more than the running requests and the probes while it was down");
+        stage.Expect(failed - beforeProbes < 15 + (outage.TotalSeconds / 10), $"the model got {failed - beforeProbes} probes while it was down");
 
         Task ExpectFindingAsync() => TestCluster.UntilAsync("a finding shows the outage", Limit, async () =>
             (await witness.Http.GetStringAsync("/v1/findings")).Contains("model-down"));
