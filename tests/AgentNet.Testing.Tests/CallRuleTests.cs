@@ -152,6 +152,46 @@ public sealed class CallRuleTests
     }
 
     [Theory]
+    [InlineData(5, "5")]
+    [InlineData(500, "not-allowed")]
+    public async Task A_method_without_a_context_is_checked_and_cannot_wait_for_an_approval(int amount, string outcome)
+    {
+        TestNetwork network = null!;
+        await using var _ = network = await TestNetwork.StartAsync(net => AddBank(net).AddCallRule(Limit).AddAgent("runner", "run", async () =>
+        {
+            try
+            {
+                return (await network.Services.GetRequiredKeyedService<AIAgent>("bank").RunAsync($$"""{"amount":{{amount}}}""")).Text;
+            }
+            catch (AgentNetException refused)
+            {
+                return refused.Code;
+            }
+        }));
+
+        (await network.RunAsync<string>()).ShouldBe(outcome);
+    }
+
+    [Fact]
+    public async Task An_approved_call_is_undone_and_its_undo_passes_no_rule()
+    {
+        await using var network = await Networks.StartAsync<int>(
+            async context =>
+            {
+                await context.CallAsync<int>("refund", new Refund(500), undo: paid => context.CallAsync<int>("refund", new Refund(-paid)));
+                return await context.CallAsync<int>("refund", new Refund(5000));
+            },
+            net => AddBank(net).AddCallRule(Limit));
+        var task = await network.SubmitAsync<int>("run");
+        await network.AnswerAsync("yes");
+
+        (await Should.ThrowAsync<TestNetworkException>(task.ResultAsync())).Problem!.Code.ShouldBe("not-allowed");
+
+        _paid.ShouldBe([500, -500]);
+        _judged.Count.ShouldBe(2);
+    }
+
+    [Theory]
     [InlineData("""{"amount":"many"}""")]
     [InlineData("""{"amount":5,"Amount":5000}""")]
     [InlineData("{}")]

@@ -25,7 +25,7 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
     /// <summary>The task of the run. If an earlier attempt of the caller has submitted it, this becomes that attempt's request.</summary>
     public TaskRequest Request { get; private set; } = request;
 
-    /// <summary>The text of the messages, if there are rules over calls.</summary>
+    /// <summary>What the rules over calls see of the request, if there are any.</summary>
     public JsonElement? Arguments { get; set; }
 
     protected TaskClient Tasks => tasks;

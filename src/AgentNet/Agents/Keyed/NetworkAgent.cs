@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
+using AgentNet.History;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
@@ -75,7 +76,9 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
             context.Limit(request);
             if (context.Gate is { } gate)
             {
-                arguments = JsonSerializer.SerializeToElement(string.Join("\n", sent.Select(message => message.Text)), AgentJson.Options);
+                arguments = ChatInput.Is(request.Input)
+                    ? JsonSerializer.SerializeToElement(string.Join("\n", sent.Select(message => message.Text)), AgentJson.Options)
+                    : StoredVerdict.ReadInput(request.Input.Inline.Memory);
                 if (caller?.TaskHistory is null) await gate.CheckWithoutHistoryAsync(request.Capability, arguments.Value);
             }
 
