@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Balancing;
 using AgentNet.CallRules;
+using AgentNet.People;
 using AgentNet.Scores;
 using AgentNet.Storage;
 
@@ -70,6 +71,20 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
         ArgumentNullException.ThrowIfNull(rule);
         services.AddSingleton(new CallRule(rule, reportOnly));
         return this;
+    }
+
+    /// <summary>
+    /// Adds a rule that lets these tools wait for an approval once their work has read something untrusted. The question names the sources. See
+    /// docs/secure/prompt-injection.md.
+    /// </summary>
+    /// <param name="approver">Null if only clients with keys may answer.</param>
+    /// <param name="tools">The names of functions and capabilities. A name may end with *, as in "crm.*".</param>
+    public AgentNetBuilder AskAfterUntrusted(Addressee? approver, params string[] tools)
+    {
+        if (tools is not [_, ..] || Array.Exists(tools, string.IsNullOrWhiteSpace))
+            throw new ArgumentException("Name the tools that need an approval, such as \"refund\", or \"*\" for all.", nameof(tools));
+
+        return AddCallRule(call => CallRule.AskAfterUntrusted(call, approver, tools));
     }
 
     /// <summary>Adds actors and extensions of your own to the node's actor system.</summary>

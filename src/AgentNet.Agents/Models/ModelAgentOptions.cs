@@ -18,6 +18,9 @@ public sealed class ModelAgentOptions : AIAgentOptions
     /// <summary>The tools whose calls wait for an approval. A name may end with *, as in "crm.*".</summary>
     public string[] Ask { get; set; } = [];
 
+    /// <summary>The tools whose calls wait for an approval once the work has read something untrusted. A name may end with *.</summary>
+    public string[] AskAfterUntrusted { get; set; } = [];
+
     /// <summary>The tools whose calls are refused. A name may end with *.</summary>
     public string[] Refuse { get; set; } = [];
 

@@ -4,26 +4,27 @@ using AgentNet.People;
 
 namespace AgentNet.ReadyAgents.Models;
 
-/// <summary>The rule that the settings Ask and Refuse of an agent stand for.</summary>
+/// <summary>The rule that the settings Ask, AskAfterUntrusted and Refuse of an agent stand for.</summary>
 internal static class NamedCallRule
 {
-    /// <summary>Returns null if the agent has neither setting.</summary>
+    /// <summary>Returns null if the agent has none of them.</summary>
     /// <exception cref="ArgumentException">A name matches no tool, or the approver is unknown.</exception>
     public static CallRule? Of(string agent, ModelAgentOptions options)
     {
         // A misspelled name would leave its tool unguarded.
-        if (options.Ask.Concat(options.Refuse).FirstOrDefault(name => !options.Tools.Any(tool => Matches(name, tool))) is { } unknown)
-            throw new ArgumentException($"Ask or Refuse has '{unknown}', which is none of its Tools: {string.Join(", ", options.Tools)}.");
+        string[] names = [.. options.Ask, .. options.AskAfterUntrusted, .. options.Refuse];
+        if (names.FirstOrDefault(name => !options.Tools.Any(tool => CallRule.Matches(name, tool))) is { } unknown)
+            throw new ArgumentException($"Ask, AskAfterUntrusted or Refuse has '{unknown}', which is none of its Tools: {string.Join(", ", options.Tools)}.");
 
-        var ask = CallVerdict.Ask(ReadApprover(options.Approver));
+        var approver = ReadApprover(options.Approver);
         var refuse = CallVerdict.Refuse("This agent may not use it.");
-        return options is { Ask: [], Refuse: [] } ? null : new CallRule(call => Task.FromResult(Decide(call.Tool)), options.ReportOnly, agent);
+        return names is [] ? null : new CallRule(call => Task.FromResult(Decide(call)), options.ReportOnly, agent);
 
-        CallVerdict Decide(string tool) =>
-            options.Refuse.Any(name => Matches(name, tool)) ? refuse : options.Ask.Any(name => Matches(name, tool)) ? ask : CallVerdict.Allow;
+        CallVerdict Decide(PendingCall call) => options.Refuse.Any(name => CallRule.Matches(name, call.Tool))
+            ? refuse
+            : CallRule.AskAfterUntrusted(call, approver, options.AskAfterUntrusted)
+                .Combine(options.Ask.Any(name => CallRule.Matches(name, call.Tool)) ? CallVerdict.Ask(approver) : CallVerdict.Allow);
     }
-
-    private static bool Matches(string name, string tool) => name.EndsWith('*') ? tool.StartsWith(name[..^1], StringComparison.Ordinal) : name == tool;
 
     private static Addressee? ReadApprover(string text) => text switch
     {

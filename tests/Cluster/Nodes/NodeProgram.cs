@@ -84,6 +84,7 @@ internal static class NodeProgram
         "courier" => Courier.Add(net),
         "sagas" => Sagas.Add(net),
         "refunds" => RefundDesk.Add(net),
+        "mail-desk" => MailDesk.Add(net),
         "order" => net.AddAgent<OrderAgent>(),
         "ledger" => net.AddAgent<Ledger>(),
         "clerk" => net.AddAgent<Clerk>(),

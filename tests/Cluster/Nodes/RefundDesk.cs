@@ -16,13 +16,15 @@ internal sealed class RefundDesk(string folder) : IChatClient
     public static AgentNetBuilder Add(AgentNetBuilder net)
     {
         var model = new RefundDesk(net.Configuration["Runs"]!);
-        var functions = Array.ConvertAll(Functions, name => AIFunctionFactory.Create((string order) => model.Write(order, name), name));
+        var functions = model.CreateFunctions();
         return net.AddAgent(model.AsAIAgent(name: "refunds", tools: [functions[0], new ApprovalRequiredAIFunction(functions[1])]));
     }
 
     /// <summary>Returns the requests and function calls for an order, sorted by name.</summary>
     public static string ReadEffects(string folder, string order) =>
         string.Join(' ', Directory.GetFiles(folder, $"{order}.*.desk").Select(file => Path.GetFileName(file).Split('.')[1]).Order(StringComparer.Ordinal));
+
+    public AIFunction[] CreateFunctions() => Array.ConvertAll(Functions, name => AIFunctionFactory.Create((string order) => Write(order, name), name));
 
     public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {

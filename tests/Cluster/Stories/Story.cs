@@ -25,6 +25,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("bidding", BiddingStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("caps", CapsStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("outage", OutageStory.RunAsync, Setup.Sqlite),
+            new("injection", InjectionStory.RunAsync, Setup.Sqlite),
         ],
         ["stories-2"] =
         [

@@ -91,7 +91,9 @@ public sealed partial class AgentRunner(
         {
             var capability = DurableMessage.IsForHandler(run.Task) ? null : catalog.Find(run.AgentId)?.Find(run.Task.Capability)
                 ?? throw new PermanentTaskException("unknown-capability", $"{run.AgentId} does not offer '{run.Task.Capability}'.");
-            await Marks.BeginAsync(run, time.End);
+
+            // An opening must first check that its conversation was not deleted, which the mark would bring back.
+            if (!ChatInput.IsOpening(run.Task.Input)) await Marks.BeginAsync(run, time.End);
             if (capability is { IsUntrusted: true }) await mark.AddAsync(UntrustedSources.Of([capability.Name]), time.End);
             taskHistory = await OpenHistoryAsync(run, capability, time);
 
@@ -186,6 +188,7 @@ public sealed partial class AgentRunner(
         var sent = ChatInput.Is(run.Task.Input) && taskHistory?.Round is null ? ChatInput.Read(input) : null;
         if (sent is not null) input = sent.ToInput(capability.InputSchema.Text);
         var opening = sent?.Opening is null ? null : await ReadOpeningAsync(run, sent.Opening, cancellationToken);
+        if (opening is not null) await Marks.BeginAsync(run, cancellationToken);
         await using var exchange = context.Exchange = await OpenExchangeAsync(context, run.Attempt.Token, sent, input, reports);
         if (sent?.Opening is { IsInstruction: true }) exchange!.Instruction = opening;
         if (taskHistory is { MayHaveRunBefore: true } && capability.FindInputProblem(input) is { } problem) await taskHistory.HoldIfBegunAsync(problem);

@@ -73,9 +73,11 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
                 if (known is not null && known.HoldsFor(history.Request, input)) return known;
                 if (!judge.HasRulesFor(history.Work.AgentId)) return null;
 
+                // Only the coordinator knows what the sub-tasks of a worker have read.
+                var task = await Services.Tasks.GetAsync(history.TaskId, cancellationToken);
                 var call = new PendingCall(history.Request, history.Work.AgentId, begun.Name, input)
                 {
-                    EarlierVerdicts = earlier, CancellationToken = cancellationToken,
+                    EarlierVerdicts = earlier, Untrusted = [.. task.Untrusted?.Names ?? []], CancellationToken = cancellationToken,
                 };
                 var verdict = await judge.JudgeAsync(begun.Slot, call);
 

@@ -23,6 +23,9 @@ public sealed class UntrustedWorkerTests(UntrustedWorkerTests.Node node) : IClas
 
         MarkOf(await FetchAsync("till")).ShouldBe("inbox");
         MarkOf(await node.SendAsync("/v1/tasks/desk")).ShouldBe("inbox");
+
+        await node.SendAsync($"/v1/work/{desk["token"]}/operations", """{"call":{"capability":"spend","input":1}}""");
+        $"{(await node.SendAsync("/v1/inbox")).AsArray().Single()!["text"]}".ShouldStartWith("This work has read untrusted content from inbox.");
     }
 
     [Fact]
@@ -63,5 +66,7 @@ public sealed class UntrustedWorkerTests(UntrustedWorkerTests.Node node) : IClas
     public sealed class Node : WorkerNode
     {
         protected override (string Key, string Value)[] MoreSettings => [("Connections:web:Untrusted", "true"), ("AgentNet:PrivateHosts:0", "127.0.0.1")];
+
+        protected override void AddMore(AgentNetBuilder net) => net.AskAfterUntrusted(approver: null, "spend");
     }
 }

@@ -37,6 +37,9 @@ public sealed class PendingCall
     public IReadOnlyList<EarlierCall> Earlier =>
         field ??= [.. EarlierVerdicts.Select(verdict => new EarlierCall(verdict.Tool, new CallArguments(verdict.Arguments)))];
 
+    /// <summary>The untrusted sources that the work has read so far, itself or through others. See docs/secure/prompt-injection.md.</summary>
+    public IReadOnlyList<string> Untrusted { get; internal init; } = [];
+
     /// <summary>The services of the program, in a scope for this call.</summary>
     public IServiceProvider Services { get; internal set; } = null!;
 
