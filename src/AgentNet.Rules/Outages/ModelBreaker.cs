@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using static AgentNet.Messages.ModelOutcome.Types;
 
 namespace AgentNet.Outages;
 

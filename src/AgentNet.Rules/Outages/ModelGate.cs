@@ -1,6 +1,7 @@
 using System.Globalization;
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using static AgentNet.Messages.ModelOutcome.Types;
 
 namespace AgentNet.Outages;
 

@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Outages;
+using static AgentNet.Messages.ModelOutcome.Types;
 
 namespace AgentNet.Tasks;
 

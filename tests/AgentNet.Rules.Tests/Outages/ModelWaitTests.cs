@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Rules.Tests.Tasks;
+using static AgentNet.Messages.ModelOutcome.Types;
 
 namespace AgentNet.Rules.Tests.Outages;
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
+using static AgentNet.Messages.ModelOutcome.Types;
 
 namespace AgentNet.Metering;
 
