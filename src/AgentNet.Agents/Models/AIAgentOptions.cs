@@ -12,6 +12,9 @@ public class AIAgentOptions
     /// <summary>What happens when a message arrives while the agent still answers an earlier one: queue, replace or steer.</summary>
     public NewMessageBehavior OnNewMessage { get; set; }
 
+    /// <summary>What the agent remembers. With person, its model keeps notes for all conversations of the same person.</summary>
+    public MemoryScope Memory { get; set; }
+
     /// <summary>The media types that its model can read, such as "image/*", or "none". The default is PNG, JPEG, GIF, WebP, PDF and text.</summary>
     public string[]? FileTypes { get; set; }
 

@@ -41,9 +41,10 @@ internal sealed class ModelAgent(
         chat.Tools = [.. await new AgentTools(agents, node).FindAsync(settings.Tools, context), .. declared.Tools];
         chat.ResponseFormat = typed?.Format ?? chat.ResponseFormat;
         chat.AllowBackgroundResponses ??= agent.GetService<ChatOptions>()?.AllowBackgroundResponses;
+        var notes = settings.Memory == MemoryScope.Person ? await PersonMemory.AddToAsync(chat, agent, context, services) : null;
 
         var collector = new AnswerCollector(agent, members, context, files);
-        var view = new ConversationView(context, unfinished.Paused, later);
+        var view = new ConversationView(context, unfinished.Paused, later, notes);
         var host = new ModelHost(context, members, view, collector) { OwnFit = fit, Services = services };
         context.Models.Host = host;
         var options = new ChatClientAgentRunOptions(chat) { ResponseFormat = chat.ResponseFormat, ChatClientFactory = host.BeginRun };

@@ -50,6 +50,7 @@ public static class Feature
     internal const int Undo = 12;        // earlier versions would end a task without undoing its work
     internal const int EditedApprovals = 12;   // earlier versions could read neither the question nor its answer
     internal const int Openings = 12;    // earlier versions would fail a message that the agent writes first
+    internal const int Notes = 12;       // earlier versions would not forget them with their person
     internal const int ApprovalReasons = 11;   // earlier versions would refuse the answer
     internal const int Untrusted = 12;   // earlier versions would lose the mark of work that has read something untrusted
     internal const int SleepingTrees = 12;   // earlier versions would wake a stored task without its parent and its sub-tasks

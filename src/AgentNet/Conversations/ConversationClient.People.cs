@@ -19,7 +19,7 @@ public sealed partial class ConversationClient
         "Short tokens until they expire, backups, logs, traces, and what agents sent to models, workers or other systems.",
     ];
 
-    /// <summary>Deletes all conversations and tasks of a person of the current tenant, and returns what remains. Open tasks are cancelled.</summary>
+    /// <summary>Deletes all conversations, tasks and notes of a person of the current tenant, and returns what remains. Open tasks are cancelled.</summary>
     /// <param name="cancellationToken">Ends the wait. The deletion continues.</param>
     public Task<ForgetResult> ForgetPersonAsync(string person, CancellationToken cancellationToken = default) =>
         OutliveCallerAsync(stop => DeletePersonAsync(person, stop), cancellationToken);
@@ -73,6 +73,7 @@ public sealed partial class ConversationClient
         var conversations = used[true].Union(remembered.Select(conversation => conversation.Id)).ToList();
         ended.UnionWith(await EndAllTasksAsync(conversations, cancellationToken));
         var turns = await DeleteAsync(conversations, ended, cancellationToken);
+        await store.DeleteNotesAsync(caller.Name, person, cancellationToken);
         await store.DeleteDeadLettersAsync(caller.Name, person, cancellationToken);
         await tasks.ForgetCostsAsync(caller.Name, person, cancellationToken);
 

@@ -8,6 +8,8 @@ internal static class ConversationHosting
     public static IServiceCollection AddConversations(this IServiceCollection services) => services
         .AddSingleton<ConversationStore>()
         .AddSingleton(CreateClient)
+        .AddSingleton<NoteStore>()
+        .AddSingleton(provider => new NoteClient(provider.GetRequiredService<NoteStore>()))
         .AddLeaderJob<ConversationBackfill>()
         .AddLeaderJob<ConversationCleaner>()
         .AddLeaderJob<PayloadCleaner>();

@@ -1,3 +1,4 @@
+using AgentNet.Conversations;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using LinqToDB;
@@ -37,6 +38,9 @@ public sealed partial class ConversationStore
         foreach (var ids in own.Select(letter => letter.Id).Chunk(BatchSize))
             await DeleteAsync([$"DELETE FROM dead_letters WHERE id IN ({ids})"], cancellationToken);
     }
+
+    internal Task DeleteNotesAsync(string tenant, string person, CancellationToken cancellationToken) =>
+        DeleteAsync([$"DELETE FROM payloads WHERE owner = {NoteStore.OwnerOf(tenant, person)}"], cancellationToken);
 
     // The second condition lets the database use the index, which has the same one.
     private static IQueryable<TaskRow> RowsOf(DataConnection db, string person) =>

@@ -12,6 +12,7 @@ internal static class SystemNames
     public const string DashboardOwner = "system dashboard";
     public const string CertificateOwnerPrefix = "system certificate ";
     public const string AgentOwnerPrefix = "agent ";
+    public const string NotesOwnerPrefix = "notes ";
     public const string SignalOwnerPrefix = "signal ";
 
     // Keys of shared state. Earlier versions read them under these names, so the API refuses to write them instead.

@@ -61,7 +61,7 @@ internal sealed class ChatApplication : IAsyncDisposable
             $"--Models:default:Endpoint={Model.Url}", "--Models:default:Name=small", "--Models:default:InputPrice=3", "--Models:default:OutputPrice=15",
         ]);
         builder.Logging.ClearProviders();
-        builder.AddAgentNet(net => net.AddConfiguredModels().AddAgent("support", CreateAgent));
+        builder.AddAgentNet(net => net.AddConfiguredModels().AddAgent("support", CreateAgent, options => options.Memory = MemoryScope.Person));
         _app = builder.Build();
         _app.Use((http, next) =>
         {

@@ -22,6 +22,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
     [
         ("a chat shows Markdown, and nothing in it runs or loads", ShowMarkdownAsync),
         ("a chat has threads and a history", UseThreadsAsync),
+        ("a customer sees and deletes a note", DeleteNoteAsync),
         ("a chat resumes and stops an answer", ResumeAsync),
         ("a chat takes files, and says why it refuses a message", RefuseAsync),
         ("a chat asks questions", AnswerQuestionsAsync),
@@ -106,6 +107,23 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         await chat.Page.Locator(".thread", new() { HasText = "Message 1." }).ClickAsync();
         await chat.SeeAsync("Message 22.");
         await chat.SeeNoneOfAsync("teapot");
+    }
+
+    private async Task DeleteNoteAsync()
+    {
+        var chat = await OpenAsync("nora");
+        var note = new { fileName = "50% off?.md", content = "Likes <b>teal</b>.", description = "Colors" };
+        Model.Answer(ModelServer.Call("file_memory_write", note), ModelServer.Say("Noted."));
+        await chat.SendAsync("I like teal.");
+        await chat.SeeAnswerAsync("Noted.");
+        await chat.ClickAsync("Chats");
+        await chat.Page.GetByText("What the assistant remembers").ClickAsync();
+        await chat.Page.Locator(".note", new() { HasText = note.content }).WaitForAsync();
+        await CheckAsync(chat, "chat-notes");
+
+        chat.Page.Dialog += (_, dialog) => _ = dialog.AcceptAsync();
+        await chat.ClickAsync("Delete the note Colors");
+        await chat.Page.Locator(".notes").WaitForAsync(new() { State = WaitForSelectorState.Hidden });
     }
 
     private async Task ResumeAsync()

@@ -7,7 +7,8 @@ namespace AgentNet.ReadyAgents.Models;
 
 /// <summary>What a model learns of its conversation beyond the session: the exchanges that wait, and messages that steer the current one.</summary>
 /// <param name="later">Null unless later messages steer.</param>
-internal sealed class ConversationView(TaskContext context, IReadOnlyList<ChatMessage> paused, LaterMessages? later)
+/// <param name="notes">The index of the person's notes, if there are any.</param>
+internal sealed class ConversationView(TaskContext context, IReadOnlyList<ChatMessage> paused, LaterMessages? later, ChatMessage? notes)
 {
     private readonly HashSet<string> _taken = [];
     private int? _pausedAt;
@@ -19,6 +20,16 @@ internal sealed class ConversationView(TaskContext context, IReadOnlyList<ChatMe
         var at = _pausedAt ??= Math.Max(0, messages.FindLastIndex(message => message.Role == ChatRole.User));
         if (messages.ElementAtOrDefault(at)?.Role == ChatRole.User) messages.InsertRange(at, paused);
         return messages;
+    }
+
+    /// <summary>Inserts the index of notes at the beginning, where it is the same in each turn. It has no place in the session.</summary>
+    public IReadOnlyList<ChatMessage> AddNotes(IReadOnlyList<ChatMessage> messages, ChatOptions? options)
+    {
+        // A server that keeps the history has got it with the first request.
+        if (notes is null || options?.ConversationId is not null) return messages;
+
+        var at = messages.TakeWhile(message => message.Role == ChatRole.System).Count();
+        return [.. messages.Take(at), notes, .. messages.Skip(at)];
     }
 
     /// <summary>Returns the messages that join the exchange before a request. They are stored, so that a replay sees the same conversation.</summary>

@@ -175,10 +175,13 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
         var messages = fitted ?? await fit.FitAsync(conversation, options, _files);
         var (sentLimit, hasEarlierFiles) = (limit, _files.HasEarlier(conversation));
         var updates = Resend.StreamAsync(
-            () => request.SendAsync(_refused.LeaveOut(messages), Prepare(options, sentLimit, isNearlyUsed), cancellationToken),
+            () => request.SendAsync(AddNotes(_refused.LeaveOut(messages)), Prepare(options, sentLimit, isNearlyUsed), cancellationToken),
             ChangeAsync,
             cancellationToken);
         await foreach (var update in updates) yield return update;
+
+        // Fitting would leave out the index as the oldest message.
+        IReadOnlyList<ChatMessage> AddNotes(IReadOnlyList<ChatMessage> sent) => run.IsOwn ? host.View.AddNotes(sent, options) : sent;
 
         async ValueTask<bool> ChangeAsync(Exception error, Refusal refusal)
         {

@@ -35,6 +35,7 @@ public static class ChatHosting
         var routes = new ChatRoutes(group, agent, options);
         routes.MapThreads();
         routes.MapVotes();
+        routes.MapNotes();
         routes.MapAgUi();
         routes.MapAiSdk();
         routes.MapOpenAI();

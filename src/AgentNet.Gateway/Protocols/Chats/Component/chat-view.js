@@ -58,7 +58,7 @@ export class ChatView {
       open: id => this.#switchTo(id),
       attempt: action => this.#attempt(action),
       deleted: id => {
-        if (id === this.#chat?.thread.id) this.#open(newId());
+        if (id && id === this.#chat?.thread.id) this.#open(newId());
         this.#toggle.focus();
       },
     });
@@ -124,7 +124,7 @@ export class ChatView {
     this.#list.element.hidden = !isShown;
     this.#log.hidden = this.#composer.element.hidden = isShown;
     this.#toggle.ariaExpanded = `${isShown}`;
-    if (isShown) this.#list.load().catch(refusal => this.#refuse(refusal));
+    if (isShown) Promise.all([this.#list.load(), this.#list.notes.load()]).catch(refusal => this.#refuse(refusal));
   }
 
   /** @param {any} refusal */

@@ -15,6 +15,9 @@ export const defaultTexts = {
   delete: "Delete",
   deleteThread: "Delete {title}",
   confirmDelete: "Delete this chat with its files? This cannot be undone.",
+  notes: "What the assistant remembers",
+  deleteNote: "Delete the note {title}",
+  confirmDeleteNote: "Delete this note? Chats that mention it stay as they are.",
 
   message: "Message",
   placeholder: "Write a message",

@@ -1,4 +1,5 @@
 import { button, create, patch } from "./dom.js";
+import { NoteList } from "./note-list.js";
 import { fill } from "./texts.js";
 
 /** @import { ChatApi } from "./api.js" */
@@ -8,7 +9,7 @@ import { fill } from "./texts.js";
 
 const pageSize = 20;
 
-/** The threads of the person, newest first. */
+/** The threads of the person, newest first, and their notes. */
 export class ThreadList {
   /** @type {ThreadSummary[]} */
   threads = [];
@@ -25,12 +26,13 @@ export class ThreadList {
   /**
    * @param {ChatApi} api
    * @param {Texts} texts
-   * @param {{ open: (id: string) => void, deleted: (id: string) => void, attempt: (action: () => Promise<unknown>) => void }} actions
+   * @param {{ open: (id: string) => void, deleted: (id?: string) => void, attempt: (action: () => Promise<unknown>) => void }} actions
    */
   constructor(api, texts, actions) {
     this.#api = api;
     this.#texts = texts;
     this.#actions = actions;
+    this.notes = new NoteList(api, texts, actions);
   }
 
   /** @param {string} [token] Adds this page. Without it, the list begins anew. */
@@ -46,6 +48,7 @@ export class ThreadList {
     patch(this.element, [
       rows.length > 0 ? ["list", () => create("ul"), list => patch(list, rows)] : ["none", () => create("p", { class: "empty" }, this.#texts.noThreads)],
       this.#next && ["more", () => button(this.#texts.moreThreads, () => this.#actions.attempt(() => this.load(this.#next)))],
+      ["notes", () => this.notes.element],
     ]);
   }
 
