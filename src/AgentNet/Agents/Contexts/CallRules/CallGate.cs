@@ -46,7 +46,7 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
 
     private PendingCall Describe(string tool, JsonElement arguments, string? member) => new(context.Request, context.AgentId, tool, arguments)
     {
-        Member = member == "" ? null : member, Context = context, CancellationToken = context.CancellationToken,
+        Member = member == "" ? null : member, CancellationToken = context.CancellationToken,
         Untrusted = [.. context.UntrustedMark.All?.Names ?? []],
     };
 

@@ -48,8 +48,5 @@ public sealed class PendingCall
     /// <summary>The task that makes the call.</summary>
     internal TaskRequest Request { get; }
 
-    /// <summary>Null if a worker makes the call.</summary>
-    internal TaskContext? Context { get; init; }
-
     internal IEnumerable<StoredVerdict> EarlierVerdicts { get; set; } = [];
 }
