@@ -27,14 +27,16 @@ public sealed class ReplacementTests(LogNode node) : IClassFixture<LogNode>
         }
     }
 
-    [Fact]
-    public async Task A_call_that_the_model_repeats_in_spite_of_the_note_runs_again()
+    [Theory]
+    [InlineData("support@twice")]
+    [InlineData("team@twice")]
+    public async Task A_call_that_the_model_repeats_in_spite_of_the_note_runs_again(string conversation)
     {
         node.Model.Reset();
-        await node.SayAsync("support@twice", "Look", "Seen", "look_up");
+        await node.SayAsync(conversation, "Look", "Seen", "look_up");
         node.Model.Answer(node.Model.Call("look_up")).Answer(node.Model.Call("look_up")).Answer("Seen again");
 
-        await ReplaceAsync(node, "support@twice", "Look");
+        await ReplaceAsync(node, conversation, "Look");
 
         var results = node.Model.LastRequest.Where(message => message.StartsWith("tool: ", StringComparison.Ordinal)).Select(text => text[^500..]).ToList();
         results.Select(result => result == results[0]).ShouldBe([true, true, false]);

@@ -41,10 +41,10 @@ internal static class AiSdkEndpoints
         // A request that names an answer which is replaced already was sent twice, or comes from another tab. It gets the newest answer.
         var shown = isRegenerated && body.Text("messageId") is { } answerId ? await thread.FindAsync(answerId) : null;
         var known = shown is { ReplacedBy: null, Input: [var sent] } && sent.MessageId == messageId ? shown : await thread.FindSentAsync(messageId);
-        var run = known is null
-            ? await thread.SendAsync(ReadLast())
-            : await thread.RepeatAsync(known, text, regenerates: isRegenerated && shown?.ReplacedBy is null, ReadLast) ?? thread.Follow(known);
-        return Stream(request, run);
+        if (known is null) return Stream(request, await thread.SendAsync(ReadLast()));
+
+        var repeated = shown?.ReplacedBy is null ? await thread.RepeatAsync(known, text, isRegenerated, ReadLast) : null;
+        return Stream(request, repeated ?? thread.Follow(known));
 
         ChatMessage ReadLast() => Read(last, messageId, request);
     }

@@ -98,6 +98,29 @@ public sealed class ChatRepeatTests(ChatApplication app)
         (await ShapeAsync()).ShouldBe(["completed replaced", "completed"]);
     }
 
+    [Fact]
+    public async Task A_tab_that_has_missed_an_edit_does_not_take_it_back_by_regenerating()
+    {
+        var body = _page.BodyOf("Hello");
+        body["messageId"] = $"{(await _page.PostAsync(AiSdk, body)).Event("start")["messageId"]}";
+        body["trigger"] = "regenerate-message";
+        await _page.SayAsync("Edited");
+
+        (await _page.PostAsync(AiSdk, body)).Text.ShouldBe("Message 1: Edited");
+
+        (await ShapeAsync()).ShouldBe(["completed replaced", "completed"]);
+    }
+
+    [Fact]
+    public async Task An_edit_undoes_the_work_of_an_open_answer_before_the_new_one_does_it_again()
+    {
+        await _page.SayAsync($"book+cancel {_key}");
+
+        await _page.SayAsync($"book {_key}");
+
+        Calls.ShouldBe([$"book {_key}", $"undo book {_key} done", $"book {_key}"]);
+    }
+
     [Theory]
     [InlineData(AgUi)]
     [InlineData(AiSdk)]
