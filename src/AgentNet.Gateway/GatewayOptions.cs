@@ -74,6 +74,9 @@ public sealed class GatewayOptions : IValidatableObject
     /// <summary>The maximum time that a request with ?wait= waits for its answer.</summary>
     public TimeSpan MaxWait { get; set; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>Whether a chat replaces its last exchange if the history of an AG-UI or OpenAI client lacks it. Otherwise the client must name it.</summary>
+    public bool ReplaceByHistory { get; set; }
+
     /// <summary>The maximum number of capabilities that MCP lists as tools. If there are more, models search them, since the list would fill their context.</summary>
     public int MaxTools { get; set; } = 100;
 

@@ -43,6 +43,7 @@ internal static class ChatRules
     private static async Task<WebApplication> StartApplicationAsync(string folder)
     {
         var builder = WebApplication.CreateBuilder(["--urls", "http://127.0.0.1:0", "--AgentNet:DataFolder", Path.Combine(folder, "data")]);
+        builder.Configuration["Gateway:ReplaceByHistory"] = "true";
         builder.Logging.ClearProviders();
         HeaderSignIn.AddTo(builder.Services);
         builder.AddAgentNet();

@@ -51,7 +51,8 @@ internal static class AgUiEndpoint
         else if (mayRepeat && known is not null)
         {
             // A client regenerates an answer by removing its messages. With the id of the first run, it only repeats that request.
-            var isRemoved = AgUiMessages.AnswerOf(thread.Show(known)).Any() || (known.State == ExchangeState.Stopped && resume.Count == 0);
+            var isRemoved = (known.State == ExchangeState.Stopped && resume.Count == 0)
+                || (request.Get<GatewayOptions>().ReplaceByHistory && AgUiMessages.AnswerOf(thread.Show(known)).Any());
             run = await thread.RepeatAsync(known, last.AllText(), regenerates: isFinal && isRemoved && runId != known.RequestId, ReadLast);
         }
 

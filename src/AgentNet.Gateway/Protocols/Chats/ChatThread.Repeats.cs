@@ -6,7 +6,8 @@ namespace AgentNet.Gateway.Chats;
 /// <summary>Messages that are sent again: to resume their answer, to try again, to regenerate it, or with another text.</summary>
 internal sealed partial class ChatThread
 {
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
+    // A running step gets 10 s to finish before the undos begin.
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>The id that the client has given to this request, if its protocol has one.</summary>
     public string? RequestId { get; init; }

@@ -30,7 +30,10 @@ internal static class OpenAIRepeats
         // A client without ids repeats its request when the connection is lost.
         var isSame = !hasId && ChatThread.TextOf(last) == message.Text;
         if (isSame && last.State == ExchangeState.Running && message.Contents.All(content => content is TextContent)) return thread.Follow(last);
-        if (!(isSame && last.State == ExchangeState.Failed) && !await IsLeftOutAsync(body, thread, last, isOpenWebUI && hasId)) return null;
+
+        var isWhole = isOpenWebUI && hasId;
+        var readsHistory = isWhole || request.Get<GatewayOptions>().ReplaceByHistory;
+        if (!(isSame && last.State == ExchangeState.Failed) && !(readsHistory && await IsLeftOutAsync(body, thread, last, isWhole))) return null;
         if (isSame && isResent) return thread.Follow(last);
 
         // A guess must not withdraw what the staff is about to decide.

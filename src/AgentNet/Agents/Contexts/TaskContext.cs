@@ -151,11 +151,13 @@ public sealed partial class TaskContext : AgentContext
     internal async Task<bool> TryRewindAsync()
     {
         ConversationTurn[] earlier = [.. History.Take(AgentState.CountContinued(History, History.Count - 1))];
-        if (earlier is [.., { Session: null }]) return false;
+
+        // Turns in which the agent has written first store neither a session nor a position.
+        if (earlier is [.., { Session: null }] && earlier.Any(turn => turn.LastPosition > 0)) return false;
 
         try
         {
-            Session = earlier is [.., var last] ? JsonElement.Parse((await ReadContentAsync(last.Session)).Span) : null;
+            Session = earlier is [.., { Session: { } session }] ? JsonElement.Parse((await ReadContentAsync(session)).Span) : null;
         }
         catch (PermanentTaskException deleted) when (deleted.Code == "payload-missing")
         {

@@ -27,6 +27,7 @@ internal static class DefaultSettings
             ["AgentNet:Tasks:PassOrigin"] = "true",
             ["AgentNet:Tasks:RefuseUnderOverload"] = "true",
             ["AgentNet:Tasks:WaitForModels"] = "true",
+            ["Gateway:ReplaceByHistory"] = "true",
         }),
     ];
 

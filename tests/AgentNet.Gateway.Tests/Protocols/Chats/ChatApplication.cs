@@ -26,6 +26,7 @@ public sealed class ChatApplication : NodeFixture
     {
         var builder = TestHost.CreateWebBuilder(DataFolder);
         if (TestProfile.Has(Profile.Tenant)) builder.Configuration["Gateway:UserTenantClaim"] = ClientClaims.TenantType;
+        builder.Configuration["Gateway:ReplaceByHistory"] = "true";
         builder.UseProfile();
         builder.Logging.AddProvider(Log);
         ProfileTenant.AddTo(builder.Services);

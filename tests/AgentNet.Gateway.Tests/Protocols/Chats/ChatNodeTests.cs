@@ -45,6 +45,26 @@ public sealed class ChatNodeTests : IDisposable
         await app.StopAsync();
     }
 
+    [Theory]
+    [InlineData("0.2", 1, "Message 3: Tab two")]
+    [InlineData("0.3", 2, "Message 2: Tab two")]
+    public async Task A_history_replaces_the_last_exchange_only_with_the_new_defaults(string defaults, int exchanges, string answer)
+    {
+        await using var app = await StartAsync(("AgentNet:Defaults", defaults));
+        var page = PageOf(app);
+        var body = page.BodyOf("Hello");
+        await page.PostAsync(AgUi, body);
+        body["runId"] = "again";
+
+        (await page.PostAsync(AgUi, body)).Body.ShouldContain("Message 1: ");
+
+        (await page.GetExchangesAsync()).Count.ShouldBe(exchanges);
+        await page.SayAsync("Tab one", "m2");
+        body["messages"]!.AsArray().Add(MessageOf("user", "Tab two", ""));
+        (await page.PostAsync(ChatPage.OpenAI, body)).Text.ShouldBe(answer);
+        await app.StopAsync();
+    }
+
     [Fact]
     public async Task A_worker_is_refused_since_it_has_no_conversations()
     {

@@ -40,6 +40,17 @@ public sealed class WritingFirstTests(ChatApplication app)
     }
 
     [Fact]
+    public async Task An_edit_keeps_the_posted_message_that_has_begun_its_thread()
+    {
+        var (page, key) = (app.Open(), NewKey());
+        await PostAsync(page, "welcome", "Welcome.", title: "Welcome");
+
+        foreach (var text in (string[])["One", "Two", key]) await page.SayAsync(text);
+
+        app.Model.Describe(key).ShouldEndWith($"Welcome.|{key}");
+    }
+
+    [Fact]
     public async Task An_open_page_learns_that_the_staff_has_answered()
     {
         var page = app.Open();
