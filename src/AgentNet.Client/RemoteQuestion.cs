@@ -25,6 +25,9 @@ public sealed record RemoteQuestion(
     /// <summary>The "arguments" that an approval may change, and their "schema". If this is null, an edit is refused.</summary>
     public JsonElement? Edit { get; init; }
 
+    /// <summary>The address at which the person connects an account, which answers the question. The text has it too.</summary>
+    public Uri? Link { get; init; }
+
     /// <summary>The JSON Schema that the answer must fit. If this is null, the answer is a text.</summary>
     public JsonElement? Schema { get; init; }
 }

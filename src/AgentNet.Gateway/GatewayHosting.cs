@@ -58,6 +58,7 @@ public static class GatewayHosting
         services.AddMcp();
         services.AddFindings();
         services.AddToolConnections();
+        services.AddAccounts();
         services.AddWorkTokens();
         services.AddUplink(node);
         services.AddA2A();

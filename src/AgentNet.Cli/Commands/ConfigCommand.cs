@@ -15,7 +15,8 @@ namespace AgentNet.Cli.Commands;
 internal static class ConfigCommand
 {
     // The values of these settings are keys, or may contain passwords.
-    private static readonly string[] Secrets = ["Database", "JoinKey", "ApiKeys", "ReadOnlyKeys", "Key", "KeyHash", "Keys", "PrivateKeys", "Secret", "PreviousSecret"];
+    private static readonly string[] Secrets =
+        ["Database", "JoinKey", "ApiKeys", "ReadOnlyKeys", "Key", "KeyHash", "Keys", "PrivateKeys", "Secret", "PreviousSecret", "ClientSecret"];
 
     public static CliCommand Create()
     {

@@ -46,6 +46,7 @@ public static class Feature
     internal const int SealedTexts = 11;     // earlier versions show a placeholder for the messages of progress and errors
     internal const int SealedTokens = 11;    // earlier versions accept only short tokens that are signed with the stored secret
     internal const int ConversationTable = 11;   // earlier versions write conversations only to the journal
+    internal const int AccessTokens = 12;    // earlier versions could not read the question, and would keep the tokens of a forgotten person
     internal const int ConversationLog = 12;   // earlier versions would find no messages in a session
     internal const int Undo = 12;        // earlier versions would end a task without undoing its work
     internal const int EditedApprovals = 12;   // earlier versions could read neither the question nor its answer

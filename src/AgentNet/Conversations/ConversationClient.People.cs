@@ -72,6 +72,7 @@ public sealed partial class ConversationClient
         var remembered = await store.FindAsync(agent: "", after: "", before: null, int.MaxValue, owner, cancellationToken);
         var conversations = used[true].Union(remembered.Select(conversation => conversation.Id)).ToList();
         ended.UnionWith(await EndAllTasksAsync(conversations, cancellationToken));
+        await store.DeleteAccountsAsync(caller.Name, person, cancellationToken);
         var turns = await DeleteAsync(conversations, ended, cancellationToken);
         await store.DeleteNotesAsync(caller.Name, person, cancellationToken);
         await store.DeleteDeadLettersAsync(caller.Name, person, cancellationToken);

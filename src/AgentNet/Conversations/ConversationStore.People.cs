@@ -1,6 +1,7 @@
 using AgentNet.Conversations;
 using AgentNet.Messages;
 using AgentNet.Messaging;
+using AgentNet.People;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;
@@ -41,6 +42,9 @@ public sealed partial class ConversationStore
 
     internal Task DeleteNotesAsync(string tenant, string person, CancellationToken cancellationToken) =>
         DeleteAsync([$"DELETE FROM payloads WHERE owner = {NoteStore.OwnerOf(tenant, person)}"], cancellationToken);
+
+    internal Task DeleteAccountsAsync(string tenant, string person, CancellationToken cancellationToken) =>
+        DeleteAsync([AccountStore.DeleteAll(tenant, person)], cancellationToken);
 
     // The second condition lets the database use the index, which has the same one.
     private static IQueryable<TaskRow> RowsOf(DataConnection db, string person) =>

@@ -11,6 +11,7 @@ internal static class SystemNames
     // Owners of payloads. They have a space, which the id of a task cannot have, and no '@', which the id of a conversation must have.
     public const string DashboardOwner = "system dashboard";
     public const string CertificateOwnerPrefix = "system certificate ";
+    public const string AccountOwnerPrefix = "accounts ";
     public const string AgentOwnerPrefix = "agent ";
     public const string NotesOwnerPrefix = "notes ";
     public const string SignalOwnerPrefix = "signal ";

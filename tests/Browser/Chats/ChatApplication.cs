@@ -47,6 +47,11 @@ internal sealed class ChatApplication : IAsyncDisposable
             chat.texts = { empty: "Wie kann ich helfen?", errors: { "message-too-large": "Das ist zu lang." } };
             """,
             "text/javascript"));
+
+        // The other site is also an OAuth provider, and the public address of the accounts, since the application has no port yet.
+        _otherSite.MapGet("/authorize", (string redirect_uri, string state) => Results.Redirect($"{redirect_uri}?code=1&state={state}"));
+        _otherSite.MapPost("/tokens", () => Results.Text("""{"access_token":"of-the-customer"}""", "application/json"));
+        _otherSite.MapGet("/accounts/{**rest}", (HttpRequest request) => Results.Redirect($"{new Uri(Url, $"{request.Path}{request.QueryString}")}"));
         _otherSite.StartAsync().GetAwaiter().GetResult();
 
         var builder = WebApplication.CreateBuilder(
@@ -57,6 +62,9 @@ internal sealed class ChatApplication : IAsyncDisposable
             "--AgentNet:Port=0",
             "--AgentNet:Defaults=0.3",
             "--AgentNet:Caps:daily:For=person", "--AgentNet:Caps:daily:Tokens=1", "--AgentNet:Caps:daily:Per=day", "--AgentNet:Caps:daily:Only:0=capped",
+            $"--AgentNet:Seal:Keys:0={Convert.ToBase64String(new byte[32])}",
+            "--Connections:mail:As=person", "--Connections:mail:ClientId=shop", $"--Connections:mail:RedirectUrl={OtherSite}accounts/mail/callback",
+            $"--Connections:mail:AuthorizeUrl={OtherSite}authorize", $"--Connections:mail:TokenUrl={OtherSite}tokens",
             $"--Gateway:AllowedOrigins:0={_otherSite.Urls.Single()}",
             $"--Models:default:Endpoint={Model.Url}", "--Models:default:Name=small", "--Models:default:InputPrice=3", "--Models:default:OutputPrice=15",
         ]);
@@ -71,6 +79,7 @@ internal sealed class ChatApplication : IAsyncDisposable
         _app.MapGet("/", (HttpContext http) => Page(http, origin: "", "/chat/component/agent-chat.js", attributes: ""));
         _app.MapGet("/site.css", () => Results.Text(Styles, "text/css"));
         _app.MapAgentChat("/chat", "support", chat => chat.MaxTextLength = 500);
+        _app.MapAgentAccounts("/accounts");
         _app.MapAgentNet();
         _app.MapAgentNetDashboard();
     }
@@ -129,6 +138,7 @@ internal sealed class ChatApplication : IAsyncDisposable
             AIFunctionFactory.Create(async () => $"{await task.ApproveAsync(Addressee.Role("staff"), "Replace the lamp?")}", "replace"),
             AIFunctionFactory.Create(async () => $"{(await task.AskPersonAsync(Addressee.Person, "Which color?", "Teal", "Sand")).Text}", "ask_color"),
             AIFunctionFactory.Create(async () => $"{(await task.AskPersonAsync<Return>(Addressee.Person, "What do you send back?")).Value}", "ask_return"),
+            AIFunctionFactory.Create(async () => await task.GetTokenAsync("mail") == "of-the-customer" ? "No new mail." : "Refused.", "read_mail"),
         ]);
     }
 

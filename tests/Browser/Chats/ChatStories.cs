@@ -26,6 +26,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         ("a chat resumes and stops an answer", ResumeAsync),
         ("a chat takes files, and says why it refuses a message", RefuseAsync),
         ("a chat asks questions", AnswerQuestionsAsync),
+        ("a chat asks to connect an account", ConnectAccountAsync),
         ("an approval in a chat has an edit or a reason", ApproveAsync),
         ("another site uses a chat with a token, its colors and its texts", UseTokenAsync),
         ("a chat shows what its agent writes first", WriteFirstAsync),
@@ -202,6 +203,26 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         await chat.SeeAnswerAsync("Done.");
         var results = string.Join('\n', Model.LastRequest);
         Expect(results.Contains("Teal", StringComparison.Ordinal) && results.Contains("ItemCount = 2, Way = Voucher", StringComparison.Ordinal), results);
+    }
+
+    private async Task ConnectAccountAsync()
+    {
+        var chat = await OpenAsync("olga");
+        Model.Answer(ModelServer.Call("read_mail", new { }), ModelServer.Say("I cannot."), ModelServer.Call("read_mail", new { }), ModelServer.Say("None."));
+        await chat.SendAsync("Any mail?");
+        await chat.ClickAsync("Decline");
+        await chat.SeeAnswerAsync("I cannot.");
+
+        await chat.SendAsync("Try again.");
+        await chat.SeeAsync("Connect your mail account to continue.");
+        await CheckAsync(chat, "chat-consent");
+        var tab = await chat.Page.Context.RunAndWaitForPageAsync(() => chat.Page.GetByRole(AriaRole.Link, new() { Name = "Connect account" }).ClickAsync());
+        await tab.GetByText("Your mail account is connected.").WaitForAsync();
+        await tab.CloseAsync();
+
+        await chat.SeeAnswerAsync("None.");
+        var results = string.Join('\n', Model.LastRequest);
+        Expect(results.Contains("has declined", StringComparison.Ordinal) && results.Contains("No new mail.", StringComparison.Ordinal), results);
     }
 
     private async Task ApproveAsync()

@@ -42,7 +42,7 @@ internal static class PeopleRoutes
             || (user.Identity is null && http.RequestServices.GetRequiredService<ClientCertificates>().IsPresented(http.Request));
         if (!isOurs && user.Identity is not null)
         {
-            if (key == "") RefuseOtherSites(http.Request);
+            if (key == "" && http.GetEndpoint()?.Metadata.GetMetadata<OpenedByLink>() is null) RefuseOtherSites(http.Request);
             return PersonSignIn.OfUser(user, options);
         }
 
@@ -72,4 +72,7 @@ internal static class PeopleRoutes
         throw new AgentNetException(
             "origin-refused", "A page of another site cannot use the sign-in of this one. Send a short token from one of Gateway:AllowedOrigins.");
     }
+
+    /// <summary>Marks a route to which a link on another site may lead. It must protect itself against forged requests.</summary>
+    internal sealed record OpenedByLink;
 }

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
+using AgentNet.People;
 using AgentNet.Security;
 using AgentNet.State;
 using AgentNet.Workers;
@@ -23,12 +24,17 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
 
     private readonly Dictionary<string, ConnectionOptions> _settings = AgentNetOptions.ReadEach<ConnectionOptions>(configuration, ConnectionOptions.Section);
 
+    /// <summary>The constructor is public, so it cannot get another parameter.</summary>
+    internal AccessTokenFinder Tokens { get; set; } = null!;
+
     public static string AgentOf(string connection) => $"{connection}-1";
 
     /// <summary>Returns the connections that this node can open, now and after each change.</summary>
     internal async IAsyncEnumerable<IReadOnlyCollection<(string Name, Uri? Url)>> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var own = _settings.Select(setting => (setting.Key, setting.Value.Url)).ToList();
+        // An account that only functions use has no server.
+        var own = _settings.Where(setting => setting.Value is not { As: ConnectionIdentity.Person, Url: null })
+            .Select(setting => (setting.Key, setting.Value.Url)).ToList();
         yield return own;
         await foreach (var entry in state.WatchAsync(StateKey, cancellationToken))
         {
@@ -155,6 +161,12 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
     {
         var settings = _settings.GetValueOrDefault(name);
         var isTrusted = settings?.Url is not null;
+        if (settings is { As: ConnectionIdentity.Person })
+        {
+            return isTrusted ? new PersonalServer(name, settings, Tokens) : throw new AgentNetException(
+                "invalid-request", $"'{name}' gets the tokens of people, so only {ConnectionOptions.Section}:{name}:Url can name its server.");
+        }
+
         try
         {
             if (settings is { Command: { } command }) return await McpConnection.StartAsync(command, settings.Arguments, cancellationToken);

@@ -7,7 +7,8 @@ namespace AgentNet.Gateway.Connections;
 
 /// <summary>Fetches the tasks of connected servers and services, and sends them there. Every node does so, so that the others continue when one dies.</summary>
 internal sealed class ConnectionHost(
-    ConnectionClient connections, ServiceClient services, WorkerClient workers, PayloadStore payloads, ILogger<ConnectionHost> logger, IHost host) : BackgroundService
+    ConnectionClient connections, ServiceClient services, WorkerClient workers, PayloadStore payloads, ConsentWait consent, ILogger<ConnectionHost> logger,
+    IHost host) : BackgroundService
 {
     // After this time, the list of tools is read again.
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(15);
@@ -94,7 +95,7 @@ internal sealed class ConnectionHost(
 
         try
         {
-            var answer = await server.CallAsync(tool, new ToolCall(run.Task.Id, input, run.Number), stop);
+            var answer = await server.CallAsync(tool, new ToolCall(run.Task.Id, input, run.Number, run.Task.Person), stop);
             if (answer.Parts is { } parts) await payloads.Patient.AddAsync(run.Attempt.TaskId, ToolResult.NameOfParts(answer.Result), parts, stop);
             return answer.Result;
         }
@@ -142,6 +143,10 @@ internal sealed class ConnectionHost(
         {
             var input = await payloads.ReadAsync(run.Task.Input, end.Token);
             await workers.CompleteAsync(work, await call(run, input, end.Token), end.Token);
+        }
+        catch (ConsentNeededException needed)
+        {
+            await consent.BeginAsync(run, needed.Request, end.Token);
         }
         catch (TaskDeclinedException declined)
         {

@@ -12,6 +12,39 @@ public sealed class ConnectionOptions
     /// <summary>The key of the server, sent as "Authorization: Bearer KEY".</summary>
     public string? Key { get; set; }
 
+    /// <summary>As whom the tools are called. With person, each task uses the OAuth token of its person, and the key only lists the tools.</summary>
+    public ConnectionIdentity As { get; set; }
+
+    /// <summary>The OpenID provider at which people consent, such as https://login.example.com.</summary>
+    public Uri? Authority { get; set; }
+
+    /// <summary>The page at which people consent, for a provider without OpenID discovery. It may have parameters.</summary>
+    public Uri? AuthorizeUrl { get; set; }
+
+    /// <summary>The token endpoint of a provider without OpenID discovery.</summary>
+    public Uri? TokenUrl { get; set; }
+
+    /// <summary>The id of this application at the provider.</summary>
+    public string? ClientId { get; set; }
+
+    /// <summary>The secret of this application at the provider, if it has one.</summary>
+    public string? ClientSecret { get; set; }
+
+    /// <summary>The scopes to which people consent. Most providers issue refresh tokens only with offline_access.</summary>
+    public string[] Scopes { get; set; } = [];
+
+    /// <summary>The server for which tokens are requested (RFC 8707). MCP requires the address of the server here, and some providers refuse it.</summary>
+    public string? Resource { get; set; }
+
+    /// <summary>The public address to which the provider returns: the prefix of MapAgentAccounts, then /NAME/callback.</summary>
+    public Uri? RedirectUrl { get; set; }
+
+    /// <summary>The id of a person whose token lists the tools, for a server that shows them only to its users.</summary>
+    public string? ListAs { get; set; }
+
+    /// <summary>The tenant of the person in <see cref="ListAs"/>.</summary>
+    public string? ListAsTenant { get; set; }
+
     /// <summary>The program to start instead of calling an address. It speaks MCP over its standard input and output, and only settings can name it.</summary>
     public string? Command { get; set; }
 

@@ -19,4 +19,4 @@ internal sealed record ToolAnswer(byte[] Result, byte[]? Parts = null);
 
 /// <param name="TaskId">The id of the task. It is the same for each attempt, so that the server can recognize a retry.</param>
 /// <param name="Attempt">1 for the first attempt.</param>
-internal sealed record ToolCall(string TaskId, ReadOnlyMemory<byte> Input, int Attempt = 1);
+internal sealed record ToolCall(string TaskId, ReadOnlyMemory<byte> Input, int Attempt = 1, string Person = "");

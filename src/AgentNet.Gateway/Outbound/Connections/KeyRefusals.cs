@@ -9,9 +9,10 @@ internal sealed class KeyRefusals(HttpMessageHandler inner) : DelegatingHandler(
     public static string? Describe(Exception? failure, string connection) => failure switch
     {
         null => null,
+        KeyRefusedException { Advice: { } advice } => advice,
         KeyRefusedException or HttpRequestException { StatusCode: HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden } =>
             $"'{connection}' refuses access (HTTP {(int?)(failure as HttpRequestException)?.StatusCode ?? 401}): its key is missing, wrong or expired. "
-            + $"Set {ConnectionOptions.Section}:{connection}:Key, and restart the nodes. Signing in with OAuth is not supported.",
+            + $"Set {ConnectionOptions.Section}:{connection}:Key, and restart the nodes. If people sign in there by OAuth, set As=person.",
         _ => Describe(failure.InnerException, connection),
     };
 
@@ -25,5 +26,9 @@ internal sealed class KeyRefusals(HttpMessageHandler inner) : DelegatingHandler(
         throw new KeyRefusedException();
     }
 
-    private sealed class KeyRefusedException() : Exception("The server answered with HTTP 401.");
+    /// <param name="advice">Replaces the advice to set a key.</param>
+    internal sealed class KeyRefusedException(string? advice = null) : Exception("The server answered with HTTP 401.")
+    {
+        public string? Advice => advice;
+    }
 }

@@ -46,9 +46,15 @@ internal sealed class McpConnection(McpClient client) : IToolServer
         }
 
         var distinct = tools.DistinctBy(tool => tool.Name).ToList();
-        foreach (var tool in distinct) Remember(tool);
-        _withOutputSchema = [.. distinct.Where(tool => tool.OutputSchema is not null).Select(tool => tool.Name)];
+        Remember(distinct);
         return distinct;
+    }
+
+    /// <summary>Prepares the calls of tools that this session or another one has listed.</summary>
+    public void Remember(IReadOnlyList<Tool> tools)
+    {
+        foreach (var tool in tools) Register(tool);
+        _withOutputSchema = [.. tools.Where(tool => tool.OutputSchema is not null).Select(tool => tool.Name)];
     }
 
     /// <summary>Returns the result as JSON: the structured content if there is any, else the text, or all content blocks if some are not text.</summary>
@@ -160,7 +166,7 @@ internal sealed class McpConnection(McpClient client) : IToolServer
     }
 
     /// <summary>Registers a tool with the client, which sends some of its arguments as headers if the tool asks for that.</summary>
-    private void Remember(Tool tool)
+    private void Register(Tool tool)
     {
         try
         {

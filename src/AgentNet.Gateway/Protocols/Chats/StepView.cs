@@ -77,6 +77,12 @@ internal sealed record QuestionView(
 {
     public ApprovalEdit? Edit { get; init; }
 
+    public Uri? Link { get; init; }
+
     public static QuestionView Of(OpenQuestion question, CallView? call) =>
-        new(question.Id, question.Text, question.Choices, question.IsApproval, call?.Id, question.AnswerUntil, question.Schema) { Edit = question.Edit };
+        new(question.Id, question.Text, question.Choices, question.IsApproval, call?.Id, question.AnswerUntil, question.Schema)
+        {
+            Edit = question.Edit,
+            Link = question.Link,
+        };
 }

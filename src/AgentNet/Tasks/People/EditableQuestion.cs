@@ -1,14 +1,18 @@
+using System.Text.Json.Serialization;
 using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
 namespace AgentNet.People;
 
-/// <summary>The input of a <see cref="Question"/>, with what the person may edit. Its content type tells it from those that clients and models write.</summary>
+/// <summary>The input of a <see cref="Question"/>, with its edit or link. Its content type tells it from those that clients and models write.</summary>
 /// <param name="Edit">Has all arguments of the call, so that one which a client merely repeats does not count as changed.</param>
 internal sealed record EditableQuestion(string Text, IReadOnlyList<string>? Choices = null, ApprovalEdit? Edit = null)
 {
     private const string ContentType = "application/vnd.agentnet.approval+json";
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Uri? Link { get; init; }
 
     public static bool Is(Payload? input) => input?.ContentType == ContentType;
 

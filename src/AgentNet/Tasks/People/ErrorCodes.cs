@@ -8,3 +8,7 @@ using AgentNet;
     "Approve the call as it is, or deny it with a reason. `ApprovedBy` names the parameters that can be edited.")]
 [assembly: ErrorCode("invalid-answer", 422, "The answer does not fit the fields of its question, which stays open",
     "The message names the field. `agentnet inbox ID` shows all fields, and GET /v1/inbox has their JSON Schema.")]
+[assembly: ErrorCode("consent-declined", 200, "The person has declined to connect the account that a task needs",
+    "A new task asks them again.")]
+[assembly: ErrorCode("token-missing", 200, "A task needs the access token of its person, and cannot ask for one",
+    "Set Authority, ClientId and RedirectUrl of Connections:NAME in a web application, or supply the token from an IAccessTokenSource.")]

@@ -101,6 +101,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
                 Person = request.Person == "" ? null : request.Person,
                 IsApproval = question.Choices is [Question.Yes, Question.No],
                 Edit = question.ShowEdit(),
+                Link = EditableQuestion.Is(request.Input) ? question.Link : null,
                 Schema = request.AnswerSchema == "" ? null : JsonElement.Parse(request.AnswerSchema),
             };
         }));

@@ -23,6 +23,9 @@ public sealed record OpenQuestion(
     /// <summary>The arguments that an <see cref="ApprovalAnswer"/> may change. If this is null, an edit is refused with edit-not-allowed.</summary>
     public ApprovalEdit? Edit { get; init; }
 
+    /// <summary>The address at which the person connects an account, which answers the question. The text has it too.</summary>
+    public Uri? Link { get; init; }
+
     /// <summary>The JSON Schema that the answer must fit. If this is null, the answer is a text.</summary>
     public JsonElement? Schema { get; init; }
 }

@@ -5,8 +5,10 @@ namespace AgentNet.People;
 
 internal static class PeopleHosting
 {
-    public static IServiceCollection AddPeople(this IServiceCollection services) => services.AddSingleton(provider =>
-        new InboxClient(provider.GetRequiredService<TaskClient>(), provider.GetRequiredService<IRequiredActor<Coordinator>>())
+    public static IServiceCollection AddPeople(this IServiceCollection services) => services
+        .AddSingleton<AccountStore>()
+        .AddSingleton<AccessTokenFinder>()
+        .AddSingleton(provider => new InboxClient(provider.GetRequiredService<TaskClient>(), provider.GetRequiredService<IRequiredActor<Coordinator>>())
         {
             Audit = provider.GetRequiredService<AuditLog>(),
         });

@@ -9,7 +9,7 @@
  * @typedef {{ member?: string, reasoning: string, text: string, files: ChatFile[], calls: Call[], sources?: Source[] }} Step
  * @typedef {{ type?: string | string[], title?: string, description?: string, format?: string, enum?: unknown[], minimum?: number, maximum?: number,
  *   maxLength?: number, properties?: Record<string, Schema>, required?: string[] }} Schema
- * @typedef {{ id: string, text: string, choices?: string[], isApproval: boolean, answerUntil?: string, schema?: Schema,
+ * @typedef {{ id: string, text: string, choices?: string[], isApproval: boolean, answerUntil?: string, link?: string, schema?: Schema,
  *   edit?: { arguments: Record<string, unknown>, schema: Schema } }} Question
  * @typedef {{ id: string, state: "running" | "paused" | "completed" | "stopped" | "failed", message?: Message, steps: Step[], questions: Question[],
  *   error?: { code: string, message: string }, isCutOff?: boolean, replacedBy?: string, isDelayed?: boolean }} Exchange

@@ -1,5 +1,5 @@
-// The form of a question: an approval, a choice, a text, or the fields of a JSON Schema.
-import { button, create } from "./dom.js";
+// The form of a question: an approval, a link to connect an account, a choice, a text, or the fields of a JSON Schema.
+import { button, create, link } from "./dom.js";
 import { explain, fill } from "./texts.js";
 
 /** @import { Question, Schema } from "./api.js" */
@@ -66,9 +66,10 @@ export function createQuestion(texts, question, answer) {
   const error = create("p", { class: "error", role: "alert" });
   const until = question.answerUntil && new Date(question.answerUntil).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
   const form = create("form", { class: "question", part: "question", onsubmit: event => event.preventDefault() });
-  const content = question.isApproval ? approval() : question.choices?.length ? choice(question.choices) : fields();
+  const text = question.link ? question.text.replace(`: ${question.link}`, ".") : question.text;
+  const content = question.link ? consent() : question.isApproval ? approval() : question.choices?.length ? choice(question.choices) : fields();
   const deadline = until && create("small", {}, fill(texts.answerUntil, { time: until }));
-  form.append(create("fieldset", {}, create("legend", {}, question.text), ...content, deadline, error));
+  form.append(create("fieldset", {}, create("legend", {}, text), ...content, deadline, error));
   return form;
 
   /** @param {object} body @param {boolean} [isChecked] */
@@ -94,6 +95,11 @@ export function createQuestion(texts, question, answer) {
     const decline = () => send({ answer: "no", reason: reason.value || undefined });
     const buttons = create("div", { class: "row" }, button(texts.approve, approve, "primary"), button(texts.decline, decline));
     return [...edits.map(field => field.label), create("label", {}, texts.reason, reason), buttons];
+  }
+
+  // The return from the provider answers the question.
+  function consent() {
+    return [create("div", { class: "row" }, link(question.link, texts.connect), button(texts.decline, () => send({ answer: "cancel" })))];
   }
 
   /** @param {string[]} choices */

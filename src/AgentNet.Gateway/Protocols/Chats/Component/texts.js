@@ -50,6 +50,7 @@ export const defaultTexts = {
 
   approve: "Approve",
   decline: "Decline",
+  connect: "Connect account",
   reason: "Reason (optional)",
   answer: "Your answer",
   sendAnswer: "Send answer",

@@ -1,0 +1,68 @@
+using AgentNet.People;
+using AgentNet.Workers;
+
+namespace AgentNet.Gateway.Connections;
+
+/// <summary>Ends the attempt of a connected tool whose person has no token. The task asks them, and sleeps until they have answered.</summary>
+internal sealed class ConsentWait(AccessTokenFinder tokens, TaskClient tasks, WorkerClient workers, StoreFormat format, AgentNetOptions options)
+{
+    private static readonly string Call = TaskIds.Hash("consent"u8.ToArray());
+
+    public async Task BeginAsync(RunAttempt run, AccessTokenRequest request, CancellationToken cancellationToken)
+    {
+        var work = new WorkToken(run.AgentId, run.Attempt);
+        try
+        {
+            var question = await Retry.WhileUnavailableAsync(() => AskAsync(run.Task, request, cancellationToken), cancellationToken);
+            if (options.Tasks.SleepOnCalls) await tasks.AllowSleepingTreesAsync(cancellationToken);
+            var sleep = new AttemptResult
+            {
+                Sleeps = true,
+                RetryAfter = (long)SignalRules.LongestWait.TotalMilliseconds,
+                AwaitedQuestions = { question },
+                MayLeaveMemory = format.IsInUse(Feature.SleepingTrees),
+            };
+            await workers.EndAsync(work, sleep, cancellationToken);
+        }
+        catch (Exception failure) when (failure is PermanentTaskException or AgentNetException { Code: not "attempt-lost" })
+        {
+            var problem = failure is AgentNetException refused ? refused.Problem : Problem.Of((PermanentTaskException)failure);
+            await workers.FailAsync(work, problem, isPermanent: failure is PermanentTaskException, cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the id of the open question. The questions of a task are numbered, so each attempt finds those of the earlier ones.</summary>
+    private async Task<string> AskAsync(TaskRequest task, AccessTokenRequest request, CancellationToken cancellationToken)
+    {
+        using var scope = Tenant.UseFor(task);
+        for (var number = 1; ; number++)
+        {
+            var id = TaskIds.OfCall(task.Id, Call, number);
+            if (await tasks.FindAsync(new FindTasks { Ids = { id }, Limit = 1 }, cancellationToken) is not [var asked])
+            {
+                var question = new TaskRequest
+                {
+                    Id = id,
+                    Capability = Question.Capability,
+                    Input = tokens.CreateQuestion(request).ToPayload(),
+                    ParentId = task.Id,
+                    Person = task.Person,
+                    Addressee = TaskRequest.ToPerson,
+                    TraceParent = task.TraceParent,
+                };
+                await tasks.SubmitAsync(question, cancellationToken);
+                return id;
+            }
+
+            if (asked.EndedAt == 0) return id;
+            if (asked.State != TaskState.Completed || await tasks.ReadAsync<Answer>(asked.Result, cancellationToken) is not { Text: AccessTokenFinder.Done })
+                throw AccessTokenFinder.Declined(request.Connection);
+        }
+    }
+}
+
+/// <summary>Thrown by a call for which a person must connect their account.</summary>
+internal sealed class ConsentNeededException(AccessTokenRequest request) : Exception($"The person has no token for '{request.Connection}'.")
+{
+    public AccessTokenRequest Request => request;
+}
