@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AgentNet.Audit;
 using AgentNet.People;
+using AgentNet.Retries;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
@@ -170,6 +171,23 @@ public sealed class CallRuleTests
         }));
 
         (await network.RunAsync<string>()).ShouldBe(outcome);
+    }
+
+    [Fact]
+    public async Task A_retry_decides_a_refused_call_anew_and_keeps_the_finished_one()
+    {
+        var limit = 100;
+        await using var network = await Networks.StartAsync(
+            async context => await context.CallAsync<int>("refund", new Refund(5)) + await context.CallAsync<int>("refund", new Refund(500)),
+            net => AddBank(net).AddCallRule(call => call.Arguments.Get<int>("amount") > limit ? CallVerdict.Refuse("Too much.") : CallVerdict.Allow));
+        var task = await network.SubmitAsync<int>("run");
+        await Should.ThrowAsync<TestNetworkException>(task.ResultAsync());
+
+        limit = 1000;
+        var retry = await network.Services.GetRequiredService<RetryClient>().RetryAsync(task.Id);
+
+        (await network.GetTask<int>(retry.RetryId).ResultAsync()).ShouldBe(505);
+        _paid.ShouldBe([5, 500]);
     }
 
     [Fact]
