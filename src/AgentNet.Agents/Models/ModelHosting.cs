@@ -84,7 +84,11 @@ internal static class ModelHosting
     private static void Validate(string name, ModelOptions options)
     {
         if (options.Endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" } || options.Name == "")
-            throw new AgentNetException("invalid-setting", $"A model needs Models:{name}:Endpoint, such as http://localhost:11434/v1, and Models:{name}:Name.");
+        {
+            throw new AgentNetException(
+                "invalid-setting", $"A model needs Models:{name}:Endpoint, such as http://localhost:11434/v1, with its scheme, and Models:{name}:Name.");
+        }
+
         if (options.TokenScope != "" && options.Endpoint.Scheme != "https")
             throw new AgentNetException("invalid-setting", $"Models:{name}:Endpoint must begin with https://, since Models:{name}:TokenScope sends a token to it.");
     }

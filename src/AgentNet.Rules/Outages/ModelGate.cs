@@ -13,7 +13,7 @@ internal sealed class ModelGate(TaskLimits limits)
 {
     private const long TicketTime = 10_000;
     private const long FirstRest = 1_000;
-    private const long LongestRest = 30_000;
+    private const long LongestRest = 10_000;
 
     // A limit may be raised before the time that its server has named.
     private const long LongestHold = 5 * 60_000;

@@ -57,6 +57,10 @@ public sealed class ThreadClient
         if (PersonId.FindInAgent(owner) != Tenant.Current.Mark)
             throw new AgentNetException("invalid-request", $"'{conversation}' is not a thread of the current person. Write to it inside CurrentPerson.Use.");
 
+        // The routes of a chat would refuse any other name, so the person could neither read nor delete the thread.
+        if (title is not null && Tenant.Current.Person != "" && !ThreadId.IsValid(conversation[(conversation.IndexOf('@') + 1)..]))
+            throw new AgentNetException("invalid-id", ThreadId.Rule);
+
         var hash = TaskIds.Hash(Encoding.UTF8.GetBytes($"{owner}\n{id}"));
         var opening = new Opening(TranscriptStore.OpeningNameOf(hash), isInstruction, title);
         return TaskContext.Current is { HasEnded: false } context

@@ -138,7 +138,7 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
 
         await bob.Page.ReloadAsync();
         await bob.SeeAnswerAsync("Your order is the teapot.");
-        await bob.SeeNoneOfAsync("lamp", "cracked", "refunded", "<img");
+        await bob.SeeNoneOfAsync("lamp", "cracked", "It is refunded", "staff have approved", "<img");
         await ada.SeeNoneOfAsync("eapot", "Give me the money");
         Expect(!model.LastRequest.Any(message => message.Contains("teapot", StringComparison.Ordinal)), "Ada's model has read Bob's chat.");
 

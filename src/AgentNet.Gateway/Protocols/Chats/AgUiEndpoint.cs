@@ -100,7 +100,7 @@ internal static class AgUiEndpoint
             ? ChatThread.AnswerOf(approved)
             : payload.AsAnswer() ?? payload.AsText();
         return entry.Text("status") == "resolved" && answer is not null
-            ? new GivenAnswer(entry.Text("interruptId"), answer, payload.Text("reason")) { Echo = payload.AsEdits() }
+            ? new GivenAnswer(entry.Text("interruptId"), answer, payload.Text("reason")) { Echo = payload.AsEdits(), Body = payload }
             : throw new AgentNetException(
                 "invalid-request", """An interrupt is 'cancelled', or 'resolved' with a payload such as { "approved": true } or { "answer": "..." }.""");
     }

@@ -16,7 +16,6 @@ internal sealed partial class ChatThread
     public const int PageSize = 20;
 
     private const string IdPrefix = "chat-";
-    private const int MaxIdLength = 100;
     private const int MaxAnswers = 100;
     private const int MaxOpenTasks = 100;
 
@@ -26,8 +25,7 @@ internal sealed partial class ChatThread
     public ChatThread(ChatRequest request, string? id)
     {
         _request = request;
-        Id = id is not null && IsValidId(id) ? id
-            : throw new AgentNetException("invalid-id", $"The id of a thread has 1 to {MaxIdLength} letters, digits, '_' and '-'.");
+        Id = id is not null && ThreadId.IsValid(id) ? id : throw new AgentNetException("invalid-id", ThreadId.Rule);
     }
 
     public string Id { get; }
@@ -43,8 +41,6 @@ internal sealed partial class ChatThread
     private ExchangeClient Client => _request.Get<ExchangeClient>();
 
     private TranscriptClient Transcripts => _request.Get<TranscriptClient>();
-
-    public static bool IsValidId(string id) => id.Length is > 0 and <= MaxIdLength && id.All(one => char.IsAsciiLetterOrDigit(one) || one is '_' or '-');
 
     public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];
 
@@ -161,6 +157,8 @@ internal sealed partial class ChatThread
         foreach (var answer in answers)
         {
             var (exchange, isOpen) = await FindQuestionAsync(answer.Question);
+            var waiting = exchange.Calls.All.Where(call => isOpen && call.Result is null);
+            answer.CheckPlaceOfEdits(waiting.SelectMany(call => call.Proposed.Arguments?.Keys ?? []));
             var edits = answer.Echo.IsGiven() ? await FindEditsAsync(answer, exchange, isOpen) : answer.Edits;
             texts.Add((answer.Question!, ApprovalForm.TextOf(answer.Text, edits, answer.Reason)));
             new NewMessage(_request).AddText(texts[^1].Text);

@@ -121,6 +121,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
                 break;
             case ExchangeUpdate.ToolReturned returned when FindCall(returned.Result.CallId) is { } called:
                 (called.Result, called.Files) = ViewOf(returned.Result);
+                if (ReplacedCalls.Explain(called.Result?.AsText()) is { } reused) called.Result = JsonSerializer.SerializeToElement(reused);
                 called.State = CallResults.StateOf(returned.Result.Result);
                 break;
             case ExchangeUpdate.ToolUndone undone:

@@ -5,6 +5,9 @@ namespace AgentNet.Gateway.Chats;
 /// <summary>Reads fields of JSON from a client. A field that is missing or has another type counts as absent.</summary>
 internal static class JsonFields
 {
+    /// <summary>The names that clients have for the edited arguments of an approval.</summary>
+    public static readonly string[] EditFields = ["editedArgs", "edited_args", "arguments", "args"];
+
     public static JsonElement Field(this JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value : default;
 
@@ -23,9 +26,7 @@ internal static class JsonFields
     public static string? AsAnswer(this JsonElement json) => json.Text("answer")
         ?? (json.Field("value") is var value && value.IsGiven() ? AnswerForm.TextOf(value) : null);
 
-    /// <summary>Returns the edited arguments of an approval, for which clients have several names.</summary>
-    public static JsonElement AsEdits(this JsonElement json) =>
-        ((string[])["editedArgs", "edited_args", "arguments", "args"]).Select(name => json.Field(name)).FirstOrDefault(IsGiven);
+    public static JsonElement AsEdits(this JsonElement json) => EditFields.Select(name => json.Field(name)).FirstOrDefault(IsGiven);
 
     public static bool IsGiven(this JsonElement json) => json.ValueKind is not (JsonValueKind.Undefined or JsonValueKind.Null);
 

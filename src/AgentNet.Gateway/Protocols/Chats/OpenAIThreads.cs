@@ -14,7 +14,7 @@ internal static class OpenAIThreads
         if ((request.Header("X-Thread-Id") ?? body.Field("metadata").Text("thread")) is { } named) return new ChatThread(request, named);
 
         // The ids of its temporary chats contain a colon.
-        if (request.Header("X-OpenWebUI-Chat-Id") is { } chat) return new ChatThread(request, ChatThread.IsValidId(chat) ? chat : ChatThread.Hash(chat));
+        if (request.Header("X-OpenWebUI-Chat-Id") is { } chat) return new ChatThread(request, ThreadId.IsValid(chat) ? chat : ChatThread.Hash(chat));
 
         var messages = body.Items("messages");
         var said = messages.FindAll(message => message.Text("role") == "user");

@@ -27,7 +27,7 @@ internal static class ThreadEndpoints
     {
         var query = new Query(request.Http, "order", "pageSize", "pageToken");
         var (size, token, isNewestFirst) = (query.PageSize(), query.Text("pageToken"), ConversationPageToken.IsNewestFirst(query));
-        if (!isNewestFirst && token != "" && !ChatThread.IsValidId(token)) throw Query.Invalid("pageToken must be the nextPageToken of the page before.");
+        if (!isNewestFirst && token != "" && !ThreadId.IsValid(token)) throw Query.Invalid("pageToken must be the nextPageToken of the page before.");
 
         var found = await (isNewestFirst ? ListNewestAsync(request, token, size + 1) : ChatThread.ListAsync(request, token, size + 1));
         var titles = await request.Get<TranscriptClient>().FindTitlesAsync(found.Take(size).Select(thread => $"{request.Pool}@{thread.Id}"), request.Aborted);
@@ -79,8 +79,10 @@ internal static class ThreadEndpoints
     {
         var body = await request.ReadBodyAsync();
         var answer = body.AsAnswer()
-            ?? throw new AgentNetException("invalid-request", """Send the answer as { "answer": "yes" }, or JSON as { "value": { "amount": 80 } }.""");
-        var run = await thread.AnswerAsync([new(request.PathValue("question"), answer, body.Text("reason")) { Edits = body.AsEdits() }]);
+            ?? throw new AgentNetException(
+                "invalid-request",
+                """Send { "answer": "yes" }, with an edit { "answer": "yes", "arguments": { "amount": 50 } }, or for a form { "value": { "amount": 80 } }.""");
+        var run = await thread.AnswerAsync([new(request.PathValue("question"), answer, body.Text("reason")) { Edits = body.AsEdits(), Body = body }]);
         return GatewayJson.Answer(new { exchange = run.View.Id });
     }
 

@@ -13,7 +13,7 @@ internal static class ExchangeFailure
         "context-exceeded" => "The message is too long. Send a shorter one.",
         "answer-cut-off" => "The answer was too long. Ask for a shorter one.",
         "model-refused" when problem.IsFiltered => "The assistant could not answer this message. Ask in other words, or without files.",
-        "model-refused" => "The assistant could not answer. Try again later, or without files.",
+        "model-refused" => "The assistant could not answer. Try again later. If your message has files, try it without them.",
         "model-failed" => "The assistant is not available at the moment. Try again later.",
         "agent-loops" => "The assistant has made no progress. Ask in other words.",
         "timed-out" => "The answer took too long. Try again.",

@@ -10,7 +10,7 @@ namespace AgentNet.Exchanges;
 /// The completed calls of the exchanges that an exchange replaces. If the model makes one of them again, it first gets the earlier result, so only a
 /// call that it repeats in spite of that has a second effect.
 /// </summary>
-/// <param name="results">The beginning of each result, by the name and arguments of its call.</param>
+/// <param name="results">The beginning of each result, by the name and arguments of its call, and an empty text by the name alone.</param>
 internal sealed class ReplacedCalls(Dictionary<string, string> results)
 {
     private const string NotRepeated = "[This call has run before, and was not repeated. Call it again only if it must run once more.] ";
@@ -35,6 +35,7 @@ internal sealed class ReplacedCalls(Dictionary<string, string> results)
                 // After a person has changed the arguments, the model may send either.
                 results.TryAdd(KeyOf(call.Content), Shorten(text));
                 results.TryAdd(KeyOf(call.Proposed), Shorten(text));
+                results.TryAdd(call.Content.Name, "");
             }
 
             replaced = entries.FirstOrDefault()?.Replaces;
@@ -42,6 +43,15 @@ internal sealed class ReplacedCalls(Dictionary<string, string> results)
 
         return results;
     }
+
+    /// <summary>Returns a recalled result in words for the person instead of the model. Null for any other result.</summary>
+    public static string? Explain(string? result) => result?.StartsWith(NotRepeated, StringComparison.Ordinal) == true
+        ? $"An earlier answer has done this, so it was not repeated. Its result: {result[NotRepeated.Length..]}"
+        : null;
+
+    /// <summary>Returns what a person should know before they approve a call of this function, or null.</summary>
+    public string? FindWarning(string function) =>
+        results.ContainsKey(function) ? $"An earlier answer to this message has already run {function}, and that stays in effect." : null;
 
     /// <summary>Returns the result for a call that must not run, or null. A replay gets the same, in whatever order its calls arrive.</summary>
     /// <param name="run">The prefix of the run, since the members of a team do not see each other's results.</param>

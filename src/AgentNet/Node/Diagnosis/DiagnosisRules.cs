@@ -61,7 +61,7 @@ internal static class DiagnosisRules
         select new Finding(
             model.IsDown ? "model-down" : "model-limited", "models", model.IsDown && model.Waiting > 0 ? FindingLevel.Wrong : FindingLevel.Warning, model.Name,
             model.IsDown ? $"The model '{model.Name}' is down" : $"Tasks wait for the model '{model.Name}'",
-            $"{model.Reason} Waiting tasks: {model.Waiting:N0}. They continue by themselves, and another model can answer meanwhile: Models:NAME:Fallback.",
+            $"{model.Reason} Waiting tasks: {model.Waiting:N0}. They continue by themselves once this model or its Fallback answers.",
             "agentnet tasks --state pending");
 
     private static IEnumerable<Finding> CheckCaps(NetworkHealth network) => (network.Statistics?.Caps ?? []).GroupBy(use => use.Cap).Select(cap => new Finding(

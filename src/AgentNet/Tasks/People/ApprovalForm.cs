@@ -64,7 +64,7 @@ internal static partial class ApprovalForm
         }
         catch (Exception wrong) when (wrong is JsonException or InvalidOperationException)
         {
-            throw Invalid("""it must be valid Unicode, and JSON such as { "approved": true, "arguments": { "amount": 50 }, "reason": "..." }""");
+            throw Invalid("""an approval takes yes or no in valid Unicode, with an optional "reason", and an edit as "arguments": { "amount": 50 }""");
         }
     }
 

@@ -136,6 +136,36 @@ public sealed class EditedApprovalTests(EditedApprovalTests.Shop shop) : IClassF
         denied.Text.ShouldBe("A person has refused this call. Their reason: Only 3 please");
     }
 
+    [Theory]
+    [InlineData("""{"answer":"yes","amount":5}""")]
+    [InlineData("""{"answer":"yes","value":{"amount":5}}""")]
+    [InlineData("""{"answer":"Yes","argument":{"Amount":5}}""")]
+    [InlineData("""{"answer":"yes","arguments":{},"args":{"amount":5}}""")]
+    public async Task An_edit_in_the_wrong_field_is_refused(string body)
+    {
+        var page = shop.Open();
+        await page.SayAsync("refund");
+        var path = $"threads/{page.Thread}/questions/{(await page.GetExchangesAsync())[0]!["questions"]![0]!["id"]}";
+
+        (await page.PostAsync(path, JsonNode.Parse(body)!)).Refusal.ShouldBe("422 invalid-answer");
+        (await page.PostAsync(path, new { answer = "yes", clickedAt = 1 })).Status.ShouldBe(200);
+    }
+
+    [Fact]
+    public async Task The_question_after_an_edited_message_says_that_the_call_has_run()
+    {
+        var page = shop.Open();
+        await page.SayAsync("refund");
+        var first = (await page.GetExchangesAsync())[0]!;
+        await page.PostAsync($"threads/{page.Thread}/questions/{first["questions"]![0]!["id"]}", new { answer = "yes" });
+        await page.GetAsync($"/exchanges/{first["id"]}/stream?format=ai-sdk");
+
+        await page.SayAsync("refund less");
+
+        $"{(await page.GetExchangesAsync())[^1]!["questions"]![0]!["text"]}"
+            .ShouldBe("An earlier answer to this message has already run refund, and that stays in effect. Refund 60?");
+    }
+
     [Fact]
     public async Task The_thread_shows_what_has_run_and_what_the_model_had_proposed()
     {
@@ -233,6 +263,8 @@ public sealed class EditedApprovalTests(EditedApprovalTests.Shop shop) : IClassF
                 FunctionResultContent returned => new TextContent($"{returned.Result}"),
                 TextContent { Text: "refund" or "fixed" } said =>
                     new FunctionCallContent("call", said.Text, new Dictionary<string, object?> { ["order"] = Order, ["amount"] = 500 }),
+                TextContent { Text: "refund less" } =>
+                    new FunctionCallContent("call", "refund", new Dictionary<string, object?> { ["order"] = Order, ["amount"] = 60 }),
                 _ => new TextContent("Noted."),
             };
             return Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, [answer])));

@@ -172,6 +172,14 @@ public sealed class WritingFirstTests(ChatApplication app)
     public async Task A_wrong_call_is_refused(string conversation, string id, string text, string code) =>
         (await Should.ThrowAsync<AgentNetException>(() => Threads.InstructAsync(conversation, id, text, "Title"))).Code.ShouldBe(code);
 
+    [Fact]
+    public async Task A_thread_that_its_person_could_not_open_is_not_begun()
+    {
+        using var person = CurrentPerson.Use("ada");
+
+        (await Should.ThrowAsync<AgentNetException>(() => Threads.PostAsync("support@bad.name", "id", "Hi.", "Title"))).Code.ShouldBe("invalid-id");
+    }
+
     private static async Task<JsonArray> ListAsync(ChatPage page) => (await page.CallAsync(HttpMethod.Get, "threads")).Json["threads"]!.AsArray();
 
     /// <summary>Begins a request that waits for a change, and returns a function that ends with its answer.</summary>

@@ -22,7 +22,7 @@ internal static class Approval
             // A rule that asks too shares this question.
             var question = ApprovalQuestion.Write(addressed?.Question, function, arguments);
             var edit = appliesEdits ? addressed?.CreateEdit(arguments) : null;
-            return AskAsync(context, ApproverOf(function, call?.Verdict), call?.Verdict?.AskReason, question, edit);
+            return AskAsync(context, ApproverOf(function, call?.Verdict), call?.Verdict?.AskReason, Warn(context, function.Name, question), edit);
         });
 
     /// <summary>Asks about a call only because a rule wants that.</summary>
@@ -30,7 +30,7 @@ internal static class Approval
         ObserveAsync(call, () => AskForRuleAsync(context, call.Verdict!, function, arguments));
 
     public static Task<Answer> AskForRuleAsync(TaskContext context, StoredVerdict verdict, AIFunction function, AIFunctionArguments arguments) =>
-        AskAsync(context, verdict.To, verdict.AskReason, ApprovalQuestion.Write(template: null, function, arguments), edit: null);
+        AskAsync(context, verdict.To, verdict.AskReason, Warn(context, function.Name, ApprovalQuestion.Write(template: null, function, arguments)), edit: null);
 
     /// <summary>Returns who approves the call of a function that needs an approval by itself.</summary>
     public static Addressee? ApproverOf(AIFunction function, StoredVerdict? verdict)
@@ -44,7 +44,8 @@ internal static class Approval
         // Another agent of the pool may continue the task, and must find the same question.
         var agent = context.TaskHistory.GetValue("agent", Tenant.Current.LeaveAgent(context.AgentId));
         var call = $"{tool} {JsonSerializer.Serialize(new Dictionary<string, object?>(arguments ?? []), AgentJson.Options)}";
-        return context.AskForApprovalAsync(to: null, $"{(member == "" ? agent : $"{member} of {agent}")} wants to call {call}. May it?", edit: null);
+        var question = $"{(member == "" ? agent : $"{member} of {agent}")} wants to call {call}. May it?";
+        return context.AskForApprovalAsync(to: null, Warn(context, tool, question), edit: null);
     }
 
     /// <summary>Returns a sentence with the person's reason, or null if they have given none.</summary>
@@ -67,6 +68,9 @@ internal static class Approval
         var text = json.ValueKind is JsonValueKind.String or JsonValueKind.Null ? $"{json}" : JsonSerializer.Serialize(json, ChatInput.Json);
         return $"{note}\n{text}".TrimEnd();
     }
+
+    private static string Warn(TaskContext context, string function, string question) =>
+        context.Exchange?.ReplacedCalls?.FindWarning(function) is { } warning ? $"{warning} {question}" : question;
 
     /// <summary>A call that waits keeps its question if an update rewords it.</summary>
     private static Task<Answer> AskAsync(TaskContext context, Addressee? to, string? reason, string question, ApprovalEdit? edit) =>
