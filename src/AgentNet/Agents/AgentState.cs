@@ -1,3 +1,4 @@
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Running;
 using AgentNet.Storage;
@@ -21,9 +22,6 @@ internal sealed class AgentState
     public UntrustedSources? Untrusted { get; private set; }
 
     public bool IsEmpty => _history.Count == 0 && _values.Count == 0;
-
-    /// <summary>Returns the number of turns that the turn at this index continues.</summary>
-    public static int CountContinued(IReadOnlyList<ConversationTurn> turns, int index) => turns[index].IsRewound ? turns[index].EarlierTurns : index;
 
     public Payload? Find(string key) => _values.GetValueOrDefault(key);
 
@@ -86,7 +84,7 @@ internal sealed class AgentState
 
         // The newest session includes all earlier ones. The one that it continues is kept for an attempt that may still start with it, or replace it.
         var before = _history.Count - 2;
-        var obsolete = turn.IsRewound || before < 0 ? before : CountContinued(_history, before) - 1;
+        var obsolete = turn.IsRewound || before < 0 ? before : _history.CountContinued(before) - 1;
         if (obsolete < 0) return null;
 
         var session = _history[obsolete].Session;

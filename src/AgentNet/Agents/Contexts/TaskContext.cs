@@ -150,7 +150,7 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>Goes back to the history and the session with which the last turn began. False if an earlier release has deleted that session.</summary>
     internal async Task<bool> TryRewindAsync()
     {
-        ConversationTurn[] earlier = [.. History.Take(AgentState.CountContinued(History, History.Count - 1))];
+        ConversationTurn[] earlier = [.. History.Take(History.CountContinued(History.Count - 1))];
 
         // Turns in which the agent has written first store neither a session nor a position.
         if (earlier is [.., { Session: null }] && earlier.Any(turn => turn.LastPosition > 0)) return false;

@@ -19,6 +19,9 @@ namespace AgentNet.Tasks;
 public sealed class TaskAdmission(
     AgentRegistry registry, AgentCatalog catalog, DescriptorStore descriptors, PayloadStore payloads, StoreFormat format, CoordinatorJournal journal, TaskNeeds needs)
 {
+    /// <summary>The content type of an approval whose arguments a person may edit. Only the network writes it.</summary>
+    internal const string EditableQuestionType = "application/vnd.agentnet.approval+json";
+
     private static readonly TimeSpan TimeToStart = TimeSpan.FromSeconds(20);
     private static readonly PayloadSchema Questions = new(Question.Offer.InputSchema);
 
@@ -47,7 +50,8 @@ public sealed class TaskAdmission(
             format.Require(task.AnswerSchema == "" ? Feature.Questions : Feature.TypedQuestions);
             if (task.AnswerSchema != "" && AgentJson.TryParse(task.AnswerSchema) is not JsonObject)
                 throw new AgentNetException("invalid-request", "The schema of the answer is not a JSON object. Ask with context.AskPersonAsync<T>.");
-            if (!EditableQuestion.Is(task.Input) && Questions.FindViolation(await payloads.ReadAsync(task.Input, cancellationToken), references) is { } wrong)
+            if (task.Input?.ContentType == EditableQuestionType) return;
+            if (Questions.FindViolation(await payloads.ReadAsync(task.Input, cancellationToken), references) is { } wrong)
                 throw new AgentNetException("schema-violation", $"A question must have a text, and can have choices: {wrong}");
             return;
         }

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Storage;
+using AgentNet.Tasks;
 
 namespace AgentNet.People;
 
@@ -9,12 +10,10 @@ namespace AgentNet.People;
 /// <param name="Edit">Has all arguments of the call, so that one which a client merely repeats does not count as changed.</param>
 internal sealed record EditableQuestion(string Text, IReadOnlyList<string>? Choices = null, ApprovalEdit? Edit = null)
 {
-    private const string ContentType = "application/vnd.agentnet.approval+json";
-
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Uri? Link { get; init; }
 
-    public static bool Is(Payload? input) => input?.ContentType == ContentType;
+    public static bool Is(Payload? input) => input?.ContentType == TaskAdmission.EditableQuestionType;
 
     /// <summary>Leaves out the other arguments, which a chat may hide.</summary>
     public ApprovalEdit? ShowEdit() => Edit is null ? null : Edit with
@@ -23,5 +22,5 @@ internal sealed record EditableQuestion(string Text, IReadOnlyList<string>? Choi
             Edit.Arguments.EnumerateObject().Where(argument => Edit.Allows(argument.Name)).ToDictionary(argument => argument.Name, argument => argument.Value)),
     };
 
-    public Payload ToPayload() => PayloadStore.ToInline(JsonSerializer.SerializeToUtf8Bytes(this, AgentJson.Options), ContentType);
+    public Payload ToPayload() => PayloadStore.ToInline(JsonSerializer.SerializeToUtf8Bytes(this, AgentJson.Options), TaskAdmission.EditableQuestionType);
 }

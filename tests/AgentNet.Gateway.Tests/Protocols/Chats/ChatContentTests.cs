@@ -60,6 +60,20 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
     }
 
     [Fact]
+    public async Task A_rule_asks_in_the_chat_before_a_connected_tool_runs()
+    {
+        var page = app.Open();
+        var exchange = $"{(await page.SayAsync("call srv_offer srv_chart")).Event("start")["messageId"]}";
+
+        var question = (await page.GetExchangesAsync())[0]!["questions"]!.AsArray().ShouldHaveSingleItem()!;
+        $"{question["text"]}".ShouldBe("Approve srv.chart (a: 1, b: 2)?");
+        await page.PostAsync($"threads/{page.Thread}/questions/{question["id"]}", new { answer = "no" });
+
+        (await page.GetAsync($"/exchanges/{exchange}/stream?format=ai-sdk")).Text.ShouldBe("Fine.");
+        $"{app.Model.Last.SelectMany(message => message.Contents).OfType<FunctionResultContent>().Last().Result}".ShouldBe("A person has refused this call.");
+    }
+
+    [Fact]
     public async Task A_program_gets_the_structured_result_of_a_connected_tool()
     {
         (await app.Services.GetRequiredService<TaskClient>().CallAsync<JsonNode>("srv.chart", new { }))!.ToJsonString().ShouldBe("""{"total":7}""");
@@ -183,7 +197,9 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
             builder.Services.AddResponseCompression(compression => compression.MimeTypes = ["*/*"]);
             HeaderSignIn.AddTo(builder.Services);
             var confirm = AIFunctionFactory.Create(() => "Done.", "confirm").ApprovedBy(Addressee.Person);
-            builder.AddAgentNet(net => net.AddAgent(Model.AsAIAgent(name: "support", tools: [.. _tools, confirm]), "srv.chart", "srv.offer", "srv.add"));
+            builder.AddAgentNet(net => net
+                .AddAgent(Model.AsAIAgent(name: "support", tools: [.. _tools, confirm]), "srv.chart", "srv.offer", "srv.add")
+                .AddCallRule(call => call is { Tool: "srv.chart", Earlier: [{ Tool: "srv.offer" }] } ? CallVerdict.Ask(Addressee.Person) : CallVerdict.Allow));
             var app = builder.Build();
             app.UseResponseCompression();
             app.MapAgentNet();
