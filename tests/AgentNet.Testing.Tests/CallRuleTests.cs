@@ -41,6 +41,23 @@ public sealed class CallRuleTests
     }
 
     [Theory]
+    [InlineData("yes", 1)]
+    [InlineData("no", 0)]
+    public async Task A_rule_adds_its_role_to_that_of_the_function(string ofStaff, int payments)
+    {
+        await using var network = await TestNetwork.StartAsync(net => AddSupport(net, "managed").AddCallRule(Limit));
+        network.Model.CallTool("refund", new { amount = 500 }).Reply("Done.");
+        var task = await network.SubmitAsync<string>("support", "Refund.");
+
+        (await network.AnswerAsync("yes")).Addressee.ShouldBe(Addressee.Role("manager"));
+        _paid.ShouldBeEmpty();
+        (await network.AnswerAsync(ofStaff)).Addressee.ShouldBe(Staff);
+
+        await task.ResultAsync();
+        _paid.Count.ShouldBe(payments);
+    }
+
+    [Theory]
     [InlineData("function")]
     [InlineData("capability")]
     [InlineData("member")]
@@ -380,6 +397,7 @@ public sealed class CallRuleTests
                 "capability" => [],
                 "wrapper" => [AIFunctionFactory.Create((int amount, TaskContext context) => context.CallAsync<int>("refund", new Refund(amount)), "refund")],
                 "approved" => [refund.ApprovedBy(Addressee.Person, editable: "amount")],
+                "managed" => [refund.ApprovedBy(Addressee.Role("manager"))],
                 "framework" => [new ApprovalRequiredAIFunction(refund)],
                 _ => [refund],
             };

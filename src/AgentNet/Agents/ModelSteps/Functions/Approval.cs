@@ -14,15 +14,20 @@ internal static class Approval
     /// <param name="call">Null if the function was not called through a known loop.</param>
     /// <param name="appliesEdits">Whether the caller runs the function with the arguments of the answer. Otherwise edits are refused.</param>
     public static Task<Answer> AskAsync(TaskContext context, ModelCall? call, AIFunction function, AIFunctionArguments arguments, bool appliesEdits) =>
-        ObserveAsync(call, () =>
+        ObserveAsync(call, async () =>
         {
             var addressed = function.GetService<AddressedFunction>();
-            if (addressed is null && call?.Verdict is not { Asks: true }) return AskAsync(context, function.Name, arguments, call?.Run.MemberName ?? "");
+            if (addressed is null && call?.Verdict is not { Asks: true }) return await AskAsync(context, function.Name, arguments, call?.Run.MemberName ?? "");
 
             // A rule that asks too shares this question.
             var question = ApprovalQuestion.Write(addressed?.Question, function, arguments);
             var edit = appliesEdits ? addressed?.CreateEdit(arguments) : null;
-            return AskAsync(context, ApproverOf(function, call?.Verdict), call?.Verdict?.AskReason, Warn(context, function.Name, question), edit);
+            var approver = ApproverOf(function, call?.Verdict);
+            var answer = await AskAsync(context, approver, call?.Verdict?.AskReason, Warn(context, function.Name, question), edit);
+
+            // One role cannot approve for another. After an edit, the rules decide anew.
+            if (answer is not { Text: Question.Yes, Arguments: null } || call?.Verdict is not { Asks: true } verdict) return answer;
+            return Addressee.Covers(approver, verdict.To) ? answer : await AskForRuleAsync(context, verdict, function, arguments);
         });
 
     /// <summary>Asks about a call only because a rule wants that.</summary>
@@ -36,7 +41,7 @@ internal static class Approval
     public static Addressee? ApproverOf(AIFunction function, StoredVerdict? verdict)
     {
         var own = function.GetService<AddressedFunction>()?.To;
-        return verdict is { Asks: true } ? Addressee.Stricter(verdict.To, own) : own;
+        return verdict is { Asks: true } ? Addressee.Stricter(own, verdict.To) : own;
     }
 
     public static Task<Answer> AskAsync(TaskContext context, string tool, IEnumerable<KeyValuePair<string, object?>>? arguments, string member = "")
