@@ -159,8 +159,10 @@ public sealed class UntrustedTests
         (await SayAsync(network, "support@ada")).ShouldBe("web");
     }
 
-    [Fact]
-    public async Task A_tool_needs_a_person_from_the_first_untrusted_read_on_whatever_crashes()
+    [Theory]
+    [InlineData("ref*")]
+    [InlineData("Refunds")]
+    public async Task A_tool_needs_a_person_from_the_first_untrusted_read_on_whatever_crashes(string name)
     {
         List<int> paid = [];
         var crashes = await TestNetwork.CrashEverywhereAsync(
@@ -170,7 +172,7 @@ public sealed class UntrustedTests
                 AITool[] tools = [browse, AIFunctionFactory.Create((int order) => paid.Add(order), "refund")];
                 net.Services.AddScriptedModel();
                 net.AddAgent("support", services => services.GetRequiredService<IChatClient>().AsAIAgent(tools: tools));
-                net.AskAfterUntrusted(Addressee.Role("staff"), "ref*");
+                net.AskAfterUntrusted(Addressee.Role("staff"), name);
             },
             async network =>
             {
@@ -209,6 +211,16 @@ public sealed class UntrustedTests
 
         (await network.AnswerAsync("yes")).Text.ShouldStartWith("This work has read untrusted content from read-mail.");
         (await task.ResultAsync()).ShouldBe("Done.");
+    }
+
+    [Fact]
+    public async Task A_guard_in_the_settings_of_an_agent_from_code_stops_the_start()
+    {
+        var starting = () => TestNetwork.StartAsync(
+            net => net.AddAgent("support", services => services.GetRequiredService<IChatClient>().AsAIAgent()),
+            new TestNetworkOptions { Settings = { ["Agents:support:Refuse:0"] = "refund" } });
+
+        (await Should.ThrowAsync<AgentNetException>(starting)).Message.ShouldStartWith("Agents:support:Refuse has no effect");
     }
 
     [Fact]

@@ -91,6 +91,7 @@ public static class ModelAgentHosting
         if (options.MaxFileSize is < 1 or > LargestFileSize)
             throw new ArgumentException($"MaxFileSize of '{name}' is {options.MaxFileSize}. Use 1 to {LargestFileSize} bytes.");
 
+        if (options is not ModelAgentOptions) NamedCallRule.CheckNone(name, net.Configuration);
         net.Services.TryAddSingleton<TeamWarnings>();
         ReplayableAgent.Add(net, name, create, options.Tools);
         return net.AddAgent(AgentDefinition.Of(

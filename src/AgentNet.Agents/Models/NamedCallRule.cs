@@ -1,6 +1,7 @@
 using AgentNet.CallRules;
 using AgentNet.Messages;
 using AgentNet.People;
+using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.ReadyAgents.Models;
 
@@ -24,6 +25,16 @@ internal static class NamedCallRule
             ? refuse
             : CallRule.AskAfterUntrusted(call, approver, options.AskAfterUntrusted)
                 .Combine(options.Ask.Any(name => CallRule.Matches(name, call.Tool)) ? CallVerdict.Ask(approver) : CallVerdict.Allow);
+    }
+
+    /// <summary>Refuses these settings for an agent from code, whose tools they would seem to guard.</summary>
+    public static void CheckNone(string agent, IConfiguration configuration)
+    {
+        string[] names = [nameof(ModelAgentOptions.Ask), nameof(ModelAgentOptions.AskAfterUntrusted), nameof(ModelAgentOptions.Refuse)];
+        if (names.Select(name => configuration.GetSection($"{ModelAgentOptions.Section}:{agent}:{name}")).FirstOrDefault(one => one.Exists()) is not { } set)
+            return;
+
+        throw new AgentNetException("invalid-setting", $"{set.Path} has no effect, since '{agent}' is added in code. Use AddCallRule or AskAfterUntrusted.");
     }
 
     private static Addressee? ReadApprover(string text) => text switch

@@ -44,7 +44,7 @@ internal static class ForgetCommand
         var deleted = result.Turns + result.Tasks == 0
             ? $"There is no task or conversation of {person}."
             : $"Deleted all tasks and conversations of {person} (tasks: {result.Tasks}, turns: {result.Turns}).";
-        return $"{deleted} This may remain:{string.Concat(result.Remains.Select(place => $"\n  {place}"))}";
+        return $"{deleted} Their notes and OAuth tokens are gone. This may remain:{string.Concat(result.Remains.Select(place => $"\n  {place}"))}";
     }
 
     private static string Describe(ForgottenResource forgotten)

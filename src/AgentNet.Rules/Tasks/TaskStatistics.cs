@@ -108,7 +108,8 @@ public sealed class TaskStatistics
         if (earlier is not null) counts.Remove(earlier);
         if (counts.Count == MaxWarnings) counts.RemoveAt(0);
 
-        counts.Add(new WarningCount { Capability = capability, Code = code, Count = (earlier?.Count ?? 0) + 1, LastAt = happened.At, TaskId = happened.TaskId });
+        var count = (earlier?.Count ?? 0) + 1;
+        counts.Add(new WarningCount { Capability = capability, Code = code, Count = count, LastAt = happened.At, TaskId = happened.TaskId });
         return counts[^1];
     }
 

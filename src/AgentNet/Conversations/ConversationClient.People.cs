@@ -16,7 +16,7 @@ public sealed partial class ConversationClient
         "The calls for bids that agents have begun for them, in the journal of groups, and entries of an outbox, in the database of the application.",
         "What agents have kept in their own memory, given to other people, or begun inside CurrentPerson.Suppress() or CurrentOrigin.Suppress().",
         "What their tasks have cost, in sums without their id and labels. Until the month ends, a hash of their id is kept for caps.",
-        "Short tokens until they expire, backups, logs, traces, and what agents sent to models, workers or other systems.",
+        "Short tokens until they expire, consents at OAuth providers, backups, logs, traces, and what agents sent to models, workers or other systems.",
     ];
 
     /// <summary>Deletes all conversations, tasks and notes of a person of the current tenant, and returns what remains. Open tasks are cancelled.</summary>

@@ -52,11 +52,12 @@ public sealed partial class OriginTests
         new("uplink", null, "UplinkHost UplinkAgent", "labels hidden", "person only budget labels hidden"),
     ];
 
-    /// <summary>These submit for clients and for the network itself, or only sub-tasks.</summary>
+    /// <summary>These submit for clients and for the network itself, or only sub-tasks. WritingFirstTests has the way of ThreadClient.</summary>
     private static readonly string[] OtherSubmitters =
     [
         "AgentNetClient", "AgentServer", "BatchEndpoints", "NetworkTools", "PushNotifications", "ReplayClient", "TaskBudget", "TaskBudget.Caps",
         "TaskEndpoints", "TestNetwork", "ToolCalls", "WorkerCall", "WorkflowEndpoints",
+        "CallOperation.Rules", "ConsentWait", "ThreadClient", "WorkerRuleCheck",
     ];
 
     [Theory]

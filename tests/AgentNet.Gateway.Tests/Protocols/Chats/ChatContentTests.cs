@@ -234,7 +234,8 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
             var script = new CitationAnnotation { Url = new("javascript:a()"), Title = "Handbook" };
             yield return new ChatResponseUpdate(ChatRole.Assistant, Last[^1].Text.Split(' ') switch
             {
-                ["call", .. var names] => [.. names.Select(name => new FunctionCallContent(name, name, new Dictionary<string, object?> { ["a"] = 1, ["b"] = 2 }))],
+                ["call", .. var names] =>
+                    [.. names.Select(name => new FunctionCallContent(name, name, new Dictionary<string, object?> { ["a"] = 1, ["b"] = 2 }))],
                 ["cite"] => [new TextContent("") { Annotations = [page] }, new TextContent("Lamps shine."), new AIContent { Annotations = [page, script] }],
                 _ => [new TextContent("Fine.")],
             });

@@ -25,7 +25,10 @@ public sealed class TenantFieldTests
         "TaskRequest.trace_parent", "TaskRequest.version_range", "TaskSlept.awaited_signals", "TaskStep.name", "TaskStep.version", "TaskStep.what",
         "FindTasks.person", "TaskInfo.inherited_labels", "TaskRequest.addressee", "TaskRequest.person", "TaskRequest.region",
         "WorkOrigin.counted", "WorkOrigin.labels", "WorkOrigin.person", "WorkOrigin.region", "WorkOrigin.tenant",
-        "TaskRequest.answer_schema",
+        "TaskRequest.answer_schema", "ModelRoute.key", "ModelRoute.name", "UntrustedSources.names",
+
+        // It is empty in an event.
+        "MarkTask.task_id",
 
         // These are ids, but the API does not show them.
         "AttemptResult.awaited_questions", "WorkOrigin.payer_id",

@@ -22,6 +22,13 @@ public sealed class CallArguments
             : [];
         if (found.Count > 1) throw new JsonException($"The argument '{name}' occurs {found.Count} times.");
 
-        return JsonSerializer.Deserialize<T>(found is [var only] ? only.Value.GetRawText() : "null", AIJsonUtilities.DefaultOptions);
+        try
+        {
+            return JsonSerializer.Deserialize<T>(found is [var only] ? only.Value.GetRawText() : "null", AIJsonUtilities.DefaultOptions);
+        }
+        catch (JsonException unfit)
+        {
+            throw new JsonException(found is [] ? $"The call has no argument '{name}'." : $"The argument '{name}' is no {typeof(T).Name}.", unfit);
+        }
     }
 }

@@ -11,7 +11,10 @@ internal sealed record CallRule(Func<PendingCall, Task<CallVerdict>> DecideAsync
 
     /// <summary>Asks about a call of one of these tools if its work has read something untrusted.</summary>
     public static CallVerdict AskAfterUntrusted(PendingCall call, Addressee? to, string[] tools) =>
-        call.Untrusted.Count > 0 && Array.Exists(tools, name => Matches(name, call.Tool))
+        call.Untrusted.Count > 0 && Array.Exists(tools, name => Matches(name, call.Tool) || Simplify(name) == Simplify(call.Tool))
             ? CallVerdict.Ask(to, $"This work has read untrusted content from {string.Join(", ", call.Untrusted)}.")
             : CallVerdict.Allow;
+
+    // Functions are created for each task, so their names cannot be checked at the start. "Refunds" must not leave "refund" unguarded.
+    private static string Simplify(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant().TrimEnd('S');
 }
