@@ -27,6 +27,10 @@ internal sealed class Measurement(IStore store, int days)
         {
             await first.Get<TaskStore>().CompleteIndexAsync();
             foreach (var job in FindJobs(first)) await job.RunAsync(default);
+
+            // The newest 10,000 entries of the journal are read again until they are 30 s old, and the younger store has fewer.
+            await Task.Delay(TimeSpan.FromSeconds(31));
+            await first.Get<ConversationStore>().CatchUpAsync(default);
         }
 
         await store.SettleAsync();
