@@ -76,7 +76,7 @@ public sealed partial class Database
         Format = format;
     }
 
-    /// <summary>Returns why the database does not answer, or null if it does. Also returns null if waiting would not help, for example because the password is wrong.</summary>
+    /// <summary>Returns why the database does not answer. Null if it does, or if waiting would not help, as with a wrong password.</summary>
     private string? FindTemporaryProblem()
     {
         try

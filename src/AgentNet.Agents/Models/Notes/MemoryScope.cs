@@ -6,6 +6,6 @@ public enum MemoryScope
     /// <summary>Only the messages of the current conversation.</summary>
     Conversation,
 
-    /// <summary>Also notes, which the model writes and reads in all conversations and tasks of the same person.</summary>
+    /// <summary>The model keeps notes about the person, and reads them in all of that person's conversations and tasks.</summary>
     Person,
 }

@@ -51,9 +51,9 @@ public sealed record AnswerBody(string? Answer = null, string? By = null)
     /// <summary>Instead of a text: JSON that fits the schema of a typed question.</summary>
     public JsonElement? Value { get; init; }
 
-    /// <summary>With the answer "yes": the arguments of the call to change. The question must have an "edit".</summary>
+    /// <summary>The edited arguments of an approved call. The question must have an "edit".</summary>
     public JsonElement? Arguments { get; init; }
 
-    /// <summary>With "yes" or "no": why. The model that has made the call reads it.</summary>
+    /// <summary>The reason for an approval or a denial, which the model gets.</summary>
     public string? Reason { get; init; }
 }

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using AgentNet.Agents;
+using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Tests.Connections;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -193,6 +194,9 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
         protected override IHost Build()
         {
             var builder = TestHost.CreateWebBuilder(DataFolder, ("Connections:srv:Url", $"{_server.Url}"));
+            if (TestProfile.Has(Profile.Tenant)) builder.Configuration["Gateway:UserTenantClaim"] = ClientClaims.TenantType;
+            builder.UseProfile();
+            ProfileTenant.AddTo(builder.Services);
             builder.Logging.AddProvider(Log);
             builder.Services.AddResponseCompression(compression => compression.MimeTypes = ["*/*"]);
             HeaderSignIn.AddTo(builder.Services);
