@@ -156,6 +156,10 @@ public sealed class PersonMemoryTests
         await using var network = await TestNetwork.StartAsync(net => AddSupport(net, agent => AgentWorkflowBuilder.BuildSequential(agent).AsAIAgent()));
 
         (await Should.ThrowAsync<Exception>(() => SayAsync(network, "a"))).Message.ShouldContain("cannot have Memory=person");
+
+        var team = AgentWorkflowBuilder.BuildSequential(network.Model.AsAIAgent(name: "support")).AsAIAgent(name: "team");
+        (await Should.ThrowAsync<Exception>(() => TestNetwork.StartAsync(net => net.AddAgent(team, options => options.Memory = MemoryScope.Person))))
+            .Message.ShouldContain("team cannot have Memory=person");
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace AgentNet.Testing.Crashes;
 internal static class SourceLine
 {
     public static bool IsProduct(Assembly assembly) =>
-        assembly.GetName().Name is "AgentNet" or "AgentNet.Agents" or "AgentNet.Dashboard" or "AgentNet.Gateway" or "AgentNet.Testing";
+        assembly.GetName().Name is "AgentNet" or "AgentNet.Agents" or "AgentNet.Dashboard" or "AgentNet.Gateway" or "AgentNet.Models" or "AgentNet.Testing";
 
     /// <summary>Returns "Shop.cs:42" with the folder, or the name of the method if its assembly has no symbols.</summary>
     public static string Find()

@@ -1,6 +1,5 @@
 using System.Text;
 using AgentNet.ReadyAgents.Files;
-using AgentNet.ReadyAgents.Files.Formats;
 
 namespace AgentNet.ReadyAgents.Tests.Files;
 
@@ -11,22 +10,22 @@ public sealed class TextDecoderTests
     [Fact]
     public void Utf8_needs_no_byte_order_mark()
     {
-        TextDecoder.Decode(Encoding.UTF8.GetBytes(Sample)).ShouldBe(new DocumentText(Sample, "utf-8"));
-        TextDecoder.Decode([0xEF, 0xBB, 0xBF, .. Encoding.UTF8.GetBytes(Sample)]).ShouldBe(new DocumentText(Sample, "utf-8"));
-        TextDecoder.Decode([]).ShouldBe(new DocumentText("", "utf-8"));
+        TextDecoder.Decode(Encoding.UTF8.GetBytes(Sample)).ShouldBe(new DecodedText(Sample, "utf-8"));
+        TextDecoder.Decode([0xEF, 0xBB, 0xBF, .. Encoding.UTF8.GetBytes(Sample)]).ShouldBe(new DecodedText(Sample, "utf-8"));
+        TextDecoder.Decode([]).ShouldBe(new DecodedText("", "utf-8"));
     }
 
     [Fact]
     public void Utf16_and_utf32_are_recognized_by_their_byte_order_marks()
     {
-        TextDecoder.Decode([0xFF, 0xFE, .. Encoding.Unicode.GetBytes(Sample)]).ShouldBe(new DocumentText(Sample, "utf-16le"));
-        TextDecoder.Decode([0xFE, 0xFF, .. Encoding.BigEndianUnicode.GetBytes(Sample)]).ShouldBe(new DocumentText(Sample, "utf-16be"));
-        TextDecoder.Decode([0xFF, 0xFE, 0, 0, .. Encoding.UTF32.GetBytes(Sample)]).ShouldBe(new DocumentText(Sample, "utf-32le"));
+        TextDecoder.Decode([0xFF, 0xFE, .. Encoding.Unicode.GetBytes(Sample)]).ShouldBe(new DecodedText(Sample, "utf-16le"));
+        TextDecoder.Decode([0xFE, 0xFF, .. Encoding.BigEndianUnicode.GetBytes(Sample)]).ShouldBe(new DecodedText(Sample, "utf-16be"));
+        TextDecoder.Decode([0xFF, 0xFE, 0, 0, .. Encoding.UTF32.GetBytes(Sample)]).ShouldBe(new DecodedText(Sample, "utf-32le"));
     }
 
     [Fact]
     public void Western_text_that_is_not_Unicode_is_read_as_windows_1252() =>
-        TextDecoder.Decode([0x93, (byte)'G', (byte)'r', 0xF6, 0xDF, (byte)'e', 0x94]).ShouldBe(new DocumentText("“Größe”", "windows-1252"));
+        TextDecoder.Decode([0x93, (byte)'G', (byte)'r', 0xF6, 0xDF, (byte)'e', 0x94]).ShouldBe(new DecodedText("“Größe”", "windows-1252"));
 
     [Fact]
     public void Bytes_with_nul_or_many_control_characters_are_no_text()
@@ -47,14 +46,14 @@ public sealed class TextDecoderTests
     {
         byte[] text = [.. "Die Größe für alle Räume: 5 m²"u8];
 
-        TextDecoder.Decode([.. text, 0xC3]).ShouldBe(new DocumentText("Die Größe für alle Räume: 5 m²\ufffd", "utf-8"));
-        TextDecoder.Decode([.. text, 0xE4, .. " and more"u8]).ShouldBe(new DocumentText("Die Größe für alle Räume: 5 m²\ufffd and more", "utf-8"));
+        TextDecoder.Decode([.. text, 0xC3]).ShouldBe(new DecodedText("Die Größe für alle Räume: 5 m²\ufffd", "utf-8"));
+        TextDecoder.Decode([.. text, 0xE4, .. " and more"u8]).ShouldBe(new DecodedText("Die Größe für alle Räume: 5 m²\ufffd and more", "utf-8"));
     }
 
     [Fact]
     public void Line_ends_colours_and_padding_do_not_get_into_the_text() =>
         TextDecoder.Decode("one\r\ntwo\rthree \u001b[1;32mgreen\u001b[0m Ulm\0Gera, and so on, for a while"u8)
-            .ShouldBe(new DocumentText("one\ntwo\nthree green Ulm Gera, and so on, for a while", "utf-8"));
+            .ShouldBe(new DecodedText("one\ntwo\nthree green Ulm Gera, and so on, for a while", "utf-8"));
 
     [Theory]
     [InlineData("windows-1252", "La réunion a été reportée à jeudi : 5 € par élève.")]
@@ -87,15 +86,15 @@ public sealed class TextDecoderTests
         var bytes = CodePagesEncodingProvider.Instance.GetEncoding("gb18030")!.GetBytes("泵已经修好了");
 
         TextDecoder.Decode(bytes).ShouldBeNull();
-        TextDecoder.ReasonAgainst(bytes).ShouldStartWith("unknown encoding: save it as UTF-8");
-        TextDecoder.Decode(bytes, "gb18030").ShouldBe(new DocumentText("泵已经修好了", "gb18030"));
+        TextDecoder.IsBinary(bytes).ShouldBeFalse();
+        TextDecoder.Decode(bytes, "gb18030").ShouldBe(new DecodedText("泵已经修好了", "gb18030"));
         TextDecoder.Decode([.. "<?xml version=\"1.0\" encoding=\"GBK\"?>"u8, .. bytes])!.Text.ShouldEndWith("泵已经修好了");
     }
 
     [Fact]
     public void Utf16_with_ascii_characters_needs_no_byte_order_mark()
     {
-        TextDecoder.Decode(Encoding.Unicode.GetBytes("plain words")).ShouldBe(new DocumentText("plain words", "utf-16le"));
-        TextDecoder.Decode(Encoding.BigEndianUnicode.GetBytes("plain words")).ShouldBe(new DocumentText("plain words", "utf-16be"));
+        TextDecoder.Decode(Encoding.Unicode.GetBytes("plain words")).ShouldBe(new DecodedText("plain words", "utf-16le"));
+        TextDecoder.Decode(Encoding.BigEndianUnicode.GetBytes("plain words")).ShouldBe(new DecodedText("plain words", "utf-16be"));
     }
 }

@@ -9,8 +9,8 @@ namespace AgentNet.Repository.Tests.Compatibility;
 internal static class Settings
 {
     public static IEnumerable<string> List() =>
-        from assembly in new[] { typeof(AgentNetOptions).Assembly, typeof(GatewayOptions).Assembly, typeof(DashboardOptions).Assembly, typeof(ReadyAgentsOptions).Assembly }
-        from options in assembly.GetExportedTypes()
+        from package in new[] { typeof(AgentNetOptions), typeof(GatewayOptions), typeof(DashboardOptions), typeof(ReadyAgentsOptions), typeof(AIAgentOptions) }
+        from options in package.Assembly.GetExportedTypes()
         let section = options.GetField("Section")?.GetRawConstantValue()
         where section is not null
         from line in Describe(options, $"{section}")

@@ -40,7 +40,8 @@ internal sealed class DocumentFormats(ReadyAgentsOptions options) : IDisposable
         if (start.StartsWith((ReadOnlySpan<byte>)[0xD0, 0xCF, 0x11, 0xE0, 0xA1, 0xB1, 0x1A, 0xE1])) throw new UnreadableFileException(ReasonAgainstBinaryOffice(bytes));
         if (MailText.IsMail(name)) return Parse("mail", () => MailText.Read(bytes, options.MaxFileBytes));
 
-        var text = TextDecoder.Decode(bytes, options.LegacyEncoding) ?? throw new UnreadableFileException(TextDecoder.ReasonAgainst(bytes));
+        var (plain, encoding) = TextDecoder.Decode(bytes, options.LegacyEncoding) ?? throw new UnreadableFileException(ReasonAgainstText(bytes));
+        var text = new DocumentText(plain, encoding);
         return IsHtml(name, text.Text) ? Parse("HTML", () => new DocumentText(HtmlText.Read(text.Text, options.MaxFileBytes), "html")) : text;
     }
 
@@ -65,6 +66,10 @@ internal sealed class DocumentFormats(ReadyAgentsOptions options) : IDisposable
     }
 
     // The directory inside such a file names its streams in UTF-16.
+    private static string ReasonAgainstText(byte[] bytes) => TextDecoder.IsBinary(bytes)
+        ? "binary"
+        : $"unknown encoding: save it as UTF-8, or name its encoding in the setting {ReadyAgentsOptions.Section}:{nameof(ReadyAgentsOptions.LegacyEncoding)}";
+
     private static string ReasonAgainstBinaryOffice(byte[] bytes)
     {
         if (Has("EncryptedPackage")) return "an Office file with a password: save a copy without one";

@@ -1,6 +1,6 @@
 using AgentNet;
 
-// The codes of AgentNet.Agents. They are here because the catalog explains them also in programs without that package.
+// The codes of AgentNet.Agents and AgentNet.Models. They are here because the catalog explains them also in programs without those packages.
 [assembly: ErrorCode("not-calculable", 200, "The expression has no value",
     "Correct it where the message says. `agentnet agents calculator` shows what it may contain.")]
 [assembly: ErrorCode("code-failed", 200, "The code that run-code ran has an error",

@@ -14,7 +14,10 @@ namespace AgentNet.Repository.Tests.Docs.Reference;
 internal static partial class SettingsPage
 {
     private static readonly Type[] OnePerPackage =
-        [typeof(AgentNetOptions), typeof(GatewayOptions), typeof(DashboardOptions), typeof(ReadyAgentsOptions), typeof(AgentNetHttpClientOptions)];
+    [
+        typeof(AgentNetOptions), typeof(GatewayOptions), typeof(DashboardOptions), typeof(ReadyAgentsOptions), typeof(ModelAgentOptions),
+        typeof(AgentNetHttpClientOptions),
+    ];
 
     private static readonly Type[] WithNamedEntries = [typeof(ModelOptions), typeof(ModelAgentOptions), typeof(ConnectionOptions)];
 

@@ -1,3 +1,5 @@
+using AgentNet.Balancing;
+
 namespace AgentNet.Replays;
 
 /// <summary>What was recorded for the tasks of a capability, beside simulations of two strategies. See docs/ai/replay.md.</summary>
@@ -22,10 +24,4 @@ internal sealed record BalancingTimes(string? Strategy, bool IsSimulated, double
 
         long Percentile(int percent) => times[((times.Count * percent) - 1) / 100];
     }
-}
-
-/// <summary>When and where a task ran, in milliseconds.</summary>
-internal sealed record TaskRun(long ArrivedAt, long AssignedAt, long EndedAt, string AgentId)
-{
-    public long Duration => Math.Max(1, EndedAt - AssignedAt);
 }

@@ -1,9 +1,8 @@
-using AgentNet.Balancing;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
 
-namespace AgentNet.Replays;
+namespace AgentNet.Balancing;
 
 /// <summary>Lets the coordinator's own balancer assign recorded arrivals again, in simulated time.</summary>
 /// <param name="agents">Active agents that offer the capability.</param>

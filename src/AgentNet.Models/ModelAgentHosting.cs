@@ -32,6 +32,8 @@ public static class ModelAgentHosting
         var name = agent.Name ?? throw new ArgumentException("The agent has no name. Give it one: AsAIAgent(name: \"writer\", ...).");
         var options = new AIAgentOptions { Description = agent.Description ?? "" };
         configure(options);
+        if (options.Memory == MemoryScope.Person && PersonMemory.FindObstacle(agent, name) is { } obstacle) throw new ArgumentException(obstacle);
+
         return Add(net, name, _ => agent, options, agent.GetService<ChatClientAgent>()?.Instructions);
     }
 

@@ -54,5 +54,5 @@ internal static class FrameworkMembers
     private static PermanentTaskException Missing(string type, string name) => new(
         "framework-unsupported",
         $"Microsoft.Agents.AI.Workflows {typeof(Workflow).Assembly.GetName().Version} has no {type}.{name}, so its workflows cannot be made durable. "
-        + "Update AgentNet.Agents, or use the version of the framework on which it depends.");
+        + "Update AgentNet.Models, or use the version of the framework on which it depends.");
 }

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
-using AgentNet.ReadyAgents.Files.Formats;
 
 namespace AgentNet.ReadyAgents.Files;
 
@@ -21,7 +20,7 @@ internal static partial class TextDecoder
     private const int DeclaredWithin = 1_024;
 
     /// <param name="legacy">The encoding of all files that are not Unicode and declare none; null to guess.</param>
-    public static DocumentText? Decode(ReadOnlySpan<byte> bytes, string? legacy = null)
+    public static DecodedText? Decode(ReadOnlySpan<byte> bytes, string? legacy = null)
     {
         if (FindByteOrderMark(bytes) is var (marked, name, length)) return TextOrNull(marked.GetString(bytes[length..]), name);
         if (Utf16Of(bytes) is { } utf16) return TextOrNull(utf16.GetString(bytes), utf16 == Encoding.Unicode ? "utf-16le" : "utf-16be");
@@ -34,10 +33,12 @@ internal static partial class TextDecoder
             : null;
     }
 
-    /// <summary>The reason why <see cref="Decode"/> returned null.</summary>
-    public static string ReasonAgainst(ReadOnlySpan<byte> bytes) => IsBinary(bytes)
-        ? "binary"
-        : $"unknown encoding: save it as UTF-8, or name its encoding in the setting {ReadyAgentsOptions.Section}:{nameof(ReadyAgentsOptions.LegacyEncoding)}";
+    public static bool IsBinary(ReadOnlySpan<byte> bytes)
+    {
+        var controls = 0;
+        foreach (var value in bytes) controls += value < 32 && IsControl((char)value) ? 1 : 0;
+        return HasTooMany(controls, bytes.Length);
+    }
 
     private static (Encoding Encoding, string Name, int Length)? FindByteOrderMark(ReadOnlySpan<byte> bytes) => bytes switch
     {
@@ -91,22 +92,15 @@ internal static partial class TextDecoder
         return start.AsSpan().TrimStart() is ['<', ..] && Declaration().Match(start) is { Success: true } declared ? LegacyEncoding.Find(declared.Groups[1].Value) : null;
     }
 
-    private static bool IsBinary(ReadOnlySpan<byte> bytes)
-    {
-        var controls = 0;
-        foreach (var value in bytes) controls += value < 32 && IsControl((char)value) ? 1 : 0;
-        return HasTooMany(controls, bytes.Length);
-    }
-
     private static bool IsControl(char character) => character == '\0' || (char.IsControl(character) && !char.IsWhiteSpace(character) && character is not '\u001b' and not '\b');
 
     private static bool HasTooMany(int controls, int length) => controls > Math.Max(length * MaxControls, length < MinLengthWithControls ? 0 : 1);
 
-    private static DocumentText? TextOrNull(string text, string encoding)
+    private static DecodedText? TextOrNull(string text, string encoding)
     {
         var controls = 0;
         foreach (var character in text) controls += IsControl(character) ? 1 : 0;
-        return HasTooMany(controls, text.Length) ? null : new DocumentText(Clean(text), encoding);
+        return HasTooMany(controls, text.Length) ? null : new DecodedText(Clean(text), encoding);
     }
 
     /// <summary>Makes all line ends '\n', and removes the colours of terminals and the NULs that pad fields.</summary>
