@@ -73,6 +73,26 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
         return this;
     }
 
+    /// <summary>Adds a rule for the calls of one tool. The log warns if a tool with a similar name is called instead. See docs/secure/call-rules.md.</summary>
+    /// <param name="tool">The name of a function or capability. It may end with *, as in "crm.*".</param>
+    /// <param name="reportOnly">Whether its verdict only goes to the audit log, and has no effect.</param>
+    public AgentNetBuilder AddCallRule(string tool, Func<PendingCall, CallVerdict> rule, bool reportOnly = false)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        return AddCallRule(tool, call => Task.FromResult(rule(call)), reportOnly);
+    }
+
+    /// <inheritdoc cref="AddCallRule(string, Func{PendingCall, CallVerdict}, bool)"/>
+    public AgentNetBuilder AddCallRule(string tool, Func<PendingCall, Task<CallVerdict>> rule, bool reportOnly = false)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(tool);
+        ArgumentNullException.ThrowIfNull(rule);
+        services.AddSingleton(new CallRule(DecideAsync, reportOnly) { Tools = [tool] });
+        return this;
+
+        Task<CallVerdict> DecideAsync(PendingCall call) => CallRule.Matches(tool, call.Tool) ? rule(call) : Task.FromResult(CallVerdict.Allow);
+    }
+
     /// <summary>
     /// Adds a rule that lets these tools wait for an approval once their work has read something untrusted. The question names the sources. See
     /// docs/secure/prompt-injection.md.
@@ -84,7 +104,8 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
         if (tools is not [_, ..] || Array.Exists(tools, string.IsNullOrWhiteSpace))
             throw new ArgumentException("Name the tools that need an approval, such as \"refund\", or \"*\" for all.", nameof(tools));
 
-        return AddCallRule(call => CallRule.AskAfterUntrusted(call, approver, tools));
+        services.AddSingleton(new CallRule(call => Task.FromResult(CallRule.AskAfterUntrusted(call, approver, tools)), ReportsOnly: false) { Tools = tools });
+        return this;
     }
 
     /// <summary>Adds actors and extensions of your own to the node's actor system.</summary>

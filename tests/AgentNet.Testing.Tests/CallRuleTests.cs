@@ -8,6 +8,7 @@ using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 #pragma warning disable MAAI001 // UseToolApproval is experimental.
 
@@ -55,6 +56,60 @@ public sealed class CallRuleTests
 
         await task.ResultAsync();
         _paid.Count.ShouldBe(payments);
+    }
+
+    [Theory]
+    [InlineData("function", "yes")]
+    [InlineData("function", "no")]
+    [InlineData("capability", "yes")]
+    [InlineData("capability", "no")]
+    [InlineData("wrapper", "yes")]
+    [InlineData("member", "yes")]
+    [InlineData("approved", "yes")]
+    [InlineData("approved", "no")]
+    public async Task Each_role_that_a_rule_asks_must_approve_whatever_crashes(string kind, string ofLegal) => await TestNetwork.CrashEverywhereAsync(
+        net => AddSupport(net, kind)
+            .AddCallRule("refund", _ => CallVerdict.Ask(Addressee.Person))
+            .AddCallRule("refund", Limit)
+            .AddCallRule("ref*", _ => CallVerdict.Ask(Addressee.Role("legal")))
+            .AddCallRule("refund", _ => CallVerdict.Ask(Staff))
+            .AddCallRule("close", _ => CallVerdict.Refuse("This rule is for another tool.")),
+        async network =>
+        {
+            _paid.Clear();
+            network.Model.CallTool("refund", new { amount = 500 }).Reply("Done.");
+            var task = await network.SubmitAsync<string>("support", "Refund.", task => task.Person = "ada");
+
+            (await network.AnswerAsync("yes")).Addressee.ShouldBe(Staff);
+            _paid.ShouldBeEmpty();
+            (await network.AnswerAsync(ofLegal)).Addressee.ShouldBe(Addressee.Role("legal"));
+
+            (await task.ResultAsync()).ShouldBe("Done.");
+            _paid.Distinct().ShouldBe(ofLegal == "yes" ? [500] : []);
+        });
+
+    [Theory]
+    [InlineData("function", "refnd", true)]
+    [InlineData("function", "RefundAsync", true)]
+    [InlineData("capability", "issue_refund", true)]
+    [InlineData("function", "refund", false)]
+    [InlineData("function", "refund_later", false)]
+    [InlineData("function", "refund.undo", false)]
+    [InlineData("function", "close", false)]
+    public async Task The_log_warns_once_of_a_rule_that_nearly_names_a_called_tool(string kind, string name, bool warns)
+    {
+        var log = new ReadyAgents.Tests.Models.LogLines();
+        await using var network = await TestNetwork.StartAsync(net => AddSupport(net, kind)
+            .AddAgent("undoer", "refund.undo", (int amount) => amount)
+            .AddCallRule(name, _ => CallVerdict.Allow)
+            .AskAfterUntrusted(Staff, name)
+            .Services.AddSingleton<ILoggerProvider>(log));
+        network.Model.CallTool("refund", new { amount = 5 }).CallTool("refund", new { amount = 6 }).Reply("Done.");
+
+        await (await network.SubmitAsync<string>("support", "Refund.")).ResultAsync();
+
+        log.Text.Split('\n').Select(line => line.Trim()).Where(line => line.StartsWith("A call rule", StringComparison.Ordinal))
+            .ShouldBe(warns ? [$"A call rule names the tool '{name}', which this node has not seen. Did you mean 'refund'?"] : []);
     }
 
     [Theory]
@@ -392,6 +447,7 @@ public sealed class CallRuleTests
         {
             var refund = AIFunctionFactory.Create(Pay, "refund");
             var wait = AIFunctionFactory.Create((TaskContext context) => context.DelayAsync(Networks.Day), "wait");
+            var later = AIFunctionFactory.Create(() => "Noted.", "refund_later");
             AITool[] tools = kind switch
             {
                 "capability" => [],
@@ -402,7 +458,7 @@ public sealed class CallRuleTests
                 _ => [refund],
             };
             var cashier = services.GetRequiredService<IChatClient>()
-                .AsAIAgent(new ChatClientAgentOptions { Id = "cashier", Name = "cashier", ChatOptions = new() { Tools = [.. tools, wait] } });
+                .AsAIAgent(new ChatClientAgentOptions { Id = "cashier", Name = "cashier", ChatOptions = new() { Tools = [.. tools, wait, later] } });
             return kind switch
             {
                 "member" => AgentWorkflowBuilder.BuildSequential(cashier).AsAIAgent(name: "team"),

@@ -17,7 +17,7 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
     /// <summary>The name of the values.</summary>
     public const string Name = "verdict";
 
-    /// <summary>The end of the id of the question before a sub-task.</summary>
+    /// <summary>The end of the ids of the questions before a sub-task.</summary>
     public const string ApprovalName = "call-approval";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
@@ -33,13 +33,13 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
     /// <summary>The message for the caller, if the call is refused.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>Null unless a person is asked.</summary>
-    public string? AskReason { get; init; }
+    public string AskReason { get; init; } = "";
 
-    public Addressee? To { get; init; }
+    /// <summary>Those who must approve the call, one after the other. Null stands for clients with keys.</summary>
+    public Addressee?[] Approvers { get; init; } = [];
 
     [JsonIgnore]
-    public bool Asks => AskReason is not null;
+    public bool Asks => Approvers is not [];
 
     /// <summary>The key of the entry which says that the call does not run after all.</summary>
     [JsonIgnore]
@@ -69,7 +69,8 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
         }
     }
 
-    public static string ApprovalIdOf(string subTaskId) => TaskIds.OfCall(subTaskId, ApprovalName, 1);
+    /// <param name="index">The position of the approver.</param>
+    public static string ApprovalIdOf(string subTaskId, int index) => TaskIds.OfCall(subTaskId, index == 0 ? ApprovalName : $"{index + 1}-{ApprovalName}", 1);
 
     /// <summary>Returns the message for the caller, or null if the person has approved.</summary>
     /// <param name="answer">Null if the question was cancelled.</param>
@@ -94,23 +95,24 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
     public JsonElement RestoreInput(JsonElement input) => Hash == HashOf(input) ? input : Arguments ?? throw new AgentNetException(
         Problem.NotAllowed, $"The input of {Tool} has changed while it waited for its approval. Compute an input of more than 16 KiB in a step.");
 
-    public TaskRequest CreateQuestion(TaskRequest task, string subTaskId, JsonElement input)
+    /// <summary>Returns a question for each approver.</summary>
+    public IEnumerable<TaskRequest> CreateQuestions(TaskRequest task, string subTaskId, JsonElement input)
     {
         // Texts keep their quotation marks, so that one cannot pass for further arguments.
         var values = input.ValueKind == JsonValueKind.Object
             ? string.Join(", ", input.EnumerateObject().Select(field => $"{Quote(field.Name)}: {field.Value.GetRawText()}"))
             : input.ValueKind == JsonValueKind.Null ? "" : input.GetRawText();
         var text = $"{AskReason} Approve {Tool}{(values == "" ? "" : $" ({values})")}?".TrimStart();
-        return new TaskRequest
+        return Approvers.Select((to, index) => new TaskRequest
         {
-            Id = ApprovalIdOf(subTaskId),
+            Id = ApprovalIdOf(subTaskId, index),
             Capability = Question.Capability,
             Input = Payload.FromObject(new Question(text, [Question.Yes, Question.No])),
             ParentId = task.Id,
             Person = task.Person,
-            Addressee = To is null || (To == Addressee.Person && task.Person == "") ? "" : To.ToString(),
+            Addressee = to is null || (to == Addressee.Person && task.Person == "") ? "" : to.ToString(),
             TraceParent = task.TraceParent,
-        };
+        });
 
         static string Quote(string name) => name.All(letter => char.IsLetterOrDigit(letter) || letter == '_') ? name : JsonSerializer.Serialize(name, Json);
     }

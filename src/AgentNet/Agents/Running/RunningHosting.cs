@@ -10,6 +10,7 @@ internal static class RunningHosting
         .AddSingleton<AgentRunner>()
         .AddSingleton<MessageReceiver>()
         .AddSingleton<CallJudge>()
+        .AddSingleton<RuleNameCheck>()
         .AddScoped(_ => GetContext())
         .AddActor<Attempts>("attempts");
 

@@ -31,12 +31,10 @@ internal sealed partial class CallOperation
             if (Arguments is null && verdict.RestoreInput(input) is var asked && !JsonElement.DeepEquals(asked, input))
                 _request.Input = Payload.FromObject(input = asked);
 
-            var ended = await AskAsync(verdict.CreateQuestion(History.Run.Task, _request.Id, input));
-            if (MeansOwnEnd(ended.Problem)) throw new AgentNetException(ended.Problem);
-
-            var answer = ended.State == TaskState.Completed ? await Services.Payloads.ReadAsync<Answer>(ended.Result, token) : null;
-            if (StoredVerdict.FindDenial(answer) is { } denial)
+            foreach (var question in verdict.CreateQuestions(History.Run.Task, _request.Id, input))
             {
+                if (StoredVerdict.FindDenial(await AskAsync(question)) is not { } denial) continue;
+
                 History.WithdrawVerdict(verdict);
                 throw new AgentNetException(Problem.NotAllowed, denial);
             }
@@ -45,7 +43,8 @@ internal sealed partial class CallOperation
         lock (History.Lock) return History.End.IsRunning && !Scope.IsWithdrawn;
     }
 
-    private async Task<TaskEnded> AskAsync(TaskRequest question)
+    /// <summary>Returns null if the question was cancelled.</summary>
+    private async Task<Answer?> AskAsync(TaskRequest question)
     {
         var token = History.CancellationToken;
         var existing = History.MayHaveRunBefore ? await Services.FindAsync(question.Id, token) : null;
@@ -57,6 +56,8 @@ internal sealed partial class CallOperation
         // From here on, the end of the question would no longer wake the task.
         lock (History.Lock) _canSleep = false;
         if (ended.ParentWaits || existing is { ParentWaits: true }) await History.WaitForPlaceAsync(this);
-        return ended;
+        if (MeansOwnEnd(ended.Problem)) throw new AgentNetException(ended.Problem);
+
+        return ended.State == TaskState.Completed ? await Services.Payloads.ReadAsync<Answer>(ended.Result, token) : null;
     }
 }

@@ -14,11 +14,17 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
 
     private TaskHistories Services => history.Services;
 
-    /// <summary>Returns the id of the question before a call, or null if no rule has asked one.</summary>
-    public async Task<string?> FindQuestionIdAsync(CancellationToken cancellationToken) =>
-        await history.UpdateAsync(workers, change => change.Stored.FindVerdict(begun.Slot), cancellationToken) is { Asks: true }
-            ? StoredVerdict.ApprovalIdOf(TaskIds.OfCall(history.TaskId, begun.Slot, 1))
-            : null;
+    /// <summary>Returns the id of the latest question before a call, or null if no rule has asked one.</summary>
+    public async Task<string?> FindQuestionIdAsync(CancellationToken cancellationToken)
+    {
+        if (await history.UpdateAsync(workers, change => change.Stored.FindVerdict(begun.Slot), cancellationToken) is not { Asks: true } verdict) return null;
+
+        for (var index = verdict.Approvers.Length - 1; ; index--)
+        {
+            var id = StoredVerdict.ApprovalIdOf(TaskIds.OfCall(history.TaskId, begun.Slot, 1), index);
+            if (index == 0 || await Services.FindAsync(id, cancellationToken) is not null) return id;
+        }
+    }
 
     /// <summary>Returns the id of the question for which the sub-task must wait, or null. An approved one gets the input that the person has seen.</summary>
     /// <exception cref="AgentNetException">A rule or a person has refused the call.</exception>
@@ -35,14 +41,15 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
         if (verdict is not { Asks: true }) return null;
 
         var asked = verdict.RestoreInput(input);
-        var request = verdict.CreateQuestion(history.Request, subTask.Id, asked);
-        var question = await Services.FindAsync(request.Id, cancellationToken);
-        if (question is null) await Services.Tasks.SubmitAsync(request, cancellationToken);
-        if (question is not { EndedAt: > 0 }) return request.Id;
-
-        var answer = question.State == TaskState.Completed ? await Services.Payloads.ReadAsync<Answer>(question.Result, cancellationToken) : null;
-        if (StoredVerdict.FindDenial(answer) is { } denial)
+        foreach (var request in verdict.CreateQuestions(history.Request, subTask.Id, asked))
         {
+            var question = await Services.FindAsync(request.Id, cancellationToken);
+            if (question is null) await Services.Tasks.SubmitAsync(request, cancellationToken);
+            if (question is not { EndedAt: > 0 }) return request.Id;
+
+            var answer = question.State == TaskState.Completed ? await Services.Payloads.ReadAsync<Answer>(question.Result, cancellationToken) : null;
+            if (StoredVerdict.FindDenial(answer) is not { } denial) continue;
+
             DeniedAt = question.EndedAt;
             await history.UpdateAsync(
                 workers, change => change.Stored.FindVerdict(verdict.WithdrawalKey) ?? Add(change, verdict.ToWithdrawal()), cancellationToken);

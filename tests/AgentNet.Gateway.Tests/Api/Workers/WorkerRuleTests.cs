@@ -42,6 +42,25 @@ public sealed class WorkerRuleTests(WorkerRuleTests.Node node) : IClassFixture<W
         node.Judged.Count(call => call.Agent == name).ShouldBe(1);
     }
 
+    [Fact]
+    public async Task The_roles_of_two_rules_are_asked_one_after_the_other()
+    {
+        var (work, inbox) = (await BeginAsync("two-roles"), node.Services.GetRequiredService<InboxClient>());
+        foreach (var role in (string[])["staff", "legal"])
+        {
+            var open = await SendAsync(work, "Board");
+            await node.SendAsync($"/v1/work/{work["token"]}/sleep", $$"""{"operations":[{{open["number"]}}]}""");
+            await node.UntilAsleepAsync("two-roles");
+
+            var question = (await inbox.GetAsync()).Single(one => one.Text.Contains("Board"));
+            question.Addressee.ShouldBe(Addressee.Role(role));
+            await inbox.AnswerAsync(question.Id, "yes");
+            work = await FetchAsync("two-roles");
+        }
+
+        (await CallAsync(work, "Board"))["result"]!.ToString().ShouldBe("Hello, Board!");
+    }
+
     private async Task<JsonNode> BeginAsync(string name)
     {
         await node.SendAsync("/v1/agents", new { id = $"{name}-1", capabilities = new[] { new { name } } });
@@ -66,9 +85,9 @@ public sealed class WorkerRuleTests(WorkerRuleTests.Node node) : IClassFixture<W
             return call.Arguments.Get<string>("name") switch
             {
                 "Mallory" => CallVerdict.Refuse("Not her."),
-                "Boss" => CallVerdict.Ask(Addressee.Role("staff")),
+                "Boss" or "Board" => CallVerdict.Ask(Addressee.Role("staff")),
                 _ => CallVerdict.Allow,
             };
-        });
+        }).AddCallRule("greet", call => call.Arguments.Get<string>("name") == "Board" ? CallVerdict.Ask(Addressee.Role("legal")) : CallVerdict.Allow);
     }
 }

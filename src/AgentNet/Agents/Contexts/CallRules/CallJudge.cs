@@ -8,7 +8,7 @@ using AgentNet.Tenants;
 namespace AgentNet.CallRules;
 
 /// <summary>Runs the program's rules over a call, and records their verdict in the audit log.</summary>
-internal sealed class CallJudge(IEnumerable<CallRule> rules, IServiceScopeFactory scopes, AuditLog audit, ILogger<CallJudge> logger)
+internal sealed class CallJudge(IEnumerable<CallRule> rules, RuleNameCheck names, IServiceScopeFactory scopes, AuditLog audit, ILogger<CallJudge> logger)
 {
     private readonly CallRule[] _rules = [.. rules];
 
@@ -22,6 +22,7 @@ internal sealed class CallJudge(IEnumerable<CallRule> rules, IServiceScopeFactor
         TaskContext.Current = null;
         CodeScope.Current = null;
 
+        names.Check(call.Tool);
         await using var scope = scopes.CreateAsyncScope();
         call.Services = scope.ServiceProvider;
         var (verdict, reported) = (CallVerdict.Allow, CallVerdict.Allow);
@@ -31,15 +32,14 @@ internal sealed class CallJudge(IEnumerable<CallRule> rules, IServiceScopeFactor
             else if (verdict.Refusal is null) verdict = verdict.Combine(await RunAsync(rule, call));
         }
 
-        if (verdict.AskReason is not null && outer is { Asks: true } && Addressee.Covers(outer.To, verdict.To)) verdict = CallVerdict.Allow;
-
-        Audit(call, verdict.Refusal is not null ? Problem.NotAllowed : verdict.AskReason is not null ? "asked" : AuditEntry.Done);
+        var approvers = Addressee.Reduce(verdict.Approvers, outer?.Approvers ?? []);
+        Audit(call, verdict.Refusal is not null ? Problem.NotAllowed : approvers is not [] ? "asked" : AuditEntry.Done);
         if (reported != CallVerdict.Allow) Audit(call, reported.Refusal is not null ? "would-refuse" : "would-ask");
         return StoredVerdict.Of(key, call.Tool, call.Arguments.Json, call.Request) with
         {
             Refusal = verdict.Refusal is null ? null : $"A rule has refused this call of {call.Tool}. {verdict.Refusal}",
             AskReason = verdict.AskReason,
-            To = verdict.To,
+            Approvers = approvers,
         };
     }
 
@@ -55,7 +55,7 @@ internal sealed class CallJudge(IEnumerable<CallRule> rules, IServiceScopeFactor
         {
             // The message of the exception is not written for a model.
             logger.LogError(error, "A call rule failed for {Tool} in task {TaskId}. That counts as a refusal.", call.Tool, call.Request.Id);
-            return CallVerdict.Refuse("The call could not be checked. Its arguments may be missing or have the wrong type.");
+            return CallVerdict.Refuse($"The call could not be checked.{(error is JsonException ? " Its arguments may be missing or have the wrong type." : "")}");
         }
     }
 

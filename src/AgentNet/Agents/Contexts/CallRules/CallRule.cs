@@ -6,6 +6,9 @@ namespace AgentNet.CallRules;
 /// <param name="Agent">The only agent to whose calls it applies, or null.</param>
 internal sealed record CallRule(Func<PendingCall, Task<CallVerdict>> DecideAsync, bool ReportsOnly, string? Agent = null)
 {
+    /// <summary>The tools that the code has named for this rule.</summary>
+    public string[] Tools { get; init; } = [];
+
     /// <param name="name">The name of a tool, or its beginning and *.</param>
     public static bool Matches(string name, string tool) => name.EndsWith('*') ? tool.StartsWith(name[..^1], StringComparison.Ordinal) : name == tool;
 
@@ -15,6 +18,6 @@ internal sealed record CallRule(Func<PendingCall, Task<CallVerdict>> DecideAsync
             ? CallVerdict.Ask(to, $"This work has read untrusted content from {string.Join(", ", call.Untrusted)}.")
             : CallVerdict.Allow;
 
-    // Functions are created for each task, so their names cannot be checked at the start. "Refunds" must not leave "refund" unguarded.
-    private static string Simplify(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant().TrimEnd('S');
+    /// <summary>Removes case, separators and a plural, so that "Refunds" does not leave "refund" unguarded.</summary>
+    public static string Simplify(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant().TrimEnd('S');
 }

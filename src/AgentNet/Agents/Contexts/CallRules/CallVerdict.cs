@@ -13,10 +13,10 @@ public sealed class CallVerdict
 
     internal string? Refusal { get; private init; }
 
-    /// <summary>Null unless a person is asked.</summary>
-    internal string? AskReason { get; private init; }
+    internal string AskReason { get; private init; } = "";
 
-    internal Addressee? To { get; private init; }
+    /// <summary>Empty unless a person is asked.</summary>
+    internal Addressee?[] Approvers { get; private init; } = [];
 
     /// <param name="reason">The model reads it, and may repeat it to the person.</param>
     public static CallVerdict Refuse(string reason)
@@ -28,11 +28,15 @@ public sealed class CallVerdict
     /// <summary>Lets the call wait for an approval.</summary>
     /// <param name="to">Null if only clients with keys may answer.</param>
     /// <param name="reason">A sentence before the question, which names the tool and its arguments.</param>
-    public static CallVerdict Ask(Addressee? to, string? reason = null) => new() { To = to, AskReason = reason ?? "" };
+    public static CallVerdict Ask(Addressee? to, string? reason = null) => new() { Approvers = [to], AskReason = reason ?? "" };
 
-    /// <summary>Returns the stricter verdict. Two questions become one with both reasons.</summary>
+    /// <summary>Returns the stricter verdict. Two questions are merged, with both reasons and approvers.</summary>
     internal CallVerdict Combine(CallVerdict later) =>
         Refusal is not null || later == Allow ? this
         : later.Refusal is not null || this == Allow ? later
-        : Ask(Addressee.Stricter(To, later.To), AskReason == later.AskReason ? AskReason : $"{AskReason} {later.AskReason}".Trim());
+        : new CallVerdict
+        {
+            Approvers = [.. Approvers, .. later.Approvers],
+            AskReason = AskReason.Contains(later.AskReason, StringComparison.Ordinal) ? AskReason : $"{AskReason} {later.AskReason}".Trim(),
+        };
 }

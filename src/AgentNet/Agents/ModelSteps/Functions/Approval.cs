@@ -22,27 +22,37 @@ internal static class Approval
             // A rule that asks too shares this question.
             var question = ApprovalQuestion.Write(addressed?.Question, function, arguments);
             var edit = appliesEdits ? addressed?.CreateEdit(arguments) : null;
-            var approver = ApproverOf(function, call?.Verdict);
+            var approver = FirstApproverOf(function, call?.Verdict);
             var answer = await AskAsync(context, approver, call?.Verdict?.AskReason, Warn(context, function.Name, question), edit);
 
-            // One role cannot approve for another. After an edit, the rules decide anew.
+            // After an edit, the rules decide anew.
             if (answer is not { Text: Question.Yes, Arguments: null } || call?.Verdict is not { Asks: true } verdict) return answer;
-            return Addressee.Covers(approver, verdict.To) ? answer : await AskForRuleAsync(context, verdict, function, arguments);
+            return await AskForRuleAsync(context, verdict, function, arguments, approved: [approver]) ?? answer;
         });
 
     /// <summary>Asks about a call only because a rule wants that.</summary>
     public static Task<Answer> AskForRuleAsync(TaskContext context, ModelCall call, AIFunction function, AIFunctionArguments arguments) =>
-        ObserveAsync(call, () => AskForRuleAsync(context, call.Verdict!, function, arguments));
+        ObserveAsync(call, async () => (await AskForRuleAsync(context, call.Verdict!, function, arguments, approved: []))!);
 
-    public static Task<Answer> AskForRuleAsync(TaskContext context, StoredVerdict verdict, AIFunction function, AIFunctionArguments arguments) =>
-        AskAsync(context, verdict.To, verdict.AskReason, Warn(context, function.Name, ApprovalQuestion.Write(template: null, function, arguments)), edit: null);
-
-    /// <summary>Returns who approves the call of a function that needs an approval by itself.</summary>
-    public static Addressee? ApproverOf(AIFunction function, StoredVerdict? verdict)
+    /// <summary>Asks the approvers of a verdict until one refuses. Returns the last answer, or null if nobody had to be asked.</summary>
+    /// <param name="approved">Those who have approved these arguments already.</param>
+    public static async Task<Answer?> AskForRuleAsync(
+        TaskContext context, StoredVerdict verdict, AIFunction function, AIFunctionArguments arguments, Addressee?[] approved)
     {
-        var own = function.GetService<AddressedFunction>()?.To;
-        return verdict is { Asks: true } ? Addressee.Stricter(own, verdict.To) : own;
+        var question = Warn(context, function.Name, ApprovalQuestion.Write(template: null, function, arguments));
+        Answer? answer = null;
+        foreach (var approver in Addressee.Reduce(verdict.Approvers, approved))
+        {
+            answer = await AskAsync(context, approver, verdict.AskReason, question, edit: null);
+            if (answer.Text != Question.Yes) break;
+        }
+
+        return answer;
     }
+
+    /// <summary>Returns who is asked first about a function that needs an approval by itself. Only they can edit its arguments.</summary>
+    public static Addressee? FirstApproverOf(AIFunction function, StoredVerdict? verdict) =>
+        Addressee.Reduce([function.GetService<AddressedFunction>()?.To, .. verdict?.Approvers ?? []])[0];
 
     public static Task<Answer> AskAsync(TaskContext context, string tool, IEnumerable<KeyValuePair<string, object?>>? arguments, string member = "")
     {

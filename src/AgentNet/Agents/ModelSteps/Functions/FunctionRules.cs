@@ -24,8 +24,8 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
             return;
         }
 
-        var tool = invocation.Function.GetService<FittedFunction>()?.OriginalName ?? invocation.Function.Name;
-        call.Verdict = await JudgeAsync(gate, call.Step, tool, ArgumentsOf(invocation));
+        context.Services.GetRequiredService<RuleNameCheck>().NoteFunctions(invocation.Options?.Tools?.Select(NameOf) ?? []);
+        call.Verdict = await JudgeAsync(gate, call.Step, NameOf(invocation.Function), ArgumentsOf(invocation));
     }
 
     /// <summary>Asks a person if the verdict wants that. Returns the result for the model if the function may not run.</summary>
@@ -53,9 +53,9 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
         var verdict = await JudgeAsync(gate, CallGate.KeyOfEdit(call.Step), function.Name, edited);
 
         // The new values may need the approval of another person.
-        var refusal = verdict is { Asks: true } && !Addressee.Covers(Approval.ApproverOf(function, call.Verdict), verdict.To)
-            ? StoredVerdict.FindDenial(await Approval.AskForRuleAsync(context, verdict, function, edited))
-            : verdict?.Refusal;
+        var editor = Approval.FirstApproverOf(function, call.Verdict);
+        var answer = verdict is { Asks: true } ? await Approval.AskForRuleAsync(context, verdict, function, edited, approved: [editor]) : null;
+        var refusal = answer is null ? verdict?.Refusal : StoredVerdict.FindDenial(answer);
         if (refusal is null) return null;
 
         History.WithdrawVerdict(verdict);
@@ -63,6 +63,8 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
         call.Amendment = null;
         return $"Error: nothing was done. A person has changed arguments of this call to {JsonSerializer.Serialize(edits, ChatInput.Json)}. {refusal}";
     }
+
+    private static string NameOf(AITool tool) => tool.GetService<FittedFunction>()?.OriginalName ?? tool.Name;
 
     private static AIFunctionArguments ArgumentsOf(FunctionInvocationContext invocation) =>
         invocation.Function.GetService<FittedFunction>()?.Unwrap(invocation.Arguments) ?? invocation.Arguments;
