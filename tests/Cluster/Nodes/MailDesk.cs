@@ -15,6 +15,15 @@ internal static class MailDesk
             .AskAfterUntrusted(Addressee.Role("staff"), "refund");
     }
 
+    /// <summary>Adds an agent that no earlier release has. Its lookup is untrusted, so its refund needs a person.</summary>
+    public static AgentNetBuilder AddGuardedDesk(AgentNetBuilder net)
+    {
+        var model = new RefundDesk(net.Configuration["Runs"]!);
+        var functions = model.CreateFunctions();
+        return net.AddAgent(model.AsAIAgent(name: "guarded", tools: [functions[0].Untrusted(), functions[1]]))
+            .AskAfterUntrusted(Addressee.Role("staff"), "refund");
+    }
+
     private static async Task<string> TriageAsync(string source, TaskContext context)
     {
         var text = await context.CallAsync<string>(source, context.TaskId);

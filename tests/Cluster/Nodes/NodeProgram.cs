@@ -46,6 +46,7 @@ internal static class NodeProgram
         var app = builder.Build();
         app.MapAgentNet();
         if (builder.Configuration["Agents"] == SupportChat.Name) app.MapAgentChat("/chat", SupportChat.Name);
+        if (builder.Configuration["Agents"] == TicketDesk.Name) TicketDesk.Map(app);
         EndWithParent();
         app.Run();
     }
@@ -83,7 +84,8 @@ internal static class NodeProgram
         "shop" => Shop.Add(net),
         "courier" => Courier.Add(net),
         "sagas" => Sagas.Add(net),
-        "refunds" => RefundDesk.Add(net),
+        "refunds" => MailDesk.AddGuardedDesk(RefundDesk.Add(net)),
+        TicketDesk.Name => TicketDesk.Add(net),
         "mail-desk" => MailDesk.Add(net),
         "order" => net.AddAgent<OrderAgent>(),
         "ledger" => net.AddAgent<Ledger>(),

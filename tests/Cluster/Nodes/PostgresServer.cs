@@ -15,6 +15,8 @@ internal sealed class PostgresServer : IDisposable
 
     private PostgresServer(string programs, string folder) => (_programs, _folder) = (programs, folder);
 
+    public string Folder => _folder;
+
     public int Port => _port;
 
     public bool IsRunning => _server is { HasExited: false };

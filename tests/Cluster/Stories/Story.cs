@@ -36,6 +36,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("history", HistoryStory.RunAsync, Setup.Replicated, IsLarge: true),
             new("orders", OrdersStory.RunAsync, Setup.Replicated, IsLarge: true),
             new("zones", ZonesStory.RunAsync, Setup.Replicated, IsLarge: true),
+            new("injection", InjectionStory.RunAsync, Setup.Replicated),
             new("five-replicas", FiveReplicasStory.RunAsync, Setup.FiveReplicas, IsLarge: true),
             new("slow-copy", SlowCopyStory.RunAsync, Setup.LargeReplicas, IsLarge: true),
         ],
@@ -70,6 +71,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("bootstrap", BootstrapStory.RunAsync),
             new("messages", MessagesStory.RunAsync),
             new("orders", OrdersStory.RunAsync),
+            new("injection", InjectionStory.RunAsync),
         ],
         ["stories-4"] =
         [
@@ -83,6 +85,9 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("sidecar", SidecarStory.RunAsync, Setup.OwnNodes),
             new("wait-sqlite", WaitingStory.RunOnSqliteAsync, Setup.OwnNodes),
             new("wait-postgres", WaitingStory.RunOnPostgresAsync, Setup.OwnNodes),
+            new("consent-sqlite", ConsentStory.RunOnSqliteAsync, Setup.OwnNodes),
+            new("consent-replicas", ConsentStory.RunOnReplicasAsync, Setup.OwnNodes),
+            new("consent-postgres", ConsentStory.RunOnPostgresAsync, Setup.OwnNodes, IsLarge: true),
         ],
         ["stories-5"] =
         [

@@ -11,7 +11,10 @@ internal static class UpgradeStory
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
-    /// <summary>Exchanges with a model wait for an approval throughout the update, after one finished function. They then repeat nothing.</summary>
+    /// <summary>
+    /// Exchanges with a model wait for an approval throughout the update, after one finished function. They then repeat nothing. An agent of the new
+    /// release reads no untrusted source until the last earlier node is gone, since that would lose the mark.
+    /// </summary>
     public static async Task RunWithApprovalsAsync(Stage stage)
     {
         TestTask[] refunds = [Refund(stage.NextId(), agent: null), Refund(stage.NextId(), "refunds@ada")];
@@ -20,8 +23,19 @@ internal static class UpgradeStory
         var questions = await ReadQuestionsAsync();
         ExpectEffects("lookup request1 request2");
 
-        await RunAsync(stage);
+        var guarded = Refund(stage.NextId(), agent: null) with { Capability = "guarded" };
+        await RunAsync(stage, whileRolledBack: async () =>
+        {
+            var updated = stage.Cluster.Nodes[1];
+            await stage.Client.SubmitAsync(guarded, only: updated);
+            await TestCluster.UntilAsync(
+                "the task waits for the update", Limit, () => updated.Http.GetStringAsync($"/v1/tasks/{guarded.Id}"), task => task.Contains("Update all nodes"));
+            ExpectEffectsOf(guarded, "request1");
+        });
 
+        await TestCluster.UntilAsync("the rule asks a person", Limit, async () => (await ReadQuestionsAsync()).Length == refunds.Length + 1);
+        questions = [.. questions.Union(await ReadQuestionsAsync())];
+        refunds = [.. refunds, guarded];
         ExpectEffects("lookup request1 request2");
         foreach (var question in questions) await stage.Client.PostAsync($"/v1/inbox/{Uri.EscapeDataString(question.Id)}", new { answer = "yes" });
         foreach (var refund in refunds) await stage.Client.WaitAsync(refund.Id);
@@ -31,14 +45,26 @@ internal static class UpgradeStory
 
         async Task<Question[]> ReadQuestionsAsync() => (await stage.Cluster.Nodes[0].Http.GetFromJsonAsync<Question[]>("/v1/inbox"))!;
 
-        void ExpectEffects(string expected)
+        void ExpectEffects(string expected) => Array.ForEach(refunds, refund => ExpectEffectsOf(refund, expected));
+
+        void ExpectEffectsOf(TestTask refund, string expected)
         {
-            foreach (var effects in refunds.Select(refund => RefundDesk.ReadEffects(stage.Cluster.RunsFolder, refund.Id)))
-                stage.Expect(effects == expected, $"A refund has the effects '{effects}' instead of '{expected}'.");
+            var effects = RefundDesk.ReadEffects(stage.Cluster.RunsFolder, refund.Id);
+            stage.Expect(effects == expected, $"{refund.Id} has the effects '{effects}' instead of '{expected}'.");
         }
     }
 
-    public static async Task RunAsync(Stage stage)
+    public static Task RunAsync(Stage stage) => RunAsync(stage, whileRolledBack: () => Task.CompletedTask);
+
+    public static async Task ReplaceAsync(Stage stage, NodeProcess node, string build)
+    {
+        node.Stop();
+        await stage.ExpectEndAsync(node, exitCode: 0);
+        node.Build = build;
+        await stage.Cluster.StartAsync();
+    }
+
+    private static async Task RunAsync(Stage stage, Func<Task> whileRolledBack)
     {
         var (nodes, traffic) = (stage.Cluster.Nodes, stage.StartTraffic());
         var (first, earlier) = (nodes[0], nodes[0].Build);
@@ -56,15 +82,8 @@ internal static class UpgradeStory
         await ShareAsync(stage, first, "written after going back");
         await traffic.StopAsync();
         stage.Time("slowest acceptance", stage.Client.SlowestAcceptance, promisedSeconds: 10);
+        await whileRolledBack();
         await ReplaceAsync(stage, first, NodeProcess.ThisBuild);
-    }
-
-    public static async Task ReplaceAsync(Stage stage, NodeProcess node, string build)
-    {
-        node.Stop();
-        await stage.ExpectEndAsync(node, exitCode: 0);
-        node.Build = build;
-        await stage.Cluster.StartAsync();
     }
 
     /// <summary>Checks that all nodes read a value that one of them has written.</summary>

@@ -20,11 +20,14 @@ public static class AccountHosting
         ArgumentNullException.ThrowIfNull(prefix);
         var group = app.MapForPeople(prefix).AuditOnlyRefusals().ExcludeFromDescription();
         AccountEndpoints.Map(group);
+        app.ServiceProvider.GetRequiredService<CallbackCheck>().Prefixes.Add(prefix);
         return group;
     }
 
     internal static IServiceCollection AddAccounts(this IServiceCollection services) => services
         .AddSingleton<OAuthAccounts>()
         .AddSingleton<IOAuthAccounts>(provider => provider.GetRequiredService<OAuthAccounts>())
-        .AddSingleton<AccountEndpoints>();
+        .AddSingleton<AccountEndpoints>()
+        .AddSingleton<CallbackCheck>()
+        .AddHostedService(provider => provider.GetRequiredService<CallbackCheck>());
 }

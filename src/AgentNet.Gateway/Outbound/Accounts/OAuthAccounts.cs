@@ -24,6 +24,8 @@ internal sealed class OAuthAccounts(
 
     public IEnumerable<string> Names => _clients.Keys.Order(StringComparer.Ordinal);
 
+    public IEnumerable<(string Name, Uri Url)> RedirectUrls => _clients.Values.Select(client => (client.Name, client.RedirectUrl));
+
     /// <summary>Names a person in a link. It is no secret, and grants nothing.</summary>
     public static string MarkOf(AccessTokenRequest account) => PersonId.MarkOf($"{account.Tenant} {account.Person}");
 

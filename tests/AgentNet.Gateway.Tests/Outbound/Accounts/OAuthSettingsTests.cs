@@ -1,6 +1,8 @@
 using AgentNet.Gateway.Accounts;
 using AgentNet.Gateway.Connections;
+using AgentNet.ReadyAgents.Tests.Models;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Gateway.Tests.Accounts;
 
@@ -44,5 +46,25 @@ public sealed class OAuthSettingsTests
 
         refusal.Code.ShouldBe("invalid-setting");
         refusal.Message.ShouldContain("Set AgentNet:Seal:Keys");
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("/oauth", true)]
+    [InlineData("/accounts/", false)]
+    public async Task The_log_warns_if_the_link_for_a_consent_leads_to_no_route(string? prefix, bool warns)
+    {
+        using var folder = new TemporaryFolder();
+        var (log, key) = (new LogLines(), Convert.ToBase64String(new byte[32]));
+        var builder = TestHost.CreateWebBuilder(folder.Path, [.. Complete, ("AgentNet:Seal:Keys:0", key)]);
+        builder.Logging.AddProvider(log);
+        builder.AddAgentNet();
+        await using var app = builder.Build();
+        if (prefix is not null) app.MapAgentAccounts(prefix);
+
+        await app.StartNodeAsync();
+        await app.StopAsync();
+
+        log.Text.Contains("app.MapAgentAccounts(\"/accounts\")").ShouldBe(warns);
     }
 }

@@ -133,7 +133,7 @@ public sealed class ShopNetwork : IAsyncLifetime
     private (string, string)[] SettingsOf(string name) =>
     [
         ($"Connections:{name}:Url", $"{Tickets.Url}/mcp"), ($"Connections:{name}:As", "person"), ($"Connections:{name}:Authority", Tickets.Url),
-        ($"Connections:{name}:ClientId", "shop"), ($"Connections:{name}:ClientSecret", "secret+of/the shop"),
+        ($"Connections:{name}:ClientId", "shop"), ($"Connections:{name}:ClientSecret", TicketService.ClientSecret),
         ($"Connections:{name}:Scopes", "tickets offline_access"), ($"Connections:{name}:Resource", TicketService.Resource),
         ($"Connections:{name}:RedirectUrl", $"{TicketService.Shop}/accounts/{name}/callback"),
     ];

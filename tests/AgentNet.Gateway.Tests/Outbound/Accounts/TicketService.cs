@@ -1,3 +1,5 @@
+#pragma warning disable IDE0005 // tests/Cluster compiles this file too, with other global usings.
+
 using System.Collections.Concurrent;
 using System.Security.Claims;
 using Microsoft.AspNetCore;
@@ -14,6 +16,7 @@ using OpenIddict.Abstractions;
 using OpenIddict.Server;
 using OpenIddict.Server.AspNetCore;
 using OpenIddict.Validation.AspNetCore;
+using Support;
 
 namespace AgentNet.Gateway.Tests.Accounts;
 
@@ -24,6 +27,7 @@ internal sealed class TicketService : IAsyncDisposable
 {
     public const string Shop = "https://shop.test";
     public const string Resource = "https://tickets.test/mcp";
+    public const string ClientSecret = "secret+of/the shop";
     public const string ListKey = "key-that-lists-tools";
 
     private readonly TemporaryFolder _folder = new();
@@ -168,7 +172,7 @@ internal sealed class TicketService : IAsyncDisposable
         await scope.ServiceProvider.GetRequiredService<IOpenIddictApplicationManager>().CreateAsync(new OpenIddictApplicationDescriptor
         {
             ClientId = "shop",
-            ClientSecret = "secret+of/the shop",
+            ClientSecret = ClientSecret,
             RedirectUris = { new Uri($"{Shop}/accounts/tickets/callback"), new Uri($"{Shop}/accounts/private/callback") },
         });
     }
