@@ -94,7 +94,7 @@ internal sealed class OutboxSender(
         if (!mayHaveArrived && entry.UnconfirmedSince == claimedAt) entry.UnconfirmedSince = null;
 
         var waited = now - (entry.ErrorSince ?? now);
-        var isTemporary = mayHaveArrived || code == "rate-limited" || Retry.IsUnavailable(error)
+        var isTemporary = mayHaveArrived || Retry.IsTemporary(error)
             || code is NodeWait.Code or "update-unfinished" or "too-many-sleeping" or "signals-full" or "payload-sealed"
             || (code is "unknown-capability" or "dependency-unknown" && waited < options.UnknownTimeout.TotalMilliseconds);
         if (!isTemporary)

@@ -41,4 +41,7 @@ internal static class Retry
     {
         Code: "coordinator-unavailable" or "coordinator-timeout" or "queue-full" or "tenant-full" or "store-behind",
     };
+
+    /// <summary>Whether the same request may succeed later, also after the wait that a rate limit asks for.</summary>
+    public static bool IsTemporary(Exception failure) => IsUnavailable(failure) || failure is AgentNetException { Code: "rate-limited" };
 }

@@ -182,8 +182,8 @@ internal sealed class UplinkHost(
                 await tasks.SubmitForAsync(origin, request, CancellationToken.None);
                 return;
             }
-            catch (Exception unavailable) when (unavailable is System.Data.Common.DbException
-                or AgentNetException { Code: "coordinator-unavailable" or "coordinator-timeout" or "queue-full" or "store-behind" or "update-unfinished" })
+            catch (Exception unavailable) when (unavailable is AgentNetException { Code: "update-unfinished" }
+                || (Retry.IsUnavailable(unavailable) && unavailable is not AgentNetException { Code: "tenant-full" }))
             {
                 await Task.Delay(TryAgainAfter, stop);
             }

@@ -16,9 +16,6 @@ internal sealed class WebhookReceiver(
     SignalClient signals, DeadLetterStore letters, PayloadStore payloads, AgentNetOptions options, AgentNetMetrics metrics, TimeProvider clock,
     ILogger<WebhookReceiver> logger)
 {
-    private static readonly string[] TemporaryProblems =
-        ["coordinator-unavailable", "coordinator-timeout", "queue-full", "tenant-full", "rate-limited", "store-behind"];
-
     /// <exception cref="AgentNetException">The node has no such webhook.</exception>
     public WebhookOptions Find(string name) => options.Webhooks.GetValueOrDefault(name)
         ?? throw new AgentNetException("unknown-webhook", $"There is no webhook '{name}'. AgentNet:Webhooks:{name} would add it.");
@@ -56,7 +53,7 @@ internal sealed class WebhookReceiver(
             await letters.DeleteAsync(letterId);
             return new WebhookOutcome(sent);
         }
-        catch (AgentNetException refused) when (!senderRepeats || !TemporaryProblems.Contains(refused.Code))
+        catch (AgentNetException refused) when (!senderRepeats || !Retry.IsTemporary(refused))
         {
             return new WebhookOutcome(DeadLetter: await KeepAsync(received, letterId, refused.Problem));
         }

@@ -14,10 +14,6 @@ public sealed class ScheduleRunner(ScheduleStore store, TaskClient tasks, Schedu
     // A capability may be unknown for a moment when nodes start.
     private static readonly TimeSpan TimeToRegister = TimeSpan.FromMinutes(1);
     private static readonly ParallelOptions Several = new() { MaxDegreeOfParallelism = 16 };
-    private static readonly string[] TemporaryProblems =
-    [
-        "coordinator-unavailable", "coordinator-timeout", "queue-full", "tenant-full", "rate-limited", "store-behind", "state-unavailable", "update-unfinished",
-    ];
 
     /// <param name="runningSince">When this node has begun to run schedules. After an outage, agents may register only after that.</param>
     internal async Task RunAsync(DateTimeOffset runningSince, CancellationToken cancellationToken)
@@ -91,7 +87,8 @@ public sealed class ScheduleRunner(ScheduleStore store, TaskClient tasks, Schedu
         {
             // This due time got its task before the schedule was changed.
         }
-        catch (AgentNetException refused) when (!TemporaryProblems.Contains(refused.Code) && (refused.Code != "unknown-capability" || age > TimeToRegister))
+        catch (AgentNetException refused) when (!Retry.IsTemporary(refused) && refused.Code is not ("state-unavailable" or "update-unfinished")
+            && (refused.Code != "unknown-capability" || age > TimeToRegister))
         {
             log.LogWarning("The schedule {Schedule} is due, and its task was refused: {Problem}", row.Id, refused.Message);
             return row with { LastTask = "", Failures = row.Failures + 1, Problem = refused.Problem.ToByteArray() };

@@ -38,6 +38,9 @@ public sealed class WorkerHost(
     private long _lastNumber;
     private volatile bool _isLeaving;
 
+    /// <summary>The coordinator gives a task to another agent if its worker does not renew it for this long.</summary>
+    internal TimeSpan WorkerLease => options.Tasks.WorkerLease;
+
     /// <summary>Runs the workers that are containers. It is null until the node has its place in the cluster.</summary>
     internal ContainerEngine? Containers { get; set; }
 

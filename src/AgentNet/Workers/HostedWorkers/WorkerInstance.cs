@@ -18,9 +18,6 @@ public sealed class WorkerInstance
     private static readonly TimeSpan TimeToEnd = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
 
-    // The coordinator gives a task to another agent if its worker does not renew it for this long.
-    private static readonly TimeSpan LeaseTime = TimeSpan.FromSeconds(20);
-
     private readonly WorkerHost _host;
     private readonly HostedWorkerOptions _options;
     private readonly CancellationTokenSource _stop = new();
@@ -264,7 +261,8 @@ public sealed class WorkerInstance
 
     private int CountTasks()
     {
-        foreach (var (attempt, _) in _attempts.Where(one => Stopwatch.GetElapsedTime(one.Value.RenewedAt) > LeaseTime).ToList()) _attempts.Remove(attempt);
+        var expired = _attempts.Where(one => Stopwatch.GetElapsedTime(one.Value.RenewedAt) > _host.WorkerLease).ToList();
+        foreach (var (attempt, _) in expired) _attempts.Remove(attempt);
         return _attempts.Count;
     }
 
