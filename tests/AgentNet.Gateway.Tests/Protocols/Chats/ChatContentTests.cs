@@ -19,7 +19,6 @@ using static AgentNet.Gateway.Tests.Chats.ChatPage;
 
 namespace AgentNet.Gateway.Tests.Chats;
 
-[NotUnder(Profile.Sealed, "Its messages name tools, and the audit log has those names as plain text.")]
 public sealed class ChatContentTests(ChatContentTests.Application app) : IClassFixture<ChatContentTests.Application>
 {
     private const string Source = "https://example.com/lamps";

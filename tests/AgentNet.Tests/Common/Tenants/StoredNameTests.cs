@@ -13,6 +13,7 @@ using AgentNet.Tenants;
 namespace AgentNet.Tests.Tenants;
 
 /// <summary>An agent builds names from its input, and Bob writes the names under which the data of others is stored.</summary>
+[NotUnder(Profile.SecondTenant, "They name their own tenants.")]
 public sealed class StoredNameTests(StoredNameTests.Node node) : IClassFixture<StoredNameTests.Node>
 {
     private static readonly string Ann = PersonId.MarkOf("ann"), Bob = PersonId.MarkOf("bob");
