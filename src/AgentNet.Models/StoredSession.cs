@@ -21,6 +21,9 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
     /// <summary>Whether later messages were answered since this exchange began.</summary>
     private bool IsOvertaken { get; init; }
 
+    /// <summary>Whether an earlier attempt has begun this exchange, and may have done a part of its work.</summary>
+    private bool IsResumed { get; init; }
+
     /// <param name="paused">The exchanges that wait. A single agent gets them with each request instead.</param>
     public static async Task<StoredSession> OpenAsync(AIAgent agent, TeamMembers members, IReadOnlyList<ChatMessage> paused, TaskContext context)
     {
@@ -31,11 +34,16 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
         // The session decides which member begins, so a replay needs the same one.
         var waiting = paused.Count == 0 ? null : ExchangeNotes.OfWaiting(paused, await ExpandAsync(context.Session));
         var now = new Beginning(context.History.LastOrDefault()?.TaskId, context.Session, waiting);
-        var first = await context.Steps.FindOrRunAsync(Slots.TeamSessionStep, () => Task.FromResult(now));
+        var isResumed = true;
+        var first = await context.Steps.FindOrRunAsync(Slots.TeamSessionStep, () =>
+        {
+            isResumed = false;
+            return Task.FromResult(now);
+        });
         var session = await ReadAsync(await ExpandAsync(first.Session) is { } packed ? TeamSession.Unpack(packed, members.ByName) : null);
         var missed = TeamSession.MissedOf(first.Session);
         if (first.Waiting is { } note) missed.Add(ExchangeNotes.ToMessage(note));
-        return new StoredSession(agent, session, members, context) { Missed = missed, IsOvertaken = first.After != now.After };
+        return new StoredSession(agent, session, members, context) { Missed = missed, IsOvertaken = first.After != now.After, IsResumed = isResumed };
 
         ValueTask<AgentSession> ReadAsync(JsonElement? stored) => stored is { } json
             ? LoggedSession.ReadAsync(agent, json, context.Log, context.CancellationToken)
@@ -45,7 +53,7 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
             stored is { } json && context.Log is { } log ? await log.ExpandAsync(json, context.CancellationToken) : stored;
     }
 
-    /// <summary>Awaits an answer, and fails for good if the framework refuses the checkpoint of the session.</summary>
+    /// <summary>Awaits an answer. If the framework refuses the checkpoint of the session, a new exchange fails for good, and an open one is held.</summary>
     public async Task<T> CheckFitAsync<T>(Task<T> answer)
     {
         try
@@ -56,6 +64,12 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
         {
             // The framework leaves this run open, which would block the other conversations.
             if (team.Workflows is [var workflow, ..]) workflow.NoteRunOf(context);
+            if (IsResumed)
+            {
+                context.TaskHistory.HoldFor(CodeWarnings.StoredDataMismatch(context.Capability, "session", "the team has other members, ids or edges"));
+                await context.TaskHistory.HaltIfEndedAsync();
+            }
+
             throw new PermanentTaskException(
                 "team-changed", "The conversation began with a team that had other members, ids or edges. Begin a new one, or restore that team.", error);
         }

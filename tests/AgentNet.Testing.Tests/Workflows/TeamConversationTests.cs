@@ -1,8 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using AgentNet.Retries;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Testing.Tests.Workflows;
 
@@ -36,6 +38,29 @@ public sealed class TeamConversationTests
         size = 2;
 
         (await Should.ThrowAsync<TestNetworkException>(() => AskAsync(network, "Hi."))).Problem!.Code.ShouldBe("team-changed");
+    }
+
+    [Fact]
+    public async Task An_exchange_that_sleeps_while_its_team_changes_is_held_until_the_team_is_restored()
+    {
+        var hasLawyer = false;
+        await using var network = await TestNetwork.StartAsync(net => net.AddAgent("team", _ => Handoff(hasLawyer)));
+        _desk.Reply("Hello.").CallTool("handoff_to_1");
+        _cashier.CallTool("refund").Reply("Refunded.");
+        await AskAsync(network, "Hi.");
+        var refund = await network.SubmitAsync<string>("team", "Refund it.", task => task.Agent = "team@ada");
+
+        hasLawyer = true;
+        await network.AnswerAsync("yes");
+
+        (await Should.ThrowAsync<TestNetworkException>(refund.ResultAsync())).Message.ShouldContain("the team has other members");
+        _refunds.ShouldBe(0);
+
+        hasLawyer = false;
+        await network.Services.GetRequiredService<RetryClient>().RetryAsync(refund.Id);
+
+        (await refund.ResultAsync()).ShouldBe("Refunded.");
+        _refunds.ShouldBe(1);
     }
 
     [Fact]
@@ -147,12 +172,13 @@ public sealed class TeamConversationTests
 
     private AIFunction Refund() => AIFunctionFactory.Create(() => Interlocked.Increment(ref _refunds) > 0, "refund");
 
-    private AIAgent Handoff()
+    private AIAgent Handoff(bool hasLawyer = false)
     {
         var desk = _desk.AsAIAgent(name: "desk", description: "Greets.");
         var cashier = _cashier.AsAIAgent(name: "cashier", description: "Refunds.", tools: [new ApprovalRequiredAIFunction(Refund())]);
-        return AgentWorkflowBuilder.CreateHandoffBuilderWith(desk).WithHandoff(desk, cashier).WithHandoff(cashier, desk).EnableReturnToPrevious().Build()
-            .AsAIAgent(name: "team");
+        var team = AgentWorkflowBuilder.CreateHandoffBuilderWith(desk).WithHandoff(desk, cashier).WithHandoff(cashier, desk).EnableReturnToPrevious();
+        if (hasLawyer) team.WithHandoff(desk, _desk.AsAIAgent(name: "lawyer", description: "Advises."));
+        return team.Build().AsAIAgent(name: "team");
     }
 
     private sealed class Reader() : ChatProtocolExecutor("read", new ChatProtocolExecutorOptions { AutoSendTurnToken = false })
