@@ -1,6 +1,7 @@
 using AgentNet.Exchanges;
 using AgentNet.People;
 using Microsoft.Agents.AI;
+using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -65,6 +66,30 @@ public sealed class FunctionUndoTests : SagaTest
         (await CancelAsync(await SayAsync("Book a trip."))).ShouldBe("cancelled");
 
         Effects.ShouldBe("flight -flight");
+    }
+
+    [Fact]
+    public async Task The_next_answer_of_a_team_learns_what_a_keyed_member_has_undone()
+    {
+        await StartNetworkAsync(net =>
+        {
+            net.Services.AddScriptedModel();
+            net.AddAgent("booker", services => services.GetRequiredService<IChatClient>().AsAIAgent(tools: [Book, Pay]));
+            net.AddAgent("desk", services =>
+            {
+                var triage = services.GetRequiredService<IChatClient>().AsAIAgent(name: "triage");
+                var booker = services.GetRequiredKeyedService<AIAgent>("booker");
+                return AgentWorkflowBuilder.CreateHandoffBuilderWith(triage).WithHandoff(triage, booker, "Books.").Build().AsAIAgent();
+            });
+        });
+        Network.Model.CallTool("handoff_to_1").CallTool("book", new { what = "flight" }).CallTool("pay").Reply("Nothing is booked.");
+
+        (await CancelAsync(await SayAsync("Book a trip."))).ShouldBe("cancelled");
+        await (await SayAsync("Well?")).ResultAsync();
+
+        Effects.ShouldBe("flight -flight");
+        Network.Model.Requests[^1].SelectMany(message => message.Contents).OfType<FunctionResultContent>()
+            .Count(returned => $"{returned.Result}".Contains("was undone afterwards")).ShouldBe(1);
     }
 
     [Fact]

@@ -188,7 +188,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
         IsCutOff = isCutOff ? true : null;
         if (problem is null) return;
 
-        var done = string.Join(", ", Calls.Where(call => call.State == ToolCallState.Completed).Select(call => call.Name).Distinct());
+        var done = string.Join(", ", Calls.Where(call => ExchangeCalls.HasEffect(call.Name, call.State)).Select(call => call.Name).Distinct());
         var effects = done != "" ? $" These calls were completed before: {done}." : hasEffects ? " A part of the work was completed before." : "";
         Error = new ErrorView(problem.Code, problem.Message + effects);
     }

@@ -91,7 +91,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                     (id, role) = (started.MessageId, ChatRole.Assistant);
                     break;
                 case StepRetracted:
-                    (id, isRetracted) = ($"{id}-again", true);
+                    (id, isRetracted) = (id + ExchangeServices.RepeatedMessage, true);
                     Retract(id);
                     break;
                 case StepFinished:

@@ -16,7 +16,11 @@ internal sealed class ExchangeCalls
     public ExchangeCall? Current => All.Where(call => call is { Result: null, Entry: not null }).MaxBy(call => call.Entry);
 
     /// <summary>Whether a call has completed, and was not undone.</summary>
-    public bool HasEffects => All.Any(call => call.State == ToolCallState.Completed);
+    public bool HasEffects => All.Any(call => HasEffect(call.Content.Name, call.State));
+
+    /// <summary>A handoff of Agent Framework only chooses the next member.</summary>
+    public static bool HasEffect(string function, ToolCallState state) =>
+        state == ToolCallState.Completed && !function.StartsWith("handoff_to_", StringComparison.Ordinal);
 
     /// <param name="entries">All entries of an exchange, with its input.</param>
     public static ExchangeCalls Of(IEnumerable<TranscriptEntry> entries)

@@ -61,6 +61,12 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
             foreach (var update in await ReadEntriesAsync(_answer.Next, cancellationToken)) yield return update;
         }
 
+        if (_task.State != TaskState.Completed && _answer.Calls.HasEffects)
+        {
+            var entries = await Retry.WhileUnavailableAsync(() => MemberUndos.ReadAsync(_task, exchanges, cancellationToken), cancellationToken);
+            foreach (var update in entries.Skip(_answer.Next).SelectMany(_answer.Add)) yield return update;
+        }
+
         foreach (var update in await EndAsync(cancellationToken)) yield return update;
     }
 

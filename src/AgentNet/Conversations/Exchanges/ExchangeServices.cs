@@ -10,6 +10,9 @@ namespace AgentNet.Exchanges;
 /// <summary>What readers and writers of exchanges share. An exchange is a task, and its entries in the transcript of its conversation.</summary>
 internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files, TaskClient tasks, TurnReader turns, PayloadStore payloads, LiveAnswers live)
 {
+    /// <summary>Ends the id of a message that a keyed member begins anew.</summary>
+    public const string RepeatedMessage = "-again";
+
     public TranscriptStore Store => store;
 
     public MessageFiles Files => files;

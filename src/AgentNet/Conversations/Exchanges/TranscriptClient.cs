@@ -85,11 +85,19 @@ public sealed class TranscriptClient
         var next = before is 0 or long.MaxValue ? null : await _exchanges.Store.FindNextAsync(OwnerOf(conversation), before, cancellationToken);
         var replacing = page.Select(entries => entries.First()).Append(next).ToLookup(first => first?.Replaces, first => first?.TaskId);
         var newest = next is null ? page.LastOrDefault()?.Key : null;
-        return [.. page.Select(entries => Describe(entries.Key, [.. entries], tasks.GetValueOrDefault(entries.Key)) with
+        List<Exchange> found = [];
+        foreach (var entries in page)
         {
-            ReplacedBy = replacing[entries.Key].FirstOrDefault() is { } taskId ? Tenant.Current.LeaveId(taskId) : null,
-            IsNewest = entries.Key == newest,
-        })];
+            var task = tasks.GetValueOrDefault(entries.Key);
+            var whole = await MemberUndos.AddToAsync([.. entries], task, _exchanges, cancellationToken);
+            found.Add(Describe(entries.Key, whole, task) with
+            {
+                ReplacedBy = replacing[entries.Key].FirstOrDefault() is { } taskId ? Tenant.Current.LeaveId(taskId) : null,
+                IsNewest = entries.Key == newest,
+            });
+        }
+
+        return found;
     }
 
     internal static string OwnerOf(string conversation) =>

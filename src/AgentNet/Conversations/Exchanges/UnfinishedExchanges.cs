@@ -51,7 +51,8 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             if (task is { EndedAt: 0 }) open.Add(entries.Key);
             if (replaced.Contains(entries.Key))
             {
-                (task is { EndedAt: 0 } ? found.Paused : found.Ended).AddRange(CallsOf([.. entries], task));
+                var whole = await MemberUndos.AddToAsync([.. entries], task, own.Services, stop);
+                (task is { EndedAt: 0 } ? found.Paused : found.Ended).AddRange(CallsOf(whole, task));
             }
             else if (task is { EndedAt: 0 })
             {
@@ -67,6 +68,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
                 var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
                 var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
+                whole = await MemberUndos.AddToAsync(whole, task, own.Services, stop);
                 found.Ended.AddRange(Close(whole, Uncertain, NotRun, note + DescribeUndos(task), task));
             }
         }

@@ -2,6 +2,8 @@ using AgentNet.Agents;
 using AgentNet.Gateway.Access;
 using AgentNet.People;
 using AgentNet.ReadyAgents.Tests.Models;
+using Microsoft.Agents.AI;
+using Microsoft.Agents.AI.Workflows;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -35,6 +37,7 @@ public sealed class ChatApplication : NodeFixture
         {
             Model.AddTo(net);
             net.AddAgent(Model.CreateAgent("steered"), options => options.OnNewMessage = NewMessageBehavior.Steer);
+            net.AddAgent("team", services => AgentWorkflowBuilder.BuildSequential(services.GetRequiredKeyedService<AIAgent>("support")).AsAIAgent());
             net.AddAgent("notifier", "notify", (string thread, TaskContext task) =>
                 task.CallAsync<string>("support", "INTERNAL: confide it", new TaskCallOptions { Agent = $"support@{thread}" }));
             net.AddAgent("follower", "follow-up", async (string thread, TaskContext task) =>
@@ -51,6 +54,7 @@ public sealed class ChatApplication : NodeFixture
         app.MapAgentChat("/chat", "support").RequireAuthorization();
         app.MapAgentChat("/open", "support");
         app.MapAgentChat("/steered", "steered");
+        app.MapAgentChat("/team", "team");
         app.MapAgentChat("/misspelt", "suport");
         app.MapGroup("/shops/{shop}").MapAgentChat("/clerk", "confirm");
         app.MapAgentChat("/budget", "support", chat => chat.Budget = new BudgetLimits { Tokens = 50_000 });

@@ -88,6 +88,29 @@ public sealed class ChatEndingTests(ChatApplication app)
     }
 
     [Fact]
+    public async Task The_stream_of_a_team_shows_what_a_keyed_member_has_undone_after_its_failure()
+    {
+        var failed = await app.Open("/team").SayAsync($"find+book+quit {_key}");
+
+        failed.Body.ShouldContain("This call was undone.");
+        failed.Body.ShouldContain("These calls were completed before: find.");
+    }
+
+    [Fact]
+    public async Task The_thread_and_the_next_answer_know_what_a_keyed_member_has_undone_after_a_stop()
+    {
+        var page = app.Open("/team");
+        var id = $"{(await page.SayAsync($"find+book+refund {_key}")).Event("start")["messageId"]}";
+        await page.PostAsync($"threads/{page.Thread}/exchanges/{id}/stop", new { });
+        await Wait.UntilAsync(page.GetExchangesAsync, exchanges => $"{exchanges[0]!["state"]}" == "stopped");
+
+        await page.SayAsync($"Well? {_key}", "m2");
+
+        app.Model.Describe($"Well? {_key}").ShouldMatch($"find {_key} done.*undone afterwards");
+        (await StatesAsync(page)).Take(2).ShouldBe(["completed output-available ", "undone output-error undone"]);
+    }
+
+    [Fact]
     public async Task A_result_that_a_filter_blocks_is_left_out_of_later_requests()
     {
         var page = app.Open();
