@@ -76,6 +76,7 @@ public sealed class WaitingTests : IAsyncLifetime
     }
 
     [Fact]
+    [NotUnder(Profile.Tenant, "Its client has no tenant.")]
     public async Task Routes_answer_503_and_the_outbox_keeps_its_entries_until_the_other_container_has_stopped()
     {
         await StartOtherContainerAsync();

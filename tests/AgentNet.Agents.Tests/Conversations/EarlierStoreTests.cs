@@ -5,6 +5,7 @@ namespace AgentNet.ReadyAgents.Tests.Conversations;
 
 /// <summary>Continues the conversations that each release has stored with tests/Compatibility/WriteStore.cs.</summary>
 [Trait("Speed", "Slow")]
+[NotUnder(Profile.Tenant, "The stored conversations have no tenant.")]
 public sealed class EarlierStoreTests : IAsyncLifetime
 {
     private readonly LogNode _node = new() { UsesProfile = false };
