@@ -73,7 +73,7 @@ public sealed class BacklogTests : IAsyncLifetime
     [Fact]
     public async Task A_stream_reads_its_turns_in_small_pages()
     {
-        await StartAsync([("AgentNet:TimeToFinish", "1s")]);
+        await StartAsync([("AgentNet:TimeToFinish", "1s"), ("AgentNet:Tasks:MaxOpen", "1000")]);
         foreach (var some in Enumerable.Range(0, 3 * Count).Select(TaskOf).Chunk(Count)) await Tasks.SubmitAsync(some);
 
         var page = await _network.Get<CoordinatorJournal>().ReadAsync(after: 0);
