@@ -28,8 +28,8 @@ internal static class UpgradeStory
         {
             var updated = stage.Cluster.Nodes[1];
             await stage.Client.SubmitAsync(guarded, only: updated);
-            await TestCluster.UntilAsync(
-                "the task waits for the update", Limit, () => updated.Http.GetStringAsync($"/v1/tasks/{guarded.Id}"), task => task.Contains("Update all nodes"));
+            await TestCluster.UntilAsync("the task waits for the update", Limit, async () =>
+                (await updated.Http.GetStringAsync($"/v1/tasks/{guarded.Id}")).Contains("Update all nodes"));
             ExpectEffectsOf(guarded, "request1");
         });
 

@@ -173,7 +173,8 @@ public sealed class DocumentFormatsTests : IDisposable
 
         ReasonAgainst("a.doc", [.. binaryOffice, .. Encoding.Unicode.GetBytes("WordDocument")]).ShouldEndWith("save it as DOCX");
         ReasonAgainst("a.xlsx", [.. binaryOffice, .. Encoding.Unicode.GetBytes("EncryptedPackage")]).ShouldBe("an Office file with a password: save a copy without one");
-        ReasonAgainst("a.txt", CodePagesEncodingProvider.Instance.GetEncoding("gb18030")!.GetBytes("泵已经修好了")).ShouldStartWith("unknown encoding: save it as UTF-8");
+        ReasonAgainst("a.txt", CodePagesEncodingProvider.Instance.GetEncoding("gb18030")!.GetBytes("泵已经修好了"))
+            .ShouldStartWith("unknown encoding: save it as UTF-8");
         ReasonAgainst("a.zip", Zip("a.txt", "text")).ShouldBe("a ZIP archive: unpack it into the folder");
         ReasonAgainst("a.docx", "PK\u0003\u0004 and nothing else"u8.ToArray()).ShouldBe("a damaged Office file: open it and save it again");
         ReasonAgainst("a.pdf", "%PDF-1.7 and nothing else"u8.ToArray()).ShouldBe("a damaged PDF file: open it and save it again");
