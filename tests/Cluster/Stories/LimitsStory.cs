@@ -61,7 +61,9 @@ internal static class LimitsStory
     /// </summary>
     private static List<TimeSpan> FindPauses(TestCluster cluster)
     {
-        var runs = Directory.GetFiles(cluster.RunsFolder, "*.work").Select(file => File.ReadAllText(file).Split(' ').Select(long.Parse).ToArray()).ToList();
+        // A node that is killed may leave an empty file.
+        var runs = Directory.GetFiles(cluster.RunsFolder, "*.work").Select(File.ReadAllText).Where(text => text != "")
+            .Select(text => text.Split(' ').Select(long.Parse).ToArray()).ToList();
         return [.. runs.Select(run => run[0]).Order().Skip(NodeProgram.WorkLimit).Zip(runs.Select(run => run[1]).Order(), (began, ended) => new TimeSpan(began - ended))];
     }
 }
