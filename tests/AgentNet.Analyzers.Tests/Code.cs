@@ -95,6 +95,7 @@ internal static partial class Code
         """;
 
     [GeneratedRegex(
-        @"^(System\.|netstandard|AgentNet(\.(Rules|Agents|Gateway|Entity\w+))?\.dll|Akka|Google\.Protobuf|Microsoft\.(AspNetCore|Extensions|Agents|Entity))")]
+        @"^(System\.|netstandard|AgentNet(\.(Rules|Agents|Gateway|Models|Entity\w+))?\.dll|"
+        + @"Akka|Google\.Protobuf|Microsoft\.(AspNetCore|Extensions|Agents|Entity))")]
     private static partial Regex Library();
 }
