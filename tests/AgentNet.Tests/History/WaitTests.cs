@@ -59,13 +59,16 @@ public sealed class WaitTests(HistoryNode node) : IClassFixture<HistoryNode>
     {
         var task = await node.StartAsync(async (context, task) =>
         {
+            var firstArrival = new TaskCompletionSource();
             await Task.WhenAny(BranchAsync("late", Scenario.Day, arrivesLast: task.Runs == 1), BranchAsync("soon", Nap, arrivesLast: task.Runs > 1));
             return null;
 
             async Task BranchAsync(string name, TimeSpan time, bool arrivesLast)
             {
-                if (arrivesLast) await Task.Delay(10);
-                await context.DelayAsync(time);
+                if (arrivesLast) await firstArrival.Task;
+                var delay = context.DelayAsync(time);
+                firstArrival.TrySetResult();
+                await delay;
                 await task.CallAsync(context, name);
             }
         });

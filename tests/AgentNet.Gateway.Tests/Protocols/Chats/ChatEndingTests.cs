@@ -101,6 +101,7 @@ public sealed class ChatEndingTests(ChatApplication app)
     {
         var page = app.Open("/team");
         var id = $"{(await page.SayAsync($"find+book+refund {_key}")).Event("start")["messageId"]}";
+        await Wait.UntilAsync(page.GetExchangesAsync, exchanges => exchanges[0]!["steps"]!.AsArray().Count == 3);
         await page.PostAsync($"threads/{page.Thread}/exchanges/{id}/stop", new { });
         await Wait.UntilAsync(page.GetExchangesAsync, exchanges => $"{exchanges[0]!["state"]}" == "stopped");
 
