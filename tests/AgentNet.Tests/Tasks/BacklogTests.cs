@@ -2,11 +2,11 @@ using System.Security.Cryptography;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
-using AgentNet.Tenants;
 
 namespace AgentNet.Tests.Tasks;
 
 /// <summary>A backlog of 3 MB, for a coordinator that may keep 1 MB.</summary>
+[NotUnder(Profile.Tenant, "A tenant's statistics lack the bytes of the backlog, and its limit may be smaller than the backlog.")]
 public sealed class BacklogTests : IAsyncLifetime
 {
     private const int Count = 200;
@@ -44,12 +44,12 @@ public sealed class BacklogTests : IAsyncLifetime
         if (isSealed) settings = [.. settings, ("AgentNet:Seal:Keys:0", Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)))];
         await StartAsync(settings);
         await Tasks.SubmitAsync([.. Enumerable.Range(0, Count).Select(TaskOf)]);
-        (await GetOpenBytesAsync()).ShouldBeGreaterThan(Count * 15_000);
+        (await Tasks.GetStatisticsAsync()).OpenBytes.ShouldBeGreaterThan(Count * 15_000);
 
         await _network.RestartAsync([.. settings, SmallNode]);
         await _network.Nodes[0].UntilReadyAsync();
 
-        (await GetOpenBytesAsync()).ShouldBeLessThan(Limit / 2);
+        (await Tasks.GetStatisticsAsync()).OpenBytes.ShouldBeLessThan(Limit / 2);
         await WorkOffAsync();
     }
 
@@ -62,7 +62,7 @@ public sealed class BacklogTests : IAsyncLifetime
         foreach (var some in Enumerable.Range(0, Count).Select(TaskOf).Chunk(40))
         {
             await Tasks.SubmitAsync(some);
-            await Wait.UntilAsync(GetOpenBytesAsync, bytes => bytes <= Limit / 2);
+            await Wait.UntilAsync(() => Tasks.GetStatisticsAsync(), statistics => statistics.OpenBytes <= Limit / 2);
         }
 
         await _network.RestartAsync(settings);
@@ -86,13 +86,6 @@ public sealed class BacklogTests : IAsyncLifetime
     private static TaskRequest TaskOf(int number) =>
         new() { Id = $"task-{number}", Capability = "echo", Input = Payload.FromObject(TextOf(number)), Dependencies = { "gate" } };
 
-    /// <summary>The statistics of a tenant lack this figure.</summary>
-    private async Task<long> GetOpenBytesAsync()
-    {
-        using var network = Tenant.Use("");
-        return (await Tasks.GetStatisticsAsync()).OpenBytes;
-    }
-
     private async Task StartAsync((string, string)[] settings)
     {
         await _network.StartNodeAsync("", settings);
@@ -109,6 +102,6 @@ public sealed class BacklogTests : IAsyncLifetime
             (await Tasks.ReadAsync<string>((await Tasks.WaitAsync($"task-{number}")).Result)).ShouldBe(TextOf(number));
         (await Tasks.SubmitAsync(TaskOf(0))).Existing.ShouldBeTrue();
         (await Should.ThrowAsync<AgentNetException>(() => Tasks.SubmitAsync(new TaskRequest(TaskOf(1)) { Id = "task-0" }))).Code.ShouldBe("duplicate-id");
-        (await GetOpenBytesAsync()).ShouldBe(0);
+        (await Tasks.GetStatisticsAsync()).OpenBytes.ShouldBe(0);
     }
 }
