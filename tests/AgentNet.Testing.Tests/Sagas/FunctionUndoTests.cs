@@ -1,5 +1,8 @@
 using AgentNet.Exchanges;
+using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Storage;
+using AgentNet.Tasks;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
@@ -68,8 +71,10 @@ public sealed class FunctionUndoTests : SagaTest
         Effects.ShouldBe("flight -flight");
     }
 
-    [Fact]
-    public async Task The_next_answer_of_a_team_learns_what_a_keyed_member_has_undone()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_next_answer_of_a_team_learns_what_a_keyed_member_has_undone(bool hasExpired)
     {
         await StartNetworkAsync(net =>
         {
@@ -90,6 +95,7 @@ public sealed class FunctionUndoTests : SagaTest
             () => Network.Services.GetRequiredService<TranscriptClient>().GetAsync("desk@ada"),
             exchanges => exchanges[0].Answer.SelectMany(message => message.Contents).OfType<FunctionCallContent>().Any(call => call.Name == "pay"));
         (await CancelAsync(trip)).ShouldBe("cancelled");
+        if (hasExpired) await ExpireAsync(trip);
         await (await SayAsync("Well?")).ResultAsync();
 
         Effects.ShouldBe("flight -flight");
@@ -115,6 +121,14 @@ public sealed class FunctionUndoTests : SagaTest
     {
         net.Services.AddScriptedModel();
         net.AddAgent("desk", services => services.GetRequiredService<IChatClient>().AsAIAgent(tools: tools));
+    }
+
+    private async Task ExpireAsync(TestTask<string> task)
+    {
+        await Network.Services.GetRequiredService<TaskStore>().DeleteExpiredAsync(TimeSpan.Zero, Network.Clock.GetUtcNow() + Networks.Day, Networks.Day);
+        var tasks = Network.Services.GetRequiredService<TaskClient>();
+        (await tasks.FindAsync(new FindTasks { ParentId = task.Id, Limit = 1 })).ShouldBeEmpty();
+        (await tasks.FindAsync(new FindTasks { Ids = { task.Id }, Limit = 1 })).ShouldBeEmpty();
     }
 
     private Task<TestTask<string>> SayAsync(string text) => Network.SubmitAsync<string>("desk", text, task => task.Agent = "desk@ada");

@@ -63,7 +63,8 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
 
         if (_task.State != TaskState.Completed && _answer.Calls.HasEffects)
         {
-            var entries = await Retry.WhileUnavailableAsync(() => MemberUndos.ReadAsync(_task, exchanges, cancellationToken), cancellationToken);
+            var address = ExchangeAddress.Of(_task);
+            var entries = await Retry.WhileUnavailableAsync(() => MemberUndos.ReadAsync(address, exchanges.Store, cancellationToken), cancellationToken);
             foreach (var update in entries.Skip(_answer.Next).SelectMany(_answer.Add)) yield return update;
         }
 

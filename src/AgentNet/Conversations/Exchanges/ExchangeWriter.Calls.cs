@@ -41,10 +41,13 @@ internal sealed partial class ExchangeWriter
         : WriteAsync(() => StoreResultAsync(Find(invocation), result, file, _stop, inBackground: invocation.IsOwn));
 
     /// <summary>Notes that work inside a step was undone, if that step is a call. The replay that has found the undo has passed the call.</summary>
-    public Task AddUndoAsync(string step) => WriteAsync(() =>
-        !_entries[^1].IsLast && _invocationsByStep.TryGetValue(step, out var invocation) && Find(invocation) is { IsUndone: false } call
-            ? AppendAsync(new([]) { Call = NoteOf(call) with { IsUndone = true } }, _stop)
-            : Task.CompletedTask);
+    public Task AddUndoAsync(string step) => WriteAsync(async () =>
+    {
+        if (_entries[^1].IsLast || !_invocationsByStep.TryGetValue(step, out var invocation) || Find(invocation) is not { IsUndone: false } call) return;
+
+        await Retry.WhileUnavailableAsync(() => MemberUndos.LinkAsync(Info, Services, _stop), _stop);
+        await AppendAsync(new([]) { Call = NoteOf(call) with { IsUndone = true } }, _stop);
+    });
 
     private async Task NoteAsync(Invocation invocation, bool? awaitsApproval, JsonElement? edits = null)
     {

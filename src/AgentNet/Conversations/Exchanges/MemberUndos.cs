@@ -4,32 +4,38 @@ using AgentNet.Tasks;
 namespace AgentNet.Exchanges;
 
 /// <summary>
-/// Copies the undos of keyed members into the transcript of their team, which shows their calls. The team no longer runs when its members undo their work,
-/// so the first reader after its end does this.
+/// Copies the undos of keyed members into the transcript of their team, which shows their calls. The team may still be writing when a member undoes its
+/// work, so the member only leaves a link to its own transcript. The first reader after the team's end follows it, even if their tasks have expired.
 /// </summary>
 internal static class MemberUndos
 {
-    private const int MaxSubTasks = 1000;
-
-    /// <summary>Returns the entries of an exchange with these undos.</summary>
-    public static async Task<List<TranscriptEntry>> AddToAsync(
-        List<TranscriptEntry> entries, TaskInfo? task, ExchangeServices exchanges, CancellationToken stop)
+    /// <summary>Links the exchange of a member to that of its team, and so on up, since a team may be a member too.</summary>
+    public static async Task LinkAsync(TaskInfo member, ExchangeServices exchanges, CancellationToken stop)
     {
-        if (task is null || !IsUnfinished(task) || !entries.Exists(entry => entry.Messages is [{ AuthorName: not null }])) return entries;
+        while (member.Request.ParentId is not "" and var id && await exchanges.Tasks.FindAsync(new FindTasks { Ids = { id }, Limit = 1 }, stop) is [var team])
+        {
+            await exchanges.Store.AddMemberAsync(ExchangeAddress.Of(team), ExchangeAddress.Of(member), stop);
+            member = team;
+        }
+    }
+
+    /// <summary>Returns the entries of an exchange that has ended, with these undos.</summary>
+    public static async Task<List<TranscriptEntry>> AddToAsync(
+        List<TranscriptEntry> entries, ExchangeAddress team, TranscriptStore store, CancellationToken stop)
+    {
+        if (entries is [] or [.., { IsLast: true }] || !entries.Exists(entry => entry.Messages is [{ AuthorName: not null }])) return entries;
         if (!ExchangeCalls.Of(entries).HasEffects) return entries;
 
-        var owner = ExchangeServices.OwnerOf(task.Request);
-        var subTasks = await exchanges.Tasks.FindAsync(new FindTasks { ParentId = task.Request.Id, Limit = MaxSubTasks }, stop);
-        foreach (var subTask in subTasks.Where(IsUnfinished))
+        foreach (var member in await store.ReadMembersAsync(team, stop))
         {
-            var ofMember = await ReadAsync(subTask, exchanges, stop);
+            var ofMember = await ReadAsync(member, store, stop);
 
             // Another reader may take the same index, so each note is looked for again.
             while (FindUnnoted(entries, ofMember) is { } call)
             {
                 var note = new TranscriptEntry([]) { Call = new CallNote(call.Key) { IsUndone = true }, AfterTurn = entries[^1].AfterTurn };
-                await exchanges.Store.AddAsync(owner, task.Number, entries.Count, note, stop);
-                var stored = await exchanges.Store.ReadAsync(owner, task.Number, 0, stop);
+                await store.AddAsync(team.Owner, team.Position, entries.Count, note, stop);
+                var stored = await store.ReadAsync(team.Owner, team.Position, 0, stop);
 
                 // The conversation was forgotten meanwhile.
                 if (stored.Count <= entries.Count) return entries;
@@ -40,10 +46,8 @@ internal static class MemberUndos
         return entries;
     }
 
-    public static async Task<List<TranscriptEntry>> ReadAsync(TaskInfo task, ExchangeServices exchanges, CancellationToken stop) =>
-        await AddToAsync(await exchanges.Store.ReadAsync(ExchangeServices.OwnerOf(task.Request), task.Number, 0, stop), task, exchanges, stop);
-
-    private static bool IsUnfinished(TaskInfo task) => task is { EndedAt: > 0, State: not TaskState.Completed };
+    public static async Task<List<TranscriptEntry>> ReadAsync(ExchangeAddress team, TranscriptStore store, CancellationToken stop) =>
+        await AddToAsync(await store.ReadAsync(team.Owner, team.Position, 0, stop), team, store, stop);
 
     /// <summary>The team has given each call another id, but has kept the id of its message, and its position there.</summary>
     private static ExchangeCall? FindUnnoted(List<TranscriptEntry> ofTeam, List<TranscriptEntry> ofMember)

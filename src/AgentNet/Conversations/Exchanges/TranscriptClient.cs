@@ -89,7 +89,9 @@ public sealed class TranscriptClient
         foreach (var entries in page)
         {
             var task = tasks.GetValueOrDefault(entries.Key);
-            var whole = await MemberUndos.AddToAsync([.. entries], task, _exchanges, cancellationToken);
+            var whole = task is { EndedAt: 0 }
+                ? [.. entries]
+                : await MemberUndos.AddToAsync([.. entries], new(OwnerOf(conversation), entries.Key), _exchanges.Store, cancellationToken);
             found.Add(Describe(entries.Key, whole, task) with
             {
                 ReplacedBy = replacing[entries.Key].FirstOrDefault() is { } taskId ? Tenant.Current.LeaveId(taskId) : null,

@@ -60,6 +60,20 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
     public Task AddAsync(string owner, long position, int index, TranscriptEntry entry, CancellationToken cancellationToken) =>
         AddAsync(ToRow(owner, position, index, entry) with { Follows = NameOf(position, 0) }, cancellationToken);
 
+    /// <summary>Stores where a member of a team has undone a call. Does nothing if the team has no such exchange.</summary>
+    public Task AddMemberAsync(ExchangeAddress team, ExchangeAddress member, CancellationToken cancellationToken)
+    {
+        var content = payloads.ToStored(team.Owner, JsonSerializer.SerializeToUtf8Bytes(member));
+        var row = new PayloadGroupWriter.Row(team.Owner, MemberNameOf(team.Position, member.Position), content, MustBeNew: false);
+        return AddAsync(row with { Follows = NameOf(team.Position, 0) }, cancellationToken);
+    }
+
+    public async Task<List<ExchangeAddress>> ReadMembersAsync(ExchangeAddress team, CancellationToken cancellationToken)
+    {
+        var rows = await _reads.ReadAsync(team.Owner, MemberNameOf(team.Position, 0), MemberNameOf(team.Position + 1, 0), cancellationToken);
+        return rows.ConvertAll(row => JsonSerializer.Deserialize<ExchangeAddress>(PayloadStore.Open(team.Owner, row.Content))!);
+    }
+
     /// <summary>Stores the text of an <see cref="Opening"/>. Without a title, it returns false if the conversation does not exist.</summary>
     public async Task<bool> TryAddOpeningAsync(string owner, Opening opening, string text, CancellationToken cancellationToken)
     {
@@ -162,6 +176,8 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
 
     // The digits have a fixed width, so that names sort alike in every collation.
     private static string NameOf(long position, int index) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{position:d19}.{index:d5}");
+
+    private static string MemberNameOf(long team, long member) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}member {team:d19}.{member:d19}");
 
     private static long PositionOf(PayloadRow row) => long.Parse(row.Hash.AsSpan(Prefix.Length, 19), CultureInfo.InvariantCulture);
 

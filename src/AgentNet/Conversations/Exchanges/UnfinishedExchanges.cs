@@ -48,11 +48,12 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             if (task is { EndedAt: > 0 }) await UntrustedMark.AddToCurrentAsync(task.UntrustedAtStart, stop);
 
             var hasAnswer = entries.Count() > 1;
+            var address = new ExchangeAddress(own.Owner, entries.Key);
             if (task is { EndedAt: 0 }) open.Add(entries.Key);
             if (replaced.Contains(entries.Key))
             {
-                var whole = await MemberUndos.AddToAsync([.. entries], task, own.Services, stop);
-                (task is { EndedAt: 0 } ? found.Paused : found.Ended).AddRange(CallsOf(whole, task));
+                if (task is { EndedAt: 0 }) found.Paused.AddRange(CallsOf([.. entries], task));
+                else found.Ended.AddRange(CallsOf(await MemberUndos.AddToAsync([.. entries], address, own.Services.Store, stop), task));
             }
             else if (task is { EndedAt: 0 })
             {
@@ -68,7 +69,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
                 var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
                 var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
-                whole = await MemberUndos.AddToAsync(whole, task, own.Services, stop);
+                whole = await MemberUndos.AddToAsync(whole, address, own.Services.Store, stop);
                 found.Ended.AddRange(Close(whole, Uncertain, NotRun, note + DescribeUndos(task), task));
             }
         }
