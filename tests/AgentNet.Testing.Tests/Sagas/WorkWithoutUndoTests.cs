@@ -64,6 +64,23 @@ public sealed class WorkWithoutUndoTests : SagaTest
         task.Timeline.ShouldNotContain("warning");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_step_that_only_waits_gets_no_warning(bool isSignal)
+    {
+        var task = await StartAsync(async context =>
+        {
+            await StepAsync(context, "charge");
+            await context.Steps.OnceAsync("wait", () => isSignal ? context.WaitForAsync("paid", "17") : context.DelayAsync(Day));
+        });
+
+        (await CancelAsync(task)).ShouldBe("cancelled");
+
+        Effects.ShouldBe("charge -charge");
+        task.Timeline.ShouldNotContain("warning");
+    }
+
     [Fact]
     public async Task A_saga_that_completes_does_not_wait_for_a_loser_without_an_undo()
     {

@@ -72,11 +72,11 @@ internal sealed class UndoLog
     /// <summary>Returns the steps without an undo that have finished while the task was being stopped, or whose outcome is unknown.</summary>
     public IEnumerable<RecordedOperation> FindStaying()
     {
-        var asking = _stored.Operations.Where(inner => inner is { Begun.Name: Tasks.OpenTask.QuestionCapability, End: null })
-            .Select(question => question.Parent).ToHashSet();
+        // A step that waits runs again from its beginning, so its effects are steps inside it, which are judged by themselves.
+        var waiting = _stored.Operations.Where(IsOpenWait).Select(wait => wait.Parent).ToHashSet();
         return _runs.Keys.Except(_withUndo).Select(number => _stored.Operations[number - 1]).Where(step => !step.IsDropped && (step.IsCompleted
             ? _runs[step.Number].All.Exists(id => FindLateEnd(id).AsSpan().SequenceEqual(Late))
-            : !asking.Contains(step) && StateOf(step, hasInner: false) != Undoable.Work.NotDone));
+            : !waiting.Contains(step) && StateOf(step, hasInner: false) != Undoable.Work.NotDone));
     }
 
     /// <summary>Returns how the stored result of a step differs from the object that it has returned, or null.</summary>
@@ -92,6 +92,9 @@ internal sealed class UndoLog
 
     /// <summary>Whether a task that this one continues has undone this sub-task.</summary>
     public bool WasUndone(string taskId) => _undoneTasks.Contains(taskId);
+
+    private static bool IsOpenWait(RecordedOperation operation) => operation.End is null && !IsBackoff(operation)
+        && operation.Begun is { Name: Tasks.OpenTask.QuestionCapability } or { Kind: OperationKind.Delay or OperationKind.Signal };
 
     private static bool IsBackoff(RecordedOperation operation) => operation.Parent is { } step && IsBackoff(operation.Begun, step.Begun);
 
