@@ -42,8 +42,7 @@ internal static class WebhookEndpoints
         var webhook = receiver.Find(name);
         using var signature = new WebhookSignature(webhook, Header, clock.GetUtcNow());
         var (body, hash) = signature.CanBeValid ? await ReadBodyAsync(http, signature) : (null, []);
-        if (!signature.IsValid())
-            throw new AgentNetException("signature-invalid", $"The webhook '{name}' has another secret than the sender of this request, or the request is too old.");
+        if (!signature.IsValid()) throw new AgentNetException("signature-invalid", $"{signature.Refusal} See AgentNet:Webhooks:{name}.");
 
         // GitHub tests a new webhook with this event.
         if (webhook.Kind == WebhookOptions.GitHub && Header("X-GitHub-Event") == "ping") return GatewayJson.Answer<SentSignal?>(null);

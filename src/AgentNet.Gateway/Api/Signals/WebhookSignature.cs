@@ -13,6 +13,7 @@ internal sealed class WebhookSignature : IDisposable
 
     private readonly List<IncrementalHash> _hashes;
     private readonly List<string> _signatures;
+    private readonly bool _isRecent;
 
     /// <param name="header">Returns a header of the request, or an empty text.</param>
     public WebhookSignature(WebhookOptions options, Func<string, string> header, DateTimeOffset now)
@@ -24,13 +25,19 @@ internal sealed class WebhookSignature : IDisposable
             WebhookOptions.GitHub => ReadPlain(header("X-Hub-Signature-256")),
             _ => ReadPlain(header(options.Header)),
         };
-        _signatures = time is null || IsRecent(time, now) ? [.. signatures.Where(signature => signature != "")] : [];
+        _signatures = [.. signatures.Where(signature => signature != "")];
+        _isRecent = time is null || IsRecent(time, now);
         _hashes = [.. options.ReadSecrets().Select(secret => IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, secret))];
         Append(Encoding.UTF8.GetBytes(prefix));
     }
 
     /// <summary>False if the headers have no signature or are too old, so that the body need not be read.</summary>
-    public bool CanBeValid => _signatures.Count > 0;
+    public bool CanBeValid => _signatures.Count > 0 && _isRecent;
+
+    /// <summary>Why the request is refused, if it is not valid.</summary>
+    public string Refusal => _signatures.Count == 0 ? "The request has no signature in the header that this kind of webhook reads."
+        : !_isRecent ? $"The time of the signature is missing, or more than {MaxAge.TotalMinutes} minutes from that of this node."
+        : "The signature was made with another secret, or for another body.";
 
     public void Append(ReadOnlySpan<byte> body)
     {
@@ -38,7 +45,7 @@ internal sealed class WebhookSignature : IDisposable
     }
 
     /// <summary>Whether one of the signatures was made with one of the secrets. There are several of either while a secret is being replaced.</summary>
-    public bool IsValid() => _hashes.Select(hash => hash.GetCurrentHash()).Any(expected => _signatures.Exists(signature =>
+    public bool IsValid() => CanBeValid && _hashes.Select(hash => hash.GetCurrentHash()).Any(expected => _signatures.Exists(signature =>
         Matches(Convert.ToHexStringLower(expected), signature.ToLowerInvariant()) || Matches(Convert.ToBase64String(expected), signature)));
 
     public void Dispose() => _hashes.ForEach(hash => hash.Dispose());

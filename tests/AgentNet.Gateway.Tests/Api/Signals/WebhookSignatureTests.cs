@@ -53,6 +53,18 @@ public sealed class WebhookSignatureTests
     }
 
     [Theory]
+    [InlineData("", "has no signature")]
+    [InlineData("t=1,v1=ab", "more than 5 minutes")]
+    [InlineData("t=1614265330,v1=ab", "another secret")]
+    public void A_refusal_names_its_cause(string header, string cause)
+    {
+        using var signature = new WebhookSignature(Options("stripe"), _ => header, DateTimeOffset.FromUnixTimeSeconds(Time));
+
+        signature.IsValid().ShouldBeFalse();
+        signature.Refusal.ShouldContain(cause);
+    }
+
+    [Theory]
     [InlineData("old", Secret, true)]
     [InlineData("old", "old", true)]
     [InlineData("old", "older", false)]
