@@ -23,22 +23,20 @@ internal static class ModelFailure
         { Kind: RefusalKind.Invalid } => Refused(error, $"Correct its settings in the section {ModelOptions.Section} of the configuration."),
         { Wait: { } wait } refusal =>
             new TaskPostponedException(wait, $"The language model allows no more requests for {wait.TotalSeconds:0} s{DetailsOf(refusal)}."),
+        _ when IsOfClient(error) => new AgentNetException("model-failed", $"The language model gave no answer: {Describe(error)}. The node's log shows where."),
         _ => Temporary(Describe(error)),
     };
+
+    /// <summary>Whether the code of a client has failed, and not the server or the connection to it.</summary>
+    public static bool IsOfClient(Exception error) => Refusal.Of(error) is null && DescribeTransport(Refusal.CauseOf(error)) is null;
 
     /// <summary>Returns the exception for a missing answer. The task is retried, since another attempt may get one.</summary>
     public static AgentNetException Temporary(string reason) =>
         new("model-failed", $"The language model gave no answer: {reason}. If this continues, check the section {ModelOptions.Section} of the configuration.");
 
-    public static string Describe(Exception error) => Refusal.Of(error) is { } refusal ? ReasonOf(refusal) + DetailsOf(refusal) : Refusal.CauseOf(error) switch
-    {
-        OperationCanceledException or TimeoutException => "it did not answer in time (a model that thinks for long needs a larger Timeout)",
-        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError } away =>
-            $"it cannot be reached: {away.Message}",
-        HttpRequestException or IOException or ClientResultException => "it cannot be reached, or the connection broke",
-        JsonException or FormatException => "its answer does not follow the protocol",
-        var other => $"its client failed with {other.GetType().Name}",
-    };
+    public static string Describe(Exception error) => Refusal.Of(error) is { } refusal
+        ? ReasonOf(refusal) + DetailsOf(refusal)
+        : DescribeTransport(Refusal.CauseOf(error)) ?? $"its client failed with {Refusal.CauseOf(error).GetType().Name}";
 
     /// <summary>Throws if an answer is cut off, declined or empty.</summary>
     /// <param name="isOfMember">Whether other agents go on from the answer, which may then be short or empty.</param>
@@ -61,6 +59,16 @@ internal static class ModelFailure
         || ContentsOf(answer).Any(content => content is ErrorContent { ErrorCode: ResponsesProtocol.Declined })
             ? new PermanentTaskException("model-refused", $"The language model declined to answer, or {Problem.FilterWords} the answer. Ask in other words.")
             : null;
+
+    private static string? DescribeTransport(Exception cause) => cause switch
+    {
+        OperationCanceledException or TimeoutException => "it did not answer in time (a model that thinks for long needs a larger Timeout)",
+        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError } away =>
+            $"it cannot be reached: {away.Message}",
+        HttpRequestException or IOException or ClientResultException => "it cannot be reached, or the connection broke",
+        JsonException or FormatException => "its answer does not follow the protocol",
+        _ => null,
+    };
 
     private static IEnumerable<AIContent> ContentsOf(ChatResponse answer) => answer.Messages.SelectMany(message => message.Contents);
 

@@ -241,6 +241,12 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
             _logger.LogTrace(error, "The language model failed.");
             if (await meter.TryAgainAsync(error, hasOutput, cancellationToken)) return null;
             if (error is PermanentTaskException) throw;
+            if (ModelFailure.IsOfClient(error))
+            {
+                _logger.LogWarning(
+                    "The client of a language model has thrown {Type}. Its message may contain a prompt, so it is logged only at the level Trace.\n{Stack}",
+                    error.GetType().FullName, error.StackTrace);
+            }
 
             throw ModelFailure.Of(error);
         }
