@@ -361,7 +361,7 @@ public sealed partial class TaskQueue
     }
 
     private void ServePool(RegisteredAgent agent) =>
-        Waiting.ServePool(agent.Name, task => AgentBalancer.Fits(agent, task) || IsReceiver(agent, task), task => TryAssign(task, agent));
+        Waiting.ServePool(agent.Name, task => AgentBalancer.Fits(agent, task) || MessageReceivers.Includes(agent, task), task => TryAssign(task, agent));
 
     private bool TryAssign(OpenTask task) => TryAssign(task, freed: null);
 

@@ -45,9 +45,6 @@ public sealed partial class TaskQueue
         }
     }
 
-    private string? ExplainPlace(OpenTask task) => !task.WaitsForPlace ? null : "Its sub-tasks have ended, and it needs a place to continue. "
-        + (_limits.IsAtLimit(task) ? _limits.Explain(task) : $"{task.Attempt!.AgentId} runs as many tasks as its MaxConcurrency allows.");
-
     private void AddSubTask(OpenTask parent, OpenTask subTask)
     {
         LeavePlace(parent);

@@ -6,9 +6,6 @@ namespace AgentNet.Tasks;
 /// <summary>Submission of tasks.</summary>
 public sealed partial class TaskQueue
 {
-    // A task that waits for room submits its sub-task again every few seconds.
-    private const int RefusalLifetimeMs = 5000;
-
     /// <summary>Accepts all tasks or none. A repeated request gets the state of the first one.</summary>
     public Problem? Submit(SubmitTasks submission, out TasksSubmitted answer)
     {
@@ -60,8 +57,9 @@ public sealed partial class TaskQueue
         return null;
     }
 
-    private string? ExplainRefusal(OpenTask task) =>
-        task is { Attempt: not null, Refusal: var (message, at) } && Now - at < RefusalLifetimeMs ? $"There is no room for its next sub-task. {message}" : null;
+    private Problem? InheritRegion(TaskRequest request) => RegionBinding.Inherit(
+        request,
+        request.ParentId != "" && _open[request.ParentId] is { IsBound: true } parent ? parent.Request.Region : _limits.RegionOfTenant(request));
 
     private bool IsSame(EndedTask known, TaskRequest request, WorkOrigin? origin)
     {

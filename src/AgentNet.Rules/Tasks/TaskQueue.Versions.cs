@@ -58,11 +58,4 @@ public sealed partial class TaskQueue
             Rollout = rollout,
         };
     }
-
-    private string? ExplainVersion(OpenTask task) =>
-        Versions.FindKeeping(task) is { } kept
-        && !Versions.VersionsOf(kept.Service).Any(one => one.Version == kept.Version && one.Nodes.Any(node => _agents.TakesWork(node, task)))
-            ? $"The task began on {kept}, and no node with that version takes work{(task.IsBound ? $" in the region '{task.Request.Region}'" : "")}. "
-                + $"Start one, or let another version continue: `agentnet versions retire {kept}`."
-            : null;
 }

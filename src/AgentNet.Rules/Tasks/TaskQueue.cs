@@ -47,6 +47,10 @@ public sealed partial class TaskQueue(
 
     internal AgentBalancer Agents => _agents;
 
+    internal PoolDemandMeter Pools => field ??= new(agents, _agents, Versions, _limits, Waiting);
+
+    private WaitExplainer Explainer => field ??= new(agents, _agents, Versions, _limits, Exchanges, _messages);
+
     private WaitingTasks Waiting => field ??= new(_limits, _agents.Resources, () => Uptime);
 
     internal long Now => clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -142,17 +146,9 @@ public sealed partial class TaskQueue(
         _open.TryGetValue(attempt.TaskId, out var task) && attempt.Token.Equals(task.Attempt?.Token) ? task : null;
 
     /// <summary>Explains the limit or resource for which a task waits. Returns null if it does not wait for one.</summary>
-    public string? ExplainWait(string taskId) => _open.GetValueOrDefault(taskId) switch
-    {
-        null => null,
-        var task when ExplainOrder(task) is { } order => order,
-        var task when ExplainModel(task) is { } model => model,
-        var task when ExplainCaps(task) is { } cap => cap,
-        { Attempt: null, OpenDependencies: 0, IsQuestion: false } task when task.Info.RetryAt <= Now =>
-            ExplainVersion(task) ?? _agents.ExplainRequirements(task) ?? ExplainRegion(task) ?? _limits.Explain(task) ?? _agents.ExplainNeeds(task)
-            ?? _agents.ExplainMemory(task) ?? Exchanges.Explain(task) ?? ExplainReceiver(task),
-        var task => ExplainPlace(task) ?? ExplainRefusal(task),
-    };
+    public string? ExplainWait(string taskId) => _open.TryGetValue(taskId, out var task)
+        ? Explainer.ExplainOrder(task) ?? ExplainModel(task) ?? ExplainCaps(task) ?? Explainer.Explain(task, Now)
+        : null;
 
     public OpenTask? FindOpen(string taskId) => _open.GetValueOrDefault(taskId);
 

@@ -39,6 +39,10 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
     public ProgramVersion? FindKeeping(OpenTask task) =>
         task.KeptBy is { } kept && Rollouts.Find(kept.Service, kept.Version)?.State != RolloutState.Retired ? kept : null;
 
+    /// <summary>Returns the version for which a task waits, if no node with that version takes its work.</summary>
+    public ProgramVersion? FindMissing(OpenTask task) => FindKeeping(task) is { } kept
+        && !VersionsOf(kept.Service).Any(one => one.Version == kept.Version && one.Nodes.Any(node => balancer.TakesWork(node, task))) ? kept : null;
+
     /// <summary>Adds the version and its node to an assignment, if they matter. Returns false if the task must wait for such a node.</summary>
     /// <param name="taken">Nodes that must not get the task.</param>
     public bool TryRoute(OpenTask task, AttemptAssigned assigned, HashSet<string>? taken)

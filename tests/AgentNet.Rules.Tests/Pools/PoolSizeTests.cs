@@ -89,7 +89,7 @@ public sealed class PoolSizeTests : TaskQueueTest
         Decide().ShouldBe(5);
     }
 
-    private int Decide() => _sizer.Decide(Queue.MeasurePool("greeter"));
+    private int Decide() => _sizer.Decide(Queue.Pools.Measure("greeter"));
 
     private void Scale(int size)
     {

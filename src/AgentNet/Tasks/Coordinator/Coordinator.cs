@@ -110,7 +110,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
             Write();
         });
         Command<GetStatistics>(_ => Reply(GetStatistics()));
-        Command<GetPoolDemand>(query => Reply(Loop.Tasks.MeasurePool(query.Pool)));
+        Command<GetPoolDemand>(query => Reply(Loop.Tasks.Pools.Measure(query.Pool)));
         Command<AdmitAgents>(request => Reply(agentLimit.Admit(request, registry.View.Agents)));
         Command<CheckAttempts>(_ =>
         {
