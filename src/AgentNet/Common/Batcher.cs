@@ -18,6 +18,9 @@ internal sealed class Batcher<TRequest, TResult>(Func<List<TRequest>, Task<TResu
     private readonly Queue<Call> _waiting = [];
     private bool _isRunning;
 
+    /// <summary>The most requests in one batch.</summary>
+    public int BatchSize { get; init; } = MaxCount;
+
     /// <param name="cancellationToken">Ends the wait. A request whose batch has begun may still take effect.</param>
     public Task<TResult> SendAsync(TRequest request, CancellationToken cancellationToken)
     {
@@ -61,7 +64,7 @@ internal sealed class Batcher<TRequest, TResult>(Func<List<TRequest>, Task<TResu
         List<Call> batch = [];
         lock (_lock)
         {
-            for (var bytes = 0L; bytes < MaxBytes && batch.Count < MaxCount && _waiting.TryDequeue(out var call);)
+            for (var bytes = 0L; bytes < MaxBytes && batch.Count < BatchSize && _waiting.TryDequeue(out var call);)
             {
                 if (call.Cancellation.IsCancellationRequested) continue;
 
