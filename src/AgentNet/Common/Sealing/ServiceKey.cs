@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Jose;
 
 namespace AgentNet.Sealing;
 
@@ -6,6 +7,9 @@ namespace AgentNet.Sealing;
 internal sealed class ServiceKey
 {
     private const string Advice = "Create a pair of keys with: agentnet seal keys SERVICE";
+
+    // The program may change the library's default settings for its own use.
+    private static readonly JwtSettings Settings = new();
 
     private readonly ECParameters _parameters;
 
@@ -29,10 +33,29 @@ internal sealed class ServiceKey
             ? $"{setting} must be a public key of P-256, as SPKI in base64. {Advice}"
             : $"{setting} is a private key, which only its own service may have. Set the public key of the same pair.");
 
-    public string Seal(ReadOnlySpan<byte> json) => Jwe.Encrypt(json, _parameters with { D = null });
+    public string Seal(ReadOnlySpan<byte> json)
+    {
+        using var key = ECDiffieHellman.Create(_parameters with { D = null });
+        return JWT.EncodeBytes(json.ToArray(), key, JweAlgorithm.ECDH_ES, JweEncryption.A256GCM, settings: Settings);
+    }
 
     /// <summary>Returns null if the text is sealed for another key, or was changed.</summary>
-    public byte[]? TryOpen(string text) => Jwe.TryDecrypt(text, _parameters);
+    public byte[]? TryOpen(string text)
+    {
+        if (!Jwe.IsValid(text)) return null;
+
+        using var key = ECDiffieHellman.Create(_parameters);
+        try
+        {
+            return JWT.DecryptBytes(text, key, JweAlgorithm.ECDH_ES, JweEncryption.A256GCM, Settings);
+        }
+        catch (Exception wrong) when (wrong is JoseException or CryptographicException or ArgumentException or FormatException
+            or PlatformNotSupportedException { InnerException: CryptographicException })
+        {
+            // That includes a sender's point that is not on the curve, which could reveal the private key.
+            return null;
+        }
+    }
 
     private static ServiceKey? TryRead(string text, bool isPrivate)
     {
