@@ -29,7 +29,10 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
 
     private volatile bool _isTableCurrent;
 
-    internal ILogger Logger { get; set; } = NullLogger.Instance;
+    internal ConversationClient(TaskClient tasks, AgentRegions regions, ConversationStore store, ILogger<ConversationClient> logger)
+        : this(tasks, regions, store) => Logger = logger;
+
+    private ILogger Logger { get; } = NullLogger.Instance;
 
     /// <summary>Lists conversations such as "writer@alice" in the order of their ids, with the time of the last turn.</summary>
     /// <param name="agent">The agent whose conversations are listed; empty for all.</param>

@@ -12,9 +12,16 @@ public sealed class DeadLetterClient(MessageClient messages, DeadLetterStore sto
 {
     internal const int MaxPageSize = 1000;
 
-    internal ResendEvent? ResendEvent { get; init; }
+    internal DeadLetterClient(MessageClient messages, DeadLetterStore store, DurableDeadLetters durable, ResendEvent? resendEvent = null)
+        : this(messages, store)
+    {
+        Durable = durable;
+        ResendEvent = resendEvent;
+    }
 
-    internal DurableDeadLetters? Durable { get; init; }
+    private ResendEvent? ResendEvent { get; }
+
+    private DurableDeadLetters? Durable { get; }
 
     /// <summary>The newest first: up to 1000 of durable messages, and 1000 others. They are kept as long as ended tasks.</summary>
     public async Task<DeadLettersFound> GetAsync(CancellationToken cancellationToken = default) => (await ListAsync(0, MaxPageSize, cancellationToken)).Found;

@@ -6,12 +6,8 @@ namespace AgentNet.Messaging;
 /// <summary>Messages that are not lost. See docs/agents/messages.md.</summary>
 public sealed partial class MessageClient
 {
-    // The constructors are public, and cannot take this service.
-    internal DurableSender Durable
-    {
-        get => field ?? throw new InvalidOperationException("Only the MessageClient from the services of a node can send durable messages.");
-        set;
-    }
+    internal DurableSender Durable =>
+        field ?? throw new InvalidOperationException("Only the MessageClient from the services of a node can send durable messages.");
 
     /// <summary>
     /// Stores a message, and returns its id. It is handled at least once, after the earlier durable messages of this sender to this receiver.

@@ -30,6 +30,11 @@ public sealed partial class MessageClient(
     {
     }
 
+    internal MessageClient(
+        ActorSystem system, AgentRegistry registry, AgentCatalog catalog, AgentRegions regions, PayloadStore payloads, IRequiredActor<DeadLetters> deadLetters,
+        TimeProvider clock, DurableSender durable)
+        : this(system, registry, catalog, regions, payloads, deadLetters, clock) => Durable = durable;
+
     internal TimeProvider Clock => clock;
 
     /// <summary>Sends a message to "greeter-1", any "greeter", or "greeter@alice". It is not handled after its time to live.</summary>

@@ -11,15 +11,12 @@ internal static class TaskHosting
         .AddSingleton<CoordinatorClock>()
         .AddSingleton<InputMover>()
         .AddSingleton<CoordinatorHealthCheck>()
-        .AddSingleton(provider => new TurnReader(provider.GetRequiredService<IRequiredActor<TaskFeed>>(), provider.GetRequiredService<CoordinatorJournal>())
-        {
-            Results = provider.GetRequiredService<TaskResults>(),
-        })
+        .AddWithInternalConstructor<TurnReader>()
         .AddSingleton(provider => new TaskResults(provider.GetRequiredService<TimeProvider>())
         {
             Retention = provider.GetRequiredService<AgentNetOptions>().Tasks.EventRetention,
         }.Watch(provider.GetRequiredService<Database>()))
-        .AddSingleton(CreateAdmission)
+        .AddWithInternalConstructor<TaskAdmission>()
         .AddSingleton<TaskClient>()
         .AddSingleton<BalancingStrategies>()
 
@@ -29,11 +26,4 @@ internal static class TaskHosting
         .AddActor<FeedRelay>(FeedRelay.Name)
         .AddActor<RelayChooser>("relay-chooser")
         .AddSingletonActor<Coordinator>("coordinator");
-
-    private static TaskAdmission CreateAdmission(IServiceProvider services)
-    {
-        var admission = ActivatorUtilities.CreateInstance<TaskAdmission>(services);
-        admission.Options = services.GetRequiredService<AgentNetOptions>();
-        return admission;
-    }
 }

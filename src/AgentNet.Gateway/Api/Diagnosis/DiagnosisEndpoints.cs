@@ -7,7 +7,7 @@ namespace AgentNet.Gateway.Diagnosis;
 internal static class DiagnosisEndpoints
 {
     public static void AddFindings(this IServiceCollection services) => services
-        .AddSingleton(node => ActivatorUtilities.CreateInstance<NetworkDiagnosis>(node).Watch(node.GetRequiredService<Database>()))
+        .AddWithInternalConstructor<NetworkDiagnosis>()
         .AddHostedService(node => node.GetRequiredService<NetworkDiagnosis>());
 
     public static void MapDiagnosis(this IEndpointRouteBuilder routes)

@@ -24,8 +24,11 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
 
     private readonly Dictionary<string, ConnectionOptions> _settings = AgentNetOptions.ReadEach<ConnectionOptions>(configuration, ConnectionOptions.Section);
 
-    /// <summary>The constructor is public, so it cannot get another parameter.</summary>
-    internal AccessTokenFinder Tokens { get; set; } = null!;
+    internal ConnectionClient(
+        IConfiguration configuration, SharedState state, WorkerClient workers, AgentRegistry registry, PrivateNetworkGuard guard, AccessTokenFinder tokens)
+        : this(configuration, state, workers, registry, guard) => Tokens = tokens;
+
+    internal AccessTokenFinder Tokens { get; } = null!;
 
     public static string AgentOf(string connection) => $"{connection}-1";
 

@@ -8,7 +8,7 @@ namespace AgentNet.Gateway.Connections;
 internal static class ConnectionEndpoints
 {
     public static void AddToolConnections(this IServiceCollection services) => services
-        .AddSingleton(CreateClient).AddSingleton<ConsentWait>().AddSingleton<ServiceClient>().AddHostedService<ConnectionHost>();
+        .AddWithInternalConstructor<ConnectionClient>().AddSingleton<ConsentWait>().AddSingleton<ServiceClient>().AddHostedService<ConnectionHost>();
 
     public static void MapConnections(this IEndpointRouteBuilder routes)
     {
@@ -27,13 +27,6 @@ internal static class ConnectionEndpoints
                 return await FindAsync(connections, registry, services, stop);
             })
             .WithSummary("Removes a connection and its approvals. Returns the remaining connections.");
-    }
-
-    private static ConnectionClient CreateClient(IServiceProvider services)
-    {
-        var client = ActivatorUtilities.CreateInstance<ConnectionClient>(services);
-        client.Tokens = services.GetRequiredService<AccessTokenFinder>();
-        return client;
     }
 
     private static async Task<IEnumerable<ConnectionResource>> FindAsync(ConnectionClient connections, AgentRegistry registry, IServiceProvider services, CancellationToken stop)

@@ -11,8 +11,10 @@ namespace AgentNet.Groups;
 /// <summary>Creates groups of agents and sends them messages. Refused requests throw an <see cref="AgentNetException"/>. All requests can be repeated safely.</summary>
 public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegistry registry, MessageClient messages)
 {
-    // The constructor is public, and cannot take this service.
-    internal StoreFormat? Format { get; set; }
+    internal GroupClient(IRequiredActor<GroupManager> manager, AgentRegistry registry, MessageClient messages, StoreFormat format)
+        : this(manager, registry, messages) => Format = format;
+
+    private StoreFormat? Format { get; }
 
     /// <summary>Creates a group. With capabilities it is a collaboration: an agent is invited for each of them (<see cref="GroupInvitation"/>), and replaced if it is lost.</summary>
     public Task<Group> CreateAsync(string id, string purpose = "", IEnumerable<string>? capabilities = null, CancellationToken cancellationToken = default)

@@ -5,16 +5,9 @@ namespace AgentNet.Groups;
 internal static class GroupHosting
 {
     public static IServiceCollection AddGroups(this IServiceCollection services) => services
-        .AddSingleton(CreateClient)
+        .AddWithInternalConstructor<GroupClient>()
         .AddSingleton<BiddingClient>()
         .AddSingleton<CallRunner>()
         .AddSingleton<GroupJournal>()
         .AddSingletonActor<GroupManager>("groups");
-
-    private static GroupClient CreateClient(IServiceProvider services)
-    {
-        var client = ActivatorUtilities.CreateInstance<GroupClient>(services);
-        client.Format = services.GetRequiredService<StoreFormat>();
-        return client;
-    }
 }

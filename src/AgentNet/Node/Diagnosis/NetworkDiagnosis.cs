@@ -20,8 +20,8 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
     private static readonly TimeSpan TimeBetweenSamples = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CoordinatorTimeout = TimeSpan.FromSeconds(3);
 
+    private readonly Database? _database;
     private ImmutableList<WorkSample> _history = [];
-    private Database? _database;
     private long _searchedTurn = -1;
     private long _searchedFailures = -1;
     private NetworkHealth _last = NetworkHealth.Unknown;
@@ -31,15 +31,13 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
     {
     }
 
+    /// <summary>Also checks the replicas of this database.</summary>
+    internal NetworkDiagnosis(
+        ActorSystem system, AgentRegistry registry, TaskClient tasks, TimeProvider clock, Database database, ScheduleClient? schedules = null)
+        : this(system, registry, tasks, schedules, clock) => _database = database;
+
     /// <summary>Returns the worst findings first; none when nothing is wrong.</summary>
     public async Task<IReadOnlyList<Finding>> FindAsync(CancellationToken cancellationToken = default) => (await ReadAsync(cancellationToken)).Findings;
-
-    /// <summary>Adds the replicas of this database to the checks. The constructors are public, so they cannot get another parameter.</summary>
-    internal NetworkDiagnosis Watch(Database database)
-    {
-        _database = database;
-        return this;
-    }
 
     /// <param name="withFailures">Whether to search the database for held tasks and for failures. Otherwise those of the last reading are returned.</param>
     internal async Task<NetworkHealth> ReadAsync(CancellationToken cancellationToken, bool withFailures = true)

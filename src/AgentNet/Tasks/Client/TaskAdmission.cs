@@ -25,8 +25,13 @@ public sealed class TaskAdmission(
     private static readonly TimeSpan TimeToStart = TimeSpan.FromSeconds(20);
     private static readonly PayloadSchema Questions = new(Question.Offer.InputSchema);
 
-    /// <summary>The settings of this node. The constructor is public, so it cannot get another parameter.</summary>
-    internal AgentNetOptions Options { get; set; } = new();
+    internal TaskAdmission(
+        AgentRegistry registry, AgentCatalog catalog, DescriptorStore descriptors, PayloadStore payloads, StoreFormat format, CoordinatorJournal journal,
+        TaskNeeds needs, AgentNetOptions options)
+        : this(registry, catalog, descriptors, payloads, format, journal, needs) => Options = options;
+
+    /// <summary>The settings of this node.</summary>
+    internal AgentNetOptions Options { get; } = new();
 
     /// <summary>The location of this node, which its tasks prefer.</summary>
     internal string Origin => field ??= Options.Location.ToString();

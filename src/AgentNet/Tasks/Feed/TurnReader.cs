@@ -15,8 +15,11 @@ public sealed class TurnReader(IRequiredActor<TaskFeed> feed, CoordinatorJournal
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FeedTimeout = TimeSpan.FromMinutes(1);
 
+    internal TurnReader(IRequiredActor<TaskFeed> feed, CoordinatorJournal journal, TaskResults results)
+        : this(feed, journal) => Results = results;
+
     /// <summary>Has the relay of this node.</summary>
-    internal TaskResults? Results { get; init; }
+    internal TaskResults? Results { get; }
 
     internal async Task<EventId> GetLastEventIdAsync(CancellationToken cancellationToken) =>
         EventId.EndOf((await WaitForTurnsAsync(after: -1, taskIds: [], cancellationToken)).Last);

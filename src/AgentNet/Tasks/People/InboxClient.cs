@@ -16,7 +16,10 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
     // A program may set a deadline beyond the calendar, which means "never".
     private static readonly long LastTime = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    internal AuditLog? Audit { get; init; }
+    internal InboxClient(TaskClient tasks, IRequiredActor<Coordinator> coordinator, AuditLog audit)
+        : this(tasks, coordinator) => Audit = audit;
+
+    private AuditLog? Audit { get; }
 
     /// <summary>Returns all open questions, oldest first. <see cref="ListAsync"/> returns them in pages.</summary>
     public Task<IReadOnlyList<OpenQuestion>> GetAsync(CancellationToken cancellationToken = default) => ListAsync(0, int.MaxValue, cancellationToken);
