@@ -26,7 +26,8 @@ foreach (var days in sizes)
     await measured[^1].RunAsync(requests);
 }
 
-var (passed, failures) = (0, measured.SelectMany(size => size.Failures).Union(copier.Failures).ToList());
+var tally = new Tally();
+var failures = measured.SelectMany(size => size.Failures).Union(copier.Failures).ToList();
 var larger = measured[1].Rows.ToLookup(row => row.Name, row => row.Cost);
 Console.WriteLine($"{"",-7}{"statements",14}{(original is SqliteStore ? "steps" : "buffers"),20}  ratio  on days {sizes[0]} and {sizes[1]}");
 foreach (var row in measured[0].Rows)
@@ -37,10 +38,9 @@ foreach (var row in measured[0].Rows)
     var ratio = row.GetRatio(large, original.SmallWork);
     var isPassed = ratio <= MaxRatio || mayGrow;
     Console.WriteLine($"{(isPassed ? "passed" : "grows"),-7}{small.Statements,7}{large.Statements,7}{small.Work,10}{large.Work,10}{ratio,7:f1}  {name}");
-    if (isPassed) passed++;
+    if (isPassed) tally.Add(isPassed);
     else failures.Add($"{name}: it costs {ratio:f1} times as much on the older store. The dearest statement is: {large.Dearest.ReplaceLineEndings(" ")}");
 }
 
-foreach (var failure in failures) Console.WriteLine($"FAILED {failure}");
-Console.WriteLine($"{passed} passed, {failures.Count} failed");
-return failures.Count == 0 ? 0 : 1;
+foreach (var failure in failures) tally.Report(isPassed: false, failure);
+return tally.End();

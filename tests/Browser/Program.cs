@@ -13,8 +13,7 @@ command.SetAction(async (options, _) =>
     var chosen = options.GetValue(names) ?? [];
     var desk = new DeskStories(visitor, options.GetValue(pictures)).All;
     var chats = new ChatStories(visitor, options.GetValue(pictures));
-    var passed = 0;
-    var failed = 0;
+    var tally = new Tally();
     await using (chats) await RunAsync(chats.All);
     if (chosen is [] || chosen.Except(desk.Concat(chats.All).Select(story => story.Name)).Any())
     {
@@ -24,8 +23,7 @@ command.SetAction(async (options, _) =>
     }
 
     await RunAsync(desk);
-    Console.WriteLine($"{passed} passed, {failed} failed");
-    return failed == 0 ? 0 : 1;
+    return tally.End();
 
     async Task RunAsync(List<(string Name, Func<Task> Story)> stories)
     {
@@ -34,14 +32,12 @@ command.SetAction(async (options, _) =>
             try
             {
                 await story();
-                passed++;
-                Console.WriteLine($"ok      {name}");
+                tally.Report(isPassed: true, name);
             }
             catch (Exception error)
             {
-                failed++;
                 var picture = await visitor.TakePictureAsync(Path.Combine(Path.GetTempPath(), $"{name.Replace(' ', '-')}.png"));
-                Console.WriteLine($"FAILED  {name}: {error.Message}\n        See {picture}");
+                tally.Report(isPassed: false, $"{name}: {error.Message}\n        See {picture}");
             }
         }
     }

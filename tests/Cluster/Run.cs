@@ -3,6 +3,7 @@ using ClusterTests.Clients;
 using ClusterTests.Judging;
 using ClusterTests.Nodes;
 using ClusterTests.Stories;
+using Support;
 
 namespace ClusterTests;
 
@@ -21,8 +22,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
 
     private readonly Lock _reporting = new();
     private readonly List<Story> _late = [];
-    private int _passed;
-    private int _failed;
+    private readonly Tally _tally = new();
 
     /// <summary>Returns the exit code.</summary>
     public async Task<int> RunAsync(CancellationToken stop)
@@ -45,13 +45,12 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
             else
             {
                 Console.WriteLine("PostgreSQL is not installed: its stories count as failed.");
-                _failed += stories.Count(story => story.Setup is Setup.Postgres or Setup.OwnNodes || EarlierBuilds.ContainsKey(story.Setup));
+                _tally.Add(isPassed: false, stories.Count(story => story.Setup is Setup.Postgres or Setup.OwnNodes || EarlierBuilds.ContainsKey(story.Setup)));
             }
         }
 
-        if (_failed > 0) Console.WriteLine($"== Logs and databases are kept in {folder}");
-        Console.WriteLine($"{_passed} passed, {_failed} failed");
-        return _failed == 0 ? 0 : 1;
+        if (_tally.HasFailed) Console.WriteLine($"== Logs and databases are kept in {folder}");
+        return _tally.End();
     }
 
     /// <summary>A busy machine can make a story miss a time, so such a story runs once more, on new nodes. No other mistake gets a second run.</summary>
@@ -163,9 +162,8 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
         using var alone = _reporting.EnterScope();
         var isRight = stage.Mistakes.Count == 0;
         var runsAgain = !isRight && stage.Mistakes.Count == stage.MissedTimes && !_late.Contains(story);
-        if (isRight) _passed++;
-        else if (runsAgain) _late.Add(story);
-        else _failed++;
+        if (runsAgain) _late.Add(story);
+        else _tally.Add(isRight);
         Console.WriteLine($"{(isRight ? "passed" : runsAgain ? "late  " : "FAILED")}  {setup,-14}  {story.Name,-16}  {took.TotalSeconds,3:0} s  {string.Join(", ", stage.Facts)}");
         foreach (var mistake in stage.Mistakes.Take(MistakesToShow)) Console.WriteLine($"        {mistake}");
         if (stage.Mistakes.Count > MistakesToShow) Console.WriteLine($"        and {stage.Mistakes.Count - MistakesToShow} more");

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Support;
 
 namespace Conformance;
 
@@ -7,19 +8,18 @@ namespace Conformance;
 internal sealed class Report
 {
     private readonly ConcurrentDictionary<string, Task> _packages = [];
-    private int _passed;
-    private int _failed;
+    private readonly Tally _tally = new();
 
     public async Task CheckAsync(string rule, Func<Task> check)
     {
         try
         {
             await check();
-            Tell($"passed  {rule}");
+            _tally.Report(isPassed: true, rule);
         }
         catch (Exception broken)
         {
-            Tell($"FAILED  {rule}: {broken.Message}");
+            _tally.Report(isPassed: false, $"{rule}: {broken.Message}");
         }
     }
 
@@ -42,31 +42,18 @@ internal sealed class Report
         var more = new List<string>();
         while (await process.StandardOutput.ReadLineAsync() is { } line)
         {
-            if (IsVerdict(line)) Tell(line);
+            if (line.Split(' ', 2) is [("passed" or "FAILED") and var verdict, var rule]) _tally.Report(verdict == "passed", rule.TrimStart());
             else more.Add(line);
         }
 
         await process.WaitForExitAsync();
         if (process.ExitCode != 0)
-            Tell($"FAILED  {program} {string.Join(' ', arguments)}: exit code {process.ExitCode}\n{await errors}{string.Join('\n', more)}");
+            _tally.Report(isPassed: false, $"{program} {string.Join(' ', arguments)}: exit code {process.ExitCode}\n{await errors}{string.Join('\n', more)}");
         return process.ExitCode == 0;
     }
 
     /// <summary>Prints the totals, and returns the exit code.</summary>
-    public int End()
-    {
-        Console.WriteLine($"{_passed} passed, {_failed} failed");
-        return _failed == 0 ? 0 : 1;
-    }
+    public int End() => _tally.End();
 
     private static string PathOf(string folder) => Path.Combine(AppContext.BaseDirectory, folder);
-
-    private static bool IsVerdict(string line) => line.StartsWith("passed ", StringComparison.Ordinal) || line.StartsWith("FAILED ", StringComparison.Ordinal);
-
-    private void Tell(string line)
-    {
-        if (line.StartsWith("passed ", StringComparison.Ordinal)) Interlocked.Increment(ref _passed);
-        if (line.StartsWith("FAILED ", StringComparison.Ordinal)) Interlocked.Increment(ref _failed);
-        Console.WriteLine(line);
-    }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Support;
 using k8s;
 
 namespace KubernetesTests;
@@ -17,10 +18,10 @@ internal sealed class Checks(Image image)
     private static readonly TimeSpan TimeToForgetPod = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan TimeToLog = TimeSpan.FromSeconds(10);
 
+    private readonly Tally _tally = new();
     private Kubernetes _api = null!;
     private Kubelet? _kubelet;
     private Terminal _terminal = null!;
-    private int _passed;
 
     private Kubelet Kubelet => _kubelet!;
 
@@ -29,7 +30,6 @@ internal sealed class Checks(Image image)
     /// <summary>Returns the exit code.</summary>
     public async Task<int> RunAsync()
     {
-        var failed = 0;
         try
         {
             await CheckAsync("the API server starts", StartAsync);
@@ -39,12 +39,10 @@ internal sealed class Checks(Image image)
         }
         catch (CheckFailedException)
         {
-            failed = 1;
             foreach (var pod in _kubelet?.Pods ?? []) Console.WriteLine($"--- {pod}\n{string.Join('\n', pod.Log.Split('\n').TakeLast(LogLinesToShow))}");
         }
 
-        Console.WriteLine($"{_passed} passed, {failed} failed");
-        return failed;
+        return _tally.End();
     }
 
     private async Task StartAsync()
@@ -228,12 +226,11 @@ internal sealed class Checks(Image image)
         try
         {
             await check();
-            _passed++;
-            Console.WriteLine($"passed  {name}  {clock.Elapsed.TotalSeconds:0} s");
+            _tally.Report(isPassed: true, $"{name}  {clock.Elapsed.TotalSeconds:0} s");
         }
         catch (Exception failure)
         {
-            Console.WriteLine($"FAILED  {name}  {clock.Elapsed.TotalSeconds:0} s");
+            _tally.Report(isPassed: false, $"{name}  {clock.Elapsed.TotalSeconds:0} s");
             Console.WriteLine($"        {(failure is CheckFailedException ? failure.Message : failure)}");
             throw new CheckFailedException(name);
         }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Support;
 
 namespace KubernetesTests;
 
@@ -12,18 +13,13 @@ internal static class Shell
     /// <summary>Runs a program and returns its output. Throws if its exit code is not 0.</summary>
     public static async Task<string> RunAsync(params IEnumerable<string> command)
     {
-        var (exitCode, output) = await TryAsync(command);
+        var (exitCode, output, _) = await TryAsync(command);
         return exitCode == 0 ? output : throw new CheckFailedException($"{string.Join(' ', command)} ended with {exitCode}: {output}");
     }
 
     public static Task<string> RunScriptAsync(string script) => RunAsync("bash", "-ec", script);
 
-    public static async Task<(int ExitCode, string Output)> TryAsync(params IEnumerable<string> command)
-    {
-        var start = new ProcessStartInfo("sh", ["-c", "exec \"$@\" < /dev/null 2>&1", "sh", .. command]) { RedirectStandardOutput = true };
-        using var process = Process.Start(start)!;
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return (process.ExitCode, output);
-    }
+    /// <summary>Errors are a part of the output.</summary>
+    public static Task<ProcessResult> TryAsync(params IEnumerable<string> command) =>
+        ProcessResult.RunAsync("sh", ["-c", "exec \"$@\" < /dev/null 2>&1", "sh", .. command]);
 }

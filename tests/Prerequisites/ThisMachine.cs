@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
@@ -43,13 +42,7 @@ internal static class ThisMachine
     }
 
     // Finding the file is not enough: Windows and macOS have a python3 that only offers to install Python.
-    private static bool Runs(string program)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, "--version") { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0;
-    }
+    private static bool Runs(string program) => ProcessResult.Run(program, "--version").ExitCode == 0;
 
     private static bool CreatesLink()
     {

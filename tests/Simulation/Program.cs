@@ -7,8 +7,10 @@ var count = Read("--seeds", args.Contains("--seed") || nodes > World.FewNodes ? 
 var failed = Enumerable.Range(first, count).AsParallel().AsOrdered().Select(seed => (Seed: seed, Rule: Run(seed, []))).Where(run => run.Rule != "").ToList();
 foreach (var (seed, rule) in failed) Console.WriteLine($"Seed {seed} breaks {rule}");
 if (failed.Count > 0 && nodes == World.FewNodes) Explain(failed[0].Seed, failed[0].Rule);
-Console.WriteLine($"{count - failed.Count} passed, {failed.Count} failed");
-return failed.Count == 0 ? 0 : 1;
+var tally = new Support.Tally();
+tally.Add(isPassed: true, count - failed.Count);
+tally.Add(isPassed: false, failed.Count);
+return tally.End();
 
 string Run(int seed, HashSet<int> skipped, TextWriter? trace = null)
 {

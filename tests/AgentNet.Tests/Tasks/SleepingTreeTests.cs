@@ -104,6 +104,7 @@ public sealed class SleepingTreeTests : IAsyncLifetime
     }
 
     [Fact]
+    [NotUnder(Profile.Tight, "It has 200 open tasks, and a tenant may have 50.")]
     public async Task Parents_that_are_awake_find_their_sleeping_sub_tasks_again_after_a_restart()
     {
         await StartAsync();

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using ClusterTests.Nodes;
+using Support;
 
 namespace ClusterTests.Clients;
 
@@ -17,11 +17,6 @@ internal static class Visitor
         var settings = certificate is null
             ? ""
             : $"akka.remote.dot-netty.tcp {{ enable-ssl = true, ssl {{ certificate.path = \"{certificate}\", suppress-validation = true }} }}";
-        var start = new ProcessStartInfo("dotnet", [program, $"{address}/user/agents/{agent}", settings]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var answer = await process.StandardOutput.ReadToEndAsync();
-        await errors;
-        return answer.Trim();
+        return (await ProcessResult.RunAsync("dotnet", program, $"{address}/user/agents/{agent}", settings)).Output.Trim();
     }
 }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Net;
+using Support;
 
 namespace ClusterTests.Nodes;
 
@@ -42,9 +42,7 @@ internal sealed class MachineNetwork : IDisposable
 
     private static void Run(string script)
     {
-        using var shell = Process.Start(new ProcessStartInfo("sh", ["-c", script]) { RedirectStandardError = true })!;
-        var error = shell.StandardError.ReadToEnd();
-        shell.WaitForExit();
-        if (shell.ExitCode != 0) throw new StoryLeftOutException($"this machine creates no network namespaces: {error.Trim()}");
+        if (ProcessResult.Run("sh", "-c", script) is { ExitCode: not 0 } failed)
+            throw new StoryLeftOutException($"this machine creates no network namespaces: {failed.Errors.Trim()}");
     }
 }

@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Support;
 
 namespace ClusterTests.Nodes;
 
@@ -74,13 +74,8 @@ internal sealed class TestDisk : IDisposable
     }
 
     /// <summary>Returns why a program failed; null if it did not.</summary>
-    private static string? Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        var problem = process.StandardError.ReadToEnd().Trim();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? null : $"{program}: {problem}";
-    }
+    private static string? Run(string program, params string[] arguments) =>
+        ProcessResult.Run(program, arguments) is { ExitCode: not 0 } failed ? $"{program}: {failed.Errors.Trim()}" : null;
 
     // .NET opens no folders.
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Support;
 
 namespace ClusterTests.Nodes;
 
@@ -63,15 +64,11 @@ internal sealed class TestRegion : IDisposable
         var program = Path.Combine(here.Parent!.Parent!.FullName, "AgentNet.Cli", here.Name, "AgentNet.Cli.dll");
         var start = new ProcessStartInfo("dotnet", [program, "standby", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--json"])
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             Environment = { ["AgentNet__Database"] = Cluster.Store.Database },
         };
-        using var command = Process.Start(start)!;
-        var (output, errors) = (await command.StandardOutput.ReadToEndAsync(), await command.StandardError.ReadToEndAsync());
-        await command.WaitForExitAsync();
-        if (command.ExitCode != exitCode || !errors.Contains(error))
-            throw new StoryFailedException($"`agentnet standby {arguments}` in {Name}: expected {exitCode} {error}, got {command.ExitCode} {errors}");
+        var (ended, output, errors) = await ProcessResult.RunAsync(start);
+        if (ended != exitCode || !errors.Contains(error))
+            throw new StoryFailedException($"`agentnet standby {arguments}` in {Name}: expected {exitCode} {error}, got {ended} {errors}");
         return output == "" ? default : JsonElement.Parse(output);
     }
 
