@@ -1,19 +1,13 @@
-using System.Security.Claims;
 using AgentNet.Dashboard.Access;
-using AgentNet.Dashboard.Hosting;
-using AgentNet.Dashboard.Network;
 using AgentNet.Dashboard.People;
 using AgentNet.Dashboard.Tasks;
-using AgentNet.Gateway.Access;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Registry;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Bunit;
-using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
-using MudBlazor.Services;
 
 namespace AgentNet.Dashboard.Tests;
 
@@ -108,21 +102,5 @@ public sealed class PeoplePageTests(GuardedNode node) : IClassFixture<GuardedNod
             new TaskRequest { Capability = Question.Capability, Person = person, Input = Payload.FromObject(new Question($"Go {thread}?")) });
     }
 
-    private async Task<BunitContext> OpenAsync(string address, string role = "full", string? may = null)
-    {
-        var browser = new BunitContext { JSInterop = { Mode = JSRuntimeMode.Loose } };
-        browser.AddAuthorization().SetAuthorized("Sam").SetRoles(role).SetClaims(may is null ? [] : [new Claim(ClientClaims.CapabilityType, may)]);
-        browser.Services
-            .AddSingleton(new NetworkMonitor(null!, null!, null!, null!, null!, null!, null!, null!))
-            .AddSingleton(new DashboardOptions())
-            .AddSingleton<Layout.Browser>()
-            .AddScoped<Operator>()
-            .AddLogging()
-            .AddMudServices();
-        foreach (var type in DashboardServices.FindInjected().Where(type => browser.Services.All(own => own.ServiceType != type)))
-            if (node.Services.GetService(type) is { } service) browser.Services.AddSingleton(type, service);
-        await browser.Services.GetRequiredService<Operator>().InitializeAsync();
-        browser.Services.GetRequiredService<NavigationManager>().NavigateTo(address);
-        return browser;
-    }
+    private Task<BunitContext> OpenAsync(string address, string role = "full", string? may = null) => Pages.OpenAsync(node.Services, address, role, may);
 }
