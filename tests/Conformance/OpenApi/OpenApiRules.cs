@@ -7,6 +7,9 @@ internal static class OpenApiRules
 {
     private const string CSharp = "OpenApi/CSharp";
 
+    // These were released without parameters, and have ignored any. Refusing one now would break a client.
+    private static readonly string[] LenientPaths = ["/v1/groups", "/v1/inbox"];
+
     public static async Task CheckAsync(TestNode node, Report report)
     {
         using var http = new HttpClient { BaseAddress = new Uri(node.Url) };
@@ -35,7 +38,8 @@ internal static class OpenApiRules
             using var answer = await http.GetAsync($"{path.Replace("{", "").Replace("}", "")}?nonsense=1", HttpCompletionOption.ResponseHeadersRead);
             if (answer.Content.Headers.ContentType?.MediaType != "application/problem+json")
             {
-                if (described.Count > 0) throw new InvalidOperationException($"{path} is described with {string.Join(", ", described)}, and takes anything");
+                if (described.Count > 0 && !LenientPaths.Contains(path))
+                    throw new InvalidOperationException($"{path} is described with {string.Join(", ", described)}, and takes anything");
                 continue;
             }
 
