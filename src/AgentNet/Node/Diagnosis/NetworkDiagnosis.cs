@@ -31,7 +31,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
     {
     }
 
-    /// <summary>Also checks the replicas of this database.</summary>
+    /// <summary>Creates a diagnosis that includes the replicas of this database in its checks.</summary>
     internal NetworkDiagnosis(
         ActorSystem system, AgentRegistry registry, TaskClient tasks, TimeProvider clock, Database database, ScheduleClient? schedules = null)
         : this(system, registry, tasks, schedules, clock) => _database = database;
