@@ -48,7 +48,7 @@ public sealed class TaskOptions
     [Range(1, int.MaxValue)]
     public int MaxDepth { get; set; } = 32;
 
-    /// <summary>The number of crashed processes after which a task fails.</summary>
+    /// <summary>The number of crashed processes after which a task fails. While it has open sub-tasks, four times as many in a row.</summary>
     public int MaxCrashes { get; set; } = 5;
 
     /// <summary>The maximum number of attempts that run on a node at the same time.</summary>

@@ -252,19 +252,6 @@ public sealed partial class TaskQueue
         }
     }
 
-    private void GiveBack(OpenTask task, Problem reason, bool crashed)
-    {
-        // A task that waits for its sub-tasks cannot have crashed the process. Tasks of the network itself may run for months, and see many nodes die.
-        crashed &= task.SubTasks.Count == 0 && (!task.Request.Capability.StartsWith('.') || DurableMessage.Is(task.Request));
-        if (!crashed || task.Info.Crashes + 1 < options.MaxCrashes)
-            EndAttempt(task, new AttemptEnded { Problem = reason, Crashed = crashed });
-        else
-            End(task, TaskState.Failed, new Problem(
-                Problem.MaxCrashesExceeded,
-                $"The process crashed {options.MaxCrashes} times while it ran this task. The last time: {reason.Message} "
-                + "Run the task alone with the same input to see whether it is the cause."));
-    }
-
     private void EndAttempt(OpenTask task, AttemptEnded ended, TaskSlept? slept = null)
     {
         (ended.Node, ended.StartedAt) = (task.Attempt!.Node, task.Attempt.StartedAt);

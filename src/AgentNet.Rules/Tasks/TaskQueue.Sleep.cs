@@ -100,6 +100,7 @@ public sealed partial class TaskQueue
         info.AwaitedSignals.Add(slept.AwaitedSignals);
         info.AwaitsQuestion = slept.AwaitsQuestion;
         info.MayLeaveMemory = slept.MayLeaveMemory;
+        info.ExcusedCrashes = 0;
         if (slept.StartsOver) (info.Failures, info.Crashes, info.RoundAfterNumber) = (0, 0, _lastNumber);
         if (slept.StartsOver) info.UntrustedAtStart = info.Untrusted;
         if (slept.Memory is { } memory) info.Memory = new TaskMemory(memory) { Content = memory.Content ?? info.Memory?.Content };

@@ -211,7 +211,7 @@ public sealed partial class TaskQueue
             (info.FinishedWork, info.FailuresBeforeProgress) = (ended.FinishedWork, ended.FailuresBeforeProgress);
         }
 
-        if (ended.Crashed) info.Crashes++;
+        CountCrash(task, ended);
         if (!ended.Declined) _byVersion.Count(info, info.Attempts[^1]);
     }
 
@@ -226,6 +226,7 @@ public sealed partial class TaskQueue
         info.Undo = null;
         info.ModelWait = null;
         info.ParentWaits = ended.ParentWaits;
+        ExcuseAncestors(task);
         task.Parent?.Info.Untrusted = UntrustedSources.Union(task.Parent.Info.Untrusted, info.Untrusted);
         _open.Remove(task.Id);
         CountOpen(task, -1);

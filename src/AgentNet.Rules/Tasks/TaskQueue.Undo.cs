@@ -184,7 +184,7 @@ public sealed partial class TaskQueue
         if (undo.Ending is not null && !task.IsAsleep) info.RetryAt = 0;
         if (task.IsUndoing)
         {
-            (info.Failures, info.Crashes) = (0, 0);
+            (info.Failures, info.Crashes, info.ExcusedCrashes) = (0, 0, 0);
             info.DeclinedBy.Clear();
         }
 

@@ -318,6 +318,69 @@ public sealed class LostAttemptTests : TaskQueueTest
         StateOf("1").ShouldBe(TaskState.Assigned);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_task_that_crashes_while_its_question_is_open_is_given_up_after_twenty_crashes(bool fromSnapshot)
+    {
+        Submit("1");
+        Ask("1.question", "1");
+
+        CrashTimes(19);
+        TakeOver(fromSnapshot);
+        StateOf("1").ShouldBe(TaskState.Assigned);
+        Crash("node-last");
+
+        EndOf("1")!.Problem.Code.ShouldBe("max-crashes-exceeded");
+        EndOf("1")!.Problem.Message.ShouldStartWith("The process crashed 20 times");
+        StateOf("1.question").ShouldBe(TaskState.Cancelled);
+    }
+
+    [Fact]
+    public void The_parent_of_such_a_task_is_not_blamed()
+    {
+        Submit("1");
+        Submit("1.call", configure: task => task.ParentId = "1");
+        Ask("1.call.question", "1.call");
+
+        CrashTimes(20);
+
+        StateOf("1.call").ShouldBe(TaskState.Failed);
+        StateOf("1").ShouldBe(TaskState.Assigned);
+    }
+
+    [Fact]
+    public void A_task_outlives_any_number_of_sub_tasks_that_crash_its_process()
+    {
+        Submit("1");
+        Ask("1.question", "1");
+        var calls = Enumerable.Range(1, 10).Select(number => $"1.{number}").ToList();
+        foreach (var id in calls) Submit(id, configure: task => task.ParentId = "1");
+
+        // All crash twice together, and then three times alone.
+        CrashTimes(2 + (3 * calls.Count));
+
+        calls.ShouldAllBe(id => StateOf(id) == TaskState.Failed);
+        StateOf("1").ShouldBe(TaskState.Assigned);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_crashes_of_a_task_with_sub_tasks_are_forgotten_when_it_sleeps_or_one_of_them_ends(bool sleeps)
+    {
+        Submit("1");
+        Ask("1.first", "1");
+        Ask("1.second", "1");
+        CrashTimes(19);
+
+        if (sleeps) Queue.Complete(new AttemptResult { Attempt = TakeAttempts()[^1], Node = "node-19", Sleeps = true, RetryAfter = 1 });
+        else Queue.Cancel(new CancelTasks { TaskId = "1.first" });
+        CrashTimes(19);
+
+        StateOf("1").ShouldBe(TaskState.Assigned);
+    }
+
     [Fact]
     public void A_suspect_that_waits_for_a_sub_task_does_not_hold_it_up()
     {
@@ -405,4 +468,11 @@ public sealed class LostAttemptTests : TaskQueueTest
         Register("greeter-1", next, capability);
         Check();
     }
+
+    private void CrashTimes(int count)
+    {
+        for (var crash = 1; crash <= count; crash++) Crash($"node-{crash}");
+    }
+
+    private void Ask(string id, string parentId) => Submit(id, "ask-person", task => task.ParentId = parentId);
 }
