@@ -10,17 +10,20 @@ namespace AgentNet.Tests.Tasks;
 internal sealed class EventCounter(ExtendedActorSystem actors) : SerializerWithStringManifest(actors)
 {
     // Akka.NET creates its serializers again when an extension adds settings.
-    private static readonly ConditionalWeakTable<ActorSystem, StrongBox<long>> Counts = [];
+    private static readonly ConditionalWeakTable<ActorSystem, Received> Counts = [];
 
     private readonly ProtobufSerializer _inner = new(actors);
-    private readonly StrongBox<long> _count = Counts.GetOrCreateValue(actors);
+    private readonly Received _received = Counts.GetOrCreateValue(actors);
 
     public override int Identifier => _inner.Identifier;
 
     public static void AddTo(AgentNetBuilder net) => net.ConfigureAkka((akka, _) =>
         akka.AddHocon($"akka.actor.serializers.agentnet = \"{typeof(EventCounter).AssemblyQualifiedName}\"", HoconAddMode.Prepend));
 
-    public static long Read(ActorSystem node) => Interlocked.Read(ref Counts.GetOrCreateValue(node).Value);
+    public static long Read(ActorSystem node) => Interlocked.Read(ref Counts.GetOrCreateValue(node).Events);
+
+    /// <summary>Whether the coordinator has confirmed that it sends this node no more turns.</summary>
+    public static bool IsPaused(ActorSystem node) => Counts.GetOrCreateValue(node).IsPaused;
 
     public override string Manifest(object o) => _inner.Manifest(o);
 
@@ -29,7 +32,8 @@ internal sealed class EventCounter(ExtendedActorSystem actors) : SerializerWithS
     public override object FromBinary(byte[] bytes, string manifest)
     {
         var message = _inner.FromBinary(bytes, manifest);
-        Interlocked.Add(ref _count.Value, message switch
+        if (message is Turn or LastTurn) _received.IsPaused = message is LastTurn;
+        Interlocked.Add(ref _received.Events, message switch
         {
             Turn turn => turn.Events.Count,
             TurnsRelayed relayed => relayed.Turns.Sum(turn => turn.Events.Count),
@@ -37,5 +41,11 @@ internal sealed class EventCounter(ExtendedActorSystem actors) : SerializerWithS
             _ => 0,
         });
         return message;
+    }
+
+    private sealed class Received
+    {
+        public long Events;
+        public volatile bool IsPaused;
     }
 }

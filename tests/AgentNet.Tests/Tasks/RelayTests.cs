@@ -30,7 +30,7 @@ public sealed class RelayTests : IAsyncLifetime, IDisposable
     public async Task A_node_receives_only_the_events_that_it_waits_for()
     {
         await StartAsync(relays: 2);
-        await Wait.UntilAsync(() => CountAsync(others: 10), received => received.Last == 0);
+        await Wait.UntilAsync(() => EventCounter.IsPaused(_network.Get<ActorSystem>(2)));
         var begin = await Last.GetPositionAsync(after: null, _limit.Token);
         var tree = ReadAsync(Last.FollowTaskAsync("own", begin, _limit.Token));
         var submissions = Last.FollowSubmissionsAsync(Tenant.Current.EnterReceiver("echo@ada"), begin.Turn, _limit.Token).GetAsyncEnumerator();
