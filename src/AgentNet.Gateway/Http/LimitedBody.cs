@@ -7,18 +7,14 @@ namespace AgentNet.Gateway;
 /// The body of a large request, which is read only when the node has memory for it. It holds that memory until the response begins. The limit applies
 /// when an endpoint reads, so a client that has not signed in takes none.
 /// </summary>
-internal sealed class LimitedBody(HttpContext http, Stream body, ByteBudget budget) : Stream
+internal sealed class LimitedBody(HttpContext http, Stream body, BodyLimit limit) : Stream
 {
     private const int FirstBytes = 1 << 10;
     private const int SmallBytes = 64 << 10;
 
-    // Kestrel receives this much of a request that waits.
-    private const int BytesOfWaiting = 1 << 20;
-    private const int MinWaiting = 4;
-
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
 
-    private readonly ByteBudget.Share _share = new(budget);
+    private readonly ByteBudget.Share _share = new(limit.Budget);
     private long _read;
 
     public override bool CanRead => true;
@@ -36,11 +32,11 @@ internal sealed class LimitedBody(HttpContext http, Stream body, ByteBudget budg
     }
 
     /// <summary>Runs an endpoint within the budget of the node.</summary>
-    public static Task RunAsync(HttpContext http, ByteBudget budget, RequestDelegate next)
+    public static Task RunAsync(HttpContext http, BodyLimit limit, RequestDelegate next)
     {
         if (http.Request.ContentLength <= SmallBytes || http.Features.Get<IHttpRequestBodyDetectionFeature>() is not { CanHaveBody: true }) return next(http);
 
-        var limited = new LimitedBody(http, http.Request.Body, budget);
+        var limited = new LimitedBody(http, http.Request.Body, limit);
         http.Request.Body = limited;
         http.Response.RegisterForDispose(limited._share);
         http.Response.OnStarting(() =>
@@ -69,7 +65,7 @@ internal sealed class LimitedBody(HttpContext http, Stream body, ByteBudget budg
         // The first read refuses a body that is too large at all.
         var count = await body.ReadAsync(buffer, cancellationToken);
         _read += count;
-        var size = Math.Min(http.Request.ContentLength ?? _read, Math.Max(budget.Max, SmallBytes + 1));
+        var size = Math.Min(http.Request.ContentLength ?? _read, Math.Max(limit.Budget.Max, SmallBytes + 1));
         if (size > Math.Max(SmallBytes, _share.Bytes) && !http.Response.HasStarted && !_share.TryResize(size)) await WaitAsync(size, cancellationToken);
         return count;
     }
@@ -94,17 +90,21 @@ internal sealed class LimitedBody(HttpContext http, Stream body, ByteBudget budg
 
     private async Task WaitAsync(long bytes, CancellationToken cancellationToken)
     {
-        if (budget.Waiting >= Math.Max(MinWaiting, budget.Max / BytesOfWaiting)) throw Busy();
+        if (!limit.TryBeginWait()) throw Busy();
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, http.RequestAborted);
-        limit.CancelAfter(MaxWait);
         try
         {
-            await _share.ResizeAsync(bytes, limit.Token);
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, http.RequestAborted);
+            timeout.CancelAfter(MaxWait);
+            await _share.ResizeAsync(bytes, timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested && !http.RequestAborted.IsCancellationRequested)
         {
             throw Busy();
+        }
+        finally
+        {
+            limit.EndWait();
         }
     }
 }

@@ -9,12 +9,8 @@ internal sealed class ByteBudget(long max)
     private readonly LinkedList<Share> _shares = [];
     private TaskCompletionSource? _freed;
     private long _used;
-    private int _waiting;
 
     public long Max => max;
-
-    /// <summary>The number of users that wait for room.</summary>
-    public int Waiting => Volatile.Read(ref _waiting);
 
     /// <summary>What one user holds. It begins empty.</summary>
     public sealed class Share(ByteBudget budget) : IDisposable
@@ -28,13 +24,7 @@ internal sealed class ByteBudget(long max)
         /// <summary>Waits until there is room. A share can always shrink.</summary>
         public async Task ResizeAsync(long bytes, CancellationToken cancellationToken)
         {
-            while (Resize(bytes) is { } freed)
-            {
-                Interlocked.Increment(ref budget._waiting);
-                await freed.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                Interlocked.Decrement(ref budget._waiting);
-                cancellationToken.ThrowIfCancellationRequested();
-            }
+            while (Resize(bytes) is { } freed) await freed.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
         public void Dispose()

@@ -13,7 +13,7 @@ public sealed class ByteBudgetTests
 
         var growing = second.ResizeAsync(200, CancellationToken.None);
         first.TryResize(200).ShouldBeTrue();
-        (growing.IsCompleted, _budget.Waiting).ShouldBe((false, 1));
+        growing.IsCompleted.ShouldBeFalse();
         first.Dispose();
 
         await growing;
@@ -28,6 +28,6 @@ public sealed class ByteBudgetTests
 
         await Should.ThrowAsync<OperationCanceledException>(() => second.ResizeAsync(60, new CancellationToken(canceled: true)));
 
-        (third.TryResize(41), third.TryResize(40), _budget.Waiting).ShouldBe((false, true, 0));
+        (third.TryResize(41), third.TryResize(40)).ShouldBe((false, true));
     }
 }

@@ -66,14 +66,15 @@ public sealed class PhotoTests : IDisposable
 
         // Four of them may wait.
         var others = Enumerable.Range(0, 12).Select(number => http.PostAsJsonAsync("/v1/tasks", task with { id = $"{number}" })).ToList();
+        await Wait.UntilAsync(() => others.Count(other => other.IsCompleted) >= 8);
         var refused = await await Task.WhenAny(others);
 
         (await refused.Content.ReadAsStringAsync()).ShouldContain("node-busy");
         (refused.StatusCode, refused.Headers.RetryAfter?.Delta).ShouldBe((HttpStatusCode.ServiceUnavailable, TimeSpan.FromSeconds(5)));
         (await http.PostAsJsonAsync("/v1/signals/go/first", "now")).EnsureSuccessStatusCode();
         (await first).EnsureSuccessStatusCode();
-        (await Task.WhenAll(others)).Select(response => response.StatusCode).Distinct()
-            .ShouldBe([HttpStatusCode.Created, HttpStatusCode.ServiceUnavailable], ignoreOrder: true);
+        (await Task.WhenAll(others)).CountBy(response => response.StatusCode)
+            .ShouldBe([new(HttpStatusCode.Created, 4), new(HttpStatusCode.ServiceUnavailable, 8)], ignoreOrder: true);
         using var larger = JsonOf(JsonSerializer.SerializeToUtf8Bytes(task with { id = "larger", input = new string('x', 200_000) }));
         (await http.PostAsync("/v1/tasks", larger)).StatusCode.ShouldBe(HttpStatusCode.Created);
         await app.StopAsync();
