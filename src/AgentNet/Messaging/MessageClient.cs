@@ -80,7 +80,13 @@ public sealed partial class MessageClient(
         {
             var reply = await WaitObserver.Report(asked).WaitAsync(timeout, clock, cancellationToken);
             await UntrustedMark.AddToCurrentAsync(reply.Untrusted, cancellationToken);
-            if (reply.Problem is null) reply.Content = PayloadStore.ToInline(await payloads.ReadAsync(reply.Content, cancellationToken), reply.Content.ContentType);
+            if (reply.Problem is null)
+            {
+                // An agent that ignores a message for all answers without content.
+                var content = reply.Content ?? Payload.FromObject(null);
+                reply.Content = PayloadStore.ToInline(await payloads.ReadAsync(content, cancellationToken), content.ContentType);
+            }
+
             return Tenant.Current.Leave(reply);
         }
         catch (Exception gaveUp) when (gaveUp is TimeoutException or OperationCanceledException)

@@ -1,5 +1,6 @@
 using AgentNet.Groups;
 using AgentNet.Messages;
+using AgentNet.Messaging;
 using AgentNet.Tasks;
 
 namespace AgentNet.Tests.Groups;
@@ -30,6 +31,17 @@ public sealed class BiddingClientTests
         (await tasks.ReadAsync<string>((await tasks.WaitAsync(done.TaskId)).Result)).ShouldEndWith("cheap ships 3 kg from Oslo");
         await RefusesAsync("duplicate-id", () => bidding.CallAsync("carriers", "order", "ship", 4, last));
         await RefusesAsync("group-ended", () => groups.SetStateAsync("carriers", "depot", "Bergen"));
+    }
+
+    [Fact]
+    public async Task A_member_without_a_handler_for_calls_answers_with_no_bid()
+    {
+        await using var network = await LocalCluster.StartAsync(nodes: 1, net => net.AddAgent("clerk", "file", (string text) => text));
+        var call = new AgentMessage { AgentId = "clerk@ada", Type = CallForBids.MessageType, IsForAll = true };
+
+        var reply = await network.Get<MessageClient>().RequestAsync(call);
+
+        (reply.Problem, reply.Content.Inline.ToStringUtf8()).ShouldBe((null, "null"));
     }
 
     private static async Task RefusesAsync(string code, Func<Task> request) => (await Should.ThrowAsync<AgentNetException>(request)).Code.ShouldBe(code);
