@@ -55,7 +55,9 @@ public sealed partial class DocsTests
         await using var terminal = new Terminal($"Models:default:Endpoint={model.Url}", "Models:default:Name=small");
         await terminal.StartAsync(typed.Concat(named));
         foreach (var (command, output) in pages[..^1].SelectMany(page => page.Commands)) await terminal.TypeAsync(command, output);
-        foreach (var command in named) await terminal.TypeAsync(command, []);
+
+        // A named command is typed only once, so the pool that one page pauses may have been resumed before.
+        foreach (var command in named.Append("agentnet agents resume NAME")) await terminal.TypeAsync(command, []);
         foreach (var (command, output) in pages[^1].Commands) await terminal.TypeAsync(command, output);
     }
 
