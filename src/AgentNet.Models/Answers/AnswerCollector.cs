@@ -51,6 +51,8 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
         if (run is { Prefix: not "", IsNested: false } && run.Agent?.Agent.Id != agent.Id) _ = DeliverAsync(messageId, answer);
     }
 
+    public Task WaitForMessageAsync(string messageId) => DeliverAsync(messageId, answer: null);
+
     public Task BeginCallAsync(ModelCall call) => WriteAsync(call, (exchange, invocation) => exchange.BeginCallAsync(invocation));
 
     public Task BeginApprovalAsync(ModelCall call) => WriteAsync(call, (exchange, invocation) => exchange.BeginApprovalAsync(invocation));
@@ -80,8 +82,9 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
         return _memberNames[id] = isOwn ? null : members.ByName.FirstOrDefault(member => member.Value.Id == id).Key ?? update.AuthorName ?? "agent";
     }
 
-    /// <summary>Keeps the task awake until the stream, which lags behind the members of a team, has delivered an answer.</summary>
-    private async Task DeliverAsync(string messageId, ChatResponse answer)
+    /// <summary>Keeps the task awake until the stream, which lags behind the members of a team, has delivered a message.</summary>
+    /// <param name="answer">Null if the message is from a keyed member.</param>
+    private async Task DeliverAsync(string messageId, ChatResponse? answer)
     {
         using var awake = context.TaskHistory.KeepAwake(endsByItself: true);
         var delivered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -89,7 +92,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
         {
             await PassAsync(() =>
             {
-                _order.AddAnswer(messageId, answer);
+                if (answer is not null) _order.AddAnswer(messageId, answer);
                 _undelivered[messageId] = delivered;
             });
             if (context.Exchange is { } exchange)

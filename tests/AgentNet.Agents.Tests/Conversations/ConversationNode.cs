@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -67,6 +68,8 @@ public sealed class ConversationNode : NodeFixture
             .AddAgent("escalator", "escalate", async (string what, TaskContext context) => await context.ApproveAsync(what) ? "granted" : "denied")
             .AddAgent("crasher", "crash", string (string text) => throw new InvalidOperationException("Password=swordfish"))
             .AddAgent("front", _ => AgentWorkflowBuilder.BuildSequential(Keyed("support")).AsAIAgent("front", "front"))
+            .AddAgent("lagging", _ => AgentWorkflowBuilder.BuildConcurrent([Keyed("support"), Keyed("steered")]).AsAIAgent("lagging", "lagging")
+                .AsBuilder().Use(runFunc: null, LagAsync).Build())
             .AddAgent("echo", "echo", (string text) => text)
             .AddAgent("sorter", "sort", async (string text, TaskContext context) => (await context.CallAsync<Triage>("support", text)).Urgency));
         return builder.Build();
@@ -97,6 +100,18 @@ public sealed class ConversationNode : NodeFixture
         }
 
         return updates;
+    }
+
+    /// <summary>A middleware that passes the first call on later than a team takes to fall asleep.</summary>
+    private static async IAsyncEnumerable<AgentResponseUpdate> LagAsync(
+        IEnumerable<ChatMessage> messages, AgentSession? session, AgentRunOptions? options, AIAgent team, [EnumeratorCancellation] CancellationToken stop)
+    {
+        var calls = 0;
+        await foreach (var update in team.RunStreamingAsync(messages, session, options, stop))
+        {
+            if (update.Contents is [FunctionCallContent] && ++calls == 1) await Task.Delay(800, stop);
+            yield return update;
+        }
     }
 
     private AIAgent Create(IServiceProvider services) => Model.AsAIAgent(tools:

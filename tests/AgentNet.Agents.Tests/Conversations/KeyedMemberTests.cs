@@ -24,6 +24,17 @@ public sealed class KeyedMemberTests(ConversationNode node) : IClassFixture<Conv
     }
 
     [Fact]
+    public async Task A_team_whose_stream_lags_has_the_calls_of_its_members_before_it_sleeps()
+    {
+        node.Model.Answer("One moment.", node.Model.Call("large-refund")).Answer("One moment.", node.Model.Call("large-refund"));
+
+        var id = await node.SendAsync("lagging@ada", "Refund it.");
+        await Wait.UntilAsync(() => node.Tasks.GetAsync(id), task => task.AsleepSince > 0);
+
+        (await node.ReadAsync(id, until: "paused")).Count(update => update == "call large-refund").ShouldBe(2);
+    }
+
+    [Fact]
     public async Task Forgetting_a_team_deletes_the_conversations_of_its_members_and_no_others()
     {
         var conversations = node.Services.GetRequiredService<ConversationClient>();

@@ -90,10 +90,6 @@ public sealed class FunctionUndoTests : SagaTest
         Network.Model.CallTool("handoff_to_1").CallTool("book", new { what = "flight" }).CallTool("pay").Reply("Nothing is booked.");
         var trip = await SayAsync("Book a trip.");
 
-        // The team reads the calls of its member in the background.
-        await Wait.UntilAsync(
-            () => Network.Services.GetRequiredService<TranscriptClient>().GetAsync("desk@ada"),
-            exchanges => exchanges[0].Answer.SelectMany(message => message.Contents).OfType<FunctionCallContent>().Any(call => call.Name == "pay"));
         (await CancelAsync(trip)).ShouldBe("cancelled");
         if (hasExpired) await ExpireAsync(trip);
         await (await SayAsync("Well?")).ResultAsync();

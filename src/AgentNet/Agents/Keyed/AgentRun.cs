@@ -14,7 +14,6 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
 {
     private readonly Channel<AgentResponseUpdate> _updates = Channel.CreateUnbounded<AgentResponseUpdate>();
     private readonly List<AgentResponseUpdate> _draft = [];
-    private Task? _reading;
 
     /// <summary>Whether the answer is read while it is written.</summary>
     public required bool IsStreamed { get; init; }
@@ -33,7 +32,10 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
     /// <summary>Whether this attempt has submitted the task.</summary>
     protected bool IsNew { get; private set; }
 
-    private TaskModels? Models => Caller is { TaskHistory: not null } caller ? caller.Models : null;
+    /// <summary>Reads a streamed answer while its task is open.</summary>
+    protected Task? Reading { get; private set; }
+
+    protected TaskModels? Models => Caller is { TaskHistory: not null } caller ? caller.Models : null;
 
     /// <param name="identify">Returns what a replay of the caller recognizes this run by, given its place in the task.</param>
     public async IAsyncEnumerable<AgentResponseUpdate> RunAsync(Func<string, byte[]> identify, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -71,10 +73,12 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
 
     public void Begin(string taskId, CancellationToken stop)
     {
-        if (IsStreamed) _reading = FollowAsync(taskId, stop);
+        if (IsStreamed) Reading = FollowAsync(taskId, stop);
     }
 
-    public virtual Task EndAsync(string taskId, TaskEnded ended, CancellationToken stop) => _reading ?? FollowAsync(taskId, stop);
+    public virtual Task CatchUpAsync(CancellationToken stop) => Task.CompletedTask;
+
+    public virtual Task EndAsync(string taskId, TaskEnded ended, CancellationToken stop) => Reading ?? FollowAsync(taskId, stop);
 
     protected abstract Task<SubmittedTask> SendAsync(CancellationToken stop);
 
@@ -122,7 +126,7 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
         var ended = await tasks.WaitAsync(id, isOpen: true, stop);
 
         // What the agent has written before it failed still arrives.
-        if (_reading is not null) await _reading;
+        if (Reading is not null) await Reading;
         if (ended.State != TaskState.Completed) throw FailureOf(ended);
         await EndAsync(id, ended, stop);
     }

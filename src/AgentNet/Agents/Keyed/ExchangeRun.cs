@@ -11,8 +11,23 @@ namespace AgentNet.Agents;
 /// <summary>The run of an agent with a language model, whose answer is read from its exchange.</summary>
 internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient tasks, ExchangeClient exchanges) : AgentRun(name, exchange.Request, tasks)
 {
+    // The exchange may continue before its reader has seen the pause.
+    private static readonly TimeSpan PauseTimeout = TimeSpan.FromSeconds(5);
+
+    // Has the id of the last message with calls or results before the pause.
+    private readonly TaskCompletionSource<string?> _paused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>Whether the answer has all messages with their calls and results, as that of a local agent. Otherwise it is one message.</summary>
     public required bool HasCalls { get; init; }
+
+    /// <summary>Waits until the team's transcript has the member's calls. If the team is stopped in its sleep, the next answer knows only those.</summary>
+    public override async Task CatchUpAsync(CancellationToken stop)
+    {
+        if (!HasCalls || Reading is null || Models?.Host is not { } host) return;
+
+        await ((Task)Task.WhenAny(_paused.Task, Reading)).WaitAsync(PauseTimeout, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_paused.Task.IsCompleted && await _paused.Task is { } messageId) await host.Calls.WaitForMessageAsync(messageId);
+    }
 
     protected override Task<SubmittedTask> SendAsync(CancellationToken stop) => exchanges.SendAsync(exchange with { Request = Request }, stop);
 
@@ -82,6 +97,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
         // The calls of a message are one update, since the team's transcript takes that for the end of the message.
         List<AIContent> calls = [];
         Dictionary<string, string> edits = [];
+        string? lastWithCalls = null;
         await foreach (var update in exchanges.FollowAsync(taskId, stop))
         {
             switch (update)
@@ -95,7 +111,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                     Retract(id);
                     break;
                 case StepFinished:
-                    if (calls.Count > 0) Write(id, role, calls);
+                    if (calls.Count > 0) Write(lastWithCalls = id, role, calls);
                     calls.Clear();
                     isRetracted = false;
                     break;
@@ -123,7 +139,10 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                         returned = new(returned.CallId, $"[A person has changed arguments of this call. It ran with {arguments}.]\n{returned.Result}");
                     if (role != ChatRole.Tool) (id, role) = ($"{id}-results", ChatRole.Tool);
                     isRetracted = false;
-                    Write(id, role, await OpenAsync(returned, stop));
+                    Write(lastWithCalls = id, role, await OpenAsync(returned, stop));
+                    break;
+                case Paused:
+                    _paused.TrySetResult(lastWithCalls);
                     break;
                 case Ended { State: ExchangeState.Completed } ended:
                     if (ended.IsJoined) Write(id, role, new TextContent(ended.Answer));

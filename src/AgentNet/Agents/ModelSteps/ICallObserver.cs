@@ -8,6 +8,9 @@ internal interface ICallObserver
     /// <summary>Reports that an answer of a model is complete and stored.</summary>
     void Answered(ModelRun run, string messageId, ChatResponse answer);
 
+    /// <summary>Waits until the agent's stream has passed on a whole message of a member. It gives up soon, since a middleware may hide the message.</summary>
+    Task WaitForMessageAsync(string messageId);
+
     Task BeginCallAsync(ModelCall call);
 
     Task BeginApprovalAsync(ModelCall call);

@@ -141,6 +141,7 @@ internal sealed partial class CallOperation : Operation
             if (!isPaused && await Services.Tasks.WaitUnlessPausedAsync(id, isOpen: existing is null, History.SleepsWhilePaused, Scope.Stop) is { } ended)
                 return ended;
 
+            if (_follower is not null) await _follower.CatchUpAsync(Scope.Stop);
             if (Services.Options.SleepOnCalls) await Services.Tasks.AllowSleepingTreesAsync(Scope.Stop);
             _canSleep = true;
             History.EndLooking(this, isNew: isPaused && existing is null);

@@ -10,6 +10,9 @@ internal interface ISubTaskFollower
     /// <summary>Called when the sub-task is open. A replay that finds it ended leaves this out.</summary>
     void Begin(string taskId, CancellationToken stop);
 
+    /// <summary>Called when the sub-task has paused. The calling task does not fall asleep before this has ended.</summary>
+    Task CatchUpAsync(CancellationToken stop);
+
     /// <summary>Called when the sub-task has completed, also in a replay, before the code gets the outcome.</summary>
     Task EndAsync(string taskId, TaskEnded ended, CancellationToken stop);
 }
