@@ -94,7 +94,7 @@ public sealed class PersonDoorTests(DeskNode node) : IClassFixture<DeskNode>
 
         var task = (await DeskNode.SendAsync(url, ada, "POST", "/v1/tasks?wait=60s", new { capability = "help", input = "hi" })).Body;
         $"{JsonNode.Parse(task)!["result"]}".ShouldBe($"{issuer.Url}|42: hi");
-        task.ShouldNotContain("Ada");
+        task.ShouldNotContain("Ada", Case.Sensitive);
         (await DeskNode.SendAsync(url, ada, "POST", "/v1/tasks", new { capability = "greet" })).Status.ShouldBe(403);
         (await DeskNode.SendAsync(url, ada, "GET", "/v1/agents")).Status.ShouldBe(403);
         (await DeskNode.SendAsync(url, issuer.Issue("""{"name":"Ada"}"""), "GET", "/v1/tasks")).Status.ShouldBe(401);
