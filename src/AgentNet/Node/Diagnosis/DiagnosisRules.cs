@@ -157,7 +157,9 @@ internal static class DiagnosisRules
     {
         foreach (var task in network.Crashing)
             yield return new Finding(
-                "task-crashing", "tasks", FindingLevel.Warning, task.Request.Id, $"The process of task {task.Request.Id} has died {task.Crashes} times", "See what the task does, and cancel it if it is the reason.", $"agentnet task {task.Request.Id} --timeline");
+                "task-crashing", "tasks", FindingLevel.Warning, task.Request.Id,
+                $"The process of task {task.Request.Id} has died {task.Crashes + task.ExcusedCrashes} times",
+                "See what the task does, and cancel it if it is the reason.", $"agentnet task {task.Request.Id} --timeline");
 
         if (network.Failures.FirstOrDefault(task => task.Problem?.Code is "model-failed" or "model-refused" && task.EndedAt > (network.At - TimeToShowModelFailures).ToUnixTimeMilliseconds()) is { } failed)
             yield return new Finding("model-failing", "models", FindingLevel.Warning, failed.Request.Capability, $"A language model failed in {failed.Request.Capability}", failed.Problem.Message, $"agentnet explain {failed.Problem.Code}");

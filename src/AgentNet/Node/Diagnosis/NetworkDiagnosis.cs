@@ -159,7 +159,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             return last with
             {
                 Failures = failures,
-                Crashing = [.. open.Where(task => task.Crashes >= ManyCrashes)],
+                Crashing = [.. open.Where(task => task.Crashes + task.ExcusedCrashes >= ManyCrashes)],
                 Pending = [.. open.Where(task => task.State == TaskState.Pending)],
                 Held = held,
             };
