@@ -91,14 +91,16 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     {
         Timers.StartPeriodicTimer("renew", new Renew(), TimeSpan.FromSeconds(1));
 
-        // The tasks of a node that was removed from the cluster run elsewhere already.
-        var (self, cluster) = (Self, Cluster.Get(Context.System));
-        CoordinatedShutdown.Get(Context.System).AddTask(
+        // The tasks of a node that was removed from the cluster run elsewhere already. A node that ends because its replica has failed cannot store their
+        // results, and while it waits, no other node takes over its coordinator.
+        var (self, cluster, shutdown) = (Self, Cluster.Get(Context.System), CoordinatedShutdown.Get(Context.System));
+        shutdown.AddTask(
             CoordinatedShutdown.PhaseServiceRequestsDone,
             "finish-attempts",
             async () =>
             {
-                if (!cluster.IsTerminated) await self.Ask<AttemptsFinished>(new FinishAttempts());
+                var isDown = cluster.IsTerminated || shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
+                if (!isDown) await self.Ask<AttemptsFinished>(new FinishAttempts());
                 return Done.Instance;
             });
     }
