@@ -13,9 +13,9 @@ internal sealed class TestDisk : IDisposable
 
     private readonly string _folder;
     private readonly string _image;
-    private readonly string _filling;
+    private readonly List<string> _fillings = [];
 
-    private TestDisk(string folder) => (_folder, _image, _filling) = (folder, $"{folder}.disk", Path.Combine(folder, "filling"));
+    private TestDisk(string folder) => (_folder, _image) = (folder, $"{folder}.disk");
 
     /// <summary>Moves a folder to a disk of its own, which is then found at the same path.</summary>
     /// <exception cref="StoryLeftOutException">This machine does not allow that.</exception>
@@ -43,11 +43,13 @@ internal sealed class TestDisk : IDisposable
         if (Mount() is { } problem) throw new StoryFailedException(problem);
     }
 
-    /// <summary>Fills the disk, except for so many megabytes.</summary>
+    /// <summary>Fills the disk, except for at most so many megabytes.</summary>
     public void Fill(int leave = 0)
     {
-        var size = new DriveInfo(_folder).AvailableFreeSpace - ((leave + 1L) << 20);
-        using var file = new FileStream(_filling, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, PreallocationSize = size, BufferSize = 0 });
+        var size = Math.Max(0, new DriveInfo(_folder).AvailableFreeSpace - ((leave + 1L) << 20));
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, PreallocationSize = size, BufferSize = 0 };
+        using var file = new FileStream(Path.Combine(_folder, $"filling-{_fillings.Count}"), options);
+        _fillings.Add(file.Name);
         if (leave > 0) return;
 
         file.Position = size;
@@ -62,7 +64,7 @@ internal sealed class TestDisk : IDisposable
     }
 
     /// <summary>Makes the space free again that <see cref="Fill"/> has taken.</summary>
-    public void Free() => File.Delete(_filling);
+    public void Free() => _fillings.ForEach(File.Delete);
 
     public void Dispose() => Unmount();
 

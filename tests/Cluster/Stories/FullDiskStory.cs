@@ -48,20 +48,26 @@ internal static class FullDiskStory
         var large = Enumerable.Range(0, LargeTasks).Select(_ => stage.Client.RunAsync(TestTask.Echo(stage.NextId(), new string('x', 500_000)))).ToList();
         await TestCluster.UntilAsync("all nodes refuse tasks", TimeSpan.FromSeconds(30), async () =>
             (await AskAllAsync(stage)).All(answer => answer.Code == "coordinator-unavailable"));
+        if (disks.Count > 1) await FillBothAsync(stage, disks);
         stage.Time("refused within", (await AskAllAsync(stage)).Max(answer => answer.Took), promisedSeconds: 2);
         await UntilLoggedAsync(stage.Cluster.Nodes[0], "is full");
-        if (disks.Count > 1)
-        {
-            var cluster = await stage.Cluster.Nodes[^1].Http.GetFromJsonAsync<JsonElement>("/v1/cluster");
-            var full = cluster.GetProperty("store").GetProperty("replicas").EnumerateArray().Count(replica => replica.GetProperty("isFull").GetBoolean());
-            stage.Expect(full == 2, $"{full} replicas are shown as full instead of 2");
-        }
 
         foreach (var disk in disks) disk.Free();
         var freeAt = DateTime.UtcNow;
         await stage.Cluster.StartAsync();
         await Task.WhenAll(large);
         stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(freeAt), promisedSeconds: 15);
+    }
+
+    /// <summary>One full disk may stop all writes while the second still has its reserve. The network would then continue on two nodes.</summary>
+    private static Task FillBothAsync(Stage stage, IReadOnlyList<TestDisk> disks)
+    {
+        foreach (var disk in disks.Take(2)) disk.Fill(leave: Reserve - 8);
+        return TestCluster.UntilAsync("two replicas are shown as full", TimeSpan.FromSeconds(30), async () =>
+        {
+            var cluster = await stage.Cluster.Nodes[^1].Http.GetFromJsonAsync<JsonElement>("/v1/cluster");
+            return cluster.GetProperty("store").GetProperty("replicas").EnumerateArray().Count(replica => replica.GetProperty("isFull").GetBoolean()) == 2;
+        });
     }
 
     private static Task<(string? Code, TimeSpan Took)[]> AskAllAsync(Stage stage) =>
