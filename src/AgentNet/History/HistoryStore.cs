@@ -12,6 +12,9 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
 {
     private const string RowPrefix = "history ";
 
+    // Marks the row that closes a history. No attempt draws this number.
+    private const ulong Closer = ulong.MaxValue;
+
     private readonly PayloadStore _payloads = payloads.Patient;
     private readonly Batcher<string, IEnumerable<NamedRow>> _reads = new(taskIds => ReadRowsAsync(database, taskIds));
     private readonly PayloadGroupWriter _groups = payloads.Groups;
@@ -33,7 +36,10 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
                 values.Add(row.Name, content);
         }
 
-        return new StoredHistory(rows.Values.SelectMany(row => row.Entries), values, rows.Count == 0 ? 0 : rows.Keys[^1] + 1);
+        // The closing row does not count, so an attempt that reads it finds its next row taken too.
+        var isClosed = rows.Values is [.., { Writer: Closer }];
+        var nextRow = rows.Count == 0 ? 0 : rows.Keys[^1] + (isClosed ? 0 : 1);
+        return new StoredHistory(rows.Values.SelectMany(row => row.Entries), values, nextRow) { IsClosed = isClosed };
     }
 
     /// <summary>Adds a row and values in one transaction, and waits while the database is unavailable.</summary>
@@ -76,11 +82,21 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
         database.WriteAsync([LostWrites.Record(database.Clock.GetUtcNow())], cancellationToken);
 
     /// <summary>Records how a held task goes on: a changed call gets the earlier result from now on, or runs again once.</summary>
-    public async Task DecideAsync(string taskId, bool reuse, CancellationToken cancellationToken)
+    public Task DecideAsync(string taskId, bool reuse, CancellationToken cancellationToken) =>
+        AppendLastAsync(taskId, new HistoryRow { Entries = { new HistoryEntry { Reuse = reuse } } }, cancellationToken);
+
+    /// <summary>Returns the history of a task that has ended, and keeps an attempt that has not learned of the end from adding to it.</summary>
+    public Task<StoredHistory> CloseAsync(string taskId, CancellationToken cancellationToken) =>
+        AppendLastAsync(taskId, new HistoryRow { Writer = Closer }, cancellationToken);
+
+    /// <summary>Adds a row unless the history is closed, and returns all that precedes it.</summary>
+    private async Task<StoredHistory> AppendLastAsync(string taskId, HistoryRow row, CancellationToken cancellationToken)
     {
-        var row = new HistoryRow { Entries = { new HistoryEntry { Reuse = reuse } } };
-        for (var isStored = false; !isStored;)
-            isStored = await AppendAsync(taskId, (await ReadAsync(taskId, cancellationToken)).NextRow, row, [], cancellationToken);
+        while (true)
+        {
+            var stored = await ReadAsync(taskId, cancellationToken);
+            if (stored.IsClosed || await AppendAsync(taskId, stored.NextRow, row, [], cancellationToken)) return stored;
+        }
     }
 
     private static async Task<IEnumerable<NamedRow>[]> ReadRowsAsync(Database database, List<string> taskIds)

@@ -75,11 +75,21 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
         while (items.Count > 0)
         {
             var (row, values) = TakeRow(items);
-            if (_isStopped || !(Discards || await store.AppendAsync(taskId, _nextRow++, row, values, cancellationToken, Check))) return false;
+            if (_isStopped || !(Discards || await AppendAsync(row, values))) return false;
             Written += row.Entries.Count;
         }
 
         return true;
+    }
+
+    private async Task<bool> AppendAsync(HistoryRow row, List<NamedValue> values)
+    {
+        if (await store.AppendAsync(taskId, _nextRow++, row, values, cancellationToken, Check)) return true;
+
+        // The cancellation of this attempt is on its way. If the attempt ended first, that would not reach its running steps.
+        var stored = await Retry.WhileUnavailableAsync(() => store.ReadAsync(taskId, cancellationToken), cancellationToken);
+        if (stored.IsClosed) await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
+        return false;
     }
 
     private static (HistoryRow Row, List<NamedValue> Values) TakeRow(Queue<Item> items)

@@ -42,6 +42,9 @@ internal sealed partial class StoredHistory
 
     public int NextRow { get; }
 
+    /// <summary>Whether a retry continues the task, so that no row can follow.</summary>
+    public bool IsClosed { get; init; }
+
     /// <summary>The round of a task that has started over, or null.</summary>
     public RoundBegun? Round { get; private set; }
 

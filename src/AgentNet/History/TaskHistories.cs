@@ -123,13 +123,13 @@ internal sealed class TaskHistories(
             "payload-missing", $"Task '{failedId}', which this one continues, was deleted. Submit a new task if all its work may be done again.");
 
         // A retry may have ended before its first attempt.
-        var earlier = await ReadAsync(failedId, cancellationToken);
-        if (earlier.NextRow == 0 && failed.Request.RetryOf.Count > 0)
-        {
+        if (failed.Request.RetryOf.Count > 0 && (await ReadAsync(failedId, cancellationToken)).NextRow == 0)
             await InheritAsync(failed.Request, cancellationToken);
-            earlier = await ReadAsync(failedId, cancellationToken);
-        }
 
+        // An attempt learns only with its next lease that its task has ended. The retry would repeat the steps that it finished until then.
+        var earlier = failed.EndedAt > 0
+            ? await Retry.WhileUnavailableAsync(() => store.CloseAsync(failedId, cancellationToken), cancellationToken)
+            : await ReadAsync(failedId, cancellationToken);
         var (retryId, inherited) = (Tenant.Current.Enter(retry.Id), earlier.Inherit(retry.RetryFrom));
         var small = new List<NamedValue>();
         foreach (var (name, content) in inherited.Values)

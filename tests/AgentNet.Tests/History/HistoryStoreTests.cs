@@ -58,6 +58,22 @@ public sealed class HistoryStoreTests : IDisposable
         (await AppendAsync("task", attempt: 1)).ShouldBeTrue();
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Nothing_is_added_to_a_closed_history_even_by_an_attempt_that_reads_it_afterwards(int rows)
+    {
+        if (rows > 0) await AppendAsync("task", attempt: 1);
+
+        var closed = await Task.WhenAll(_store.CloseAsync("task", default), _store.CloseAsync("task", default));
+        await _store.DecideAsync("task", reuse: true, default);
+
+        var stored = await _store.ReadAsync("task", default);
+        stored.IsClosed.ShouldBeTrue();
+        closed.Append(stored).ShouldAllBe(history => history.NextRow == rows && history.Values.Count == rows && history.Entries.Count == 0);
+        (await _store.AppendAsync("task", stored.NextRow, new HistoryRow { Writer = 7 }, [], default)).ShouldBeFalse();
+    }
+
     // The tests above would also pass if every group failed.
     [Fact]
     public async Task The_database_accepts_the_statements_of_a_group() =>

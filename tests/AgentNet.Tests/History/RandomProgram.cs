@@ -25,7 +25,6 @@ internal sealed partial class RandomProgram
     private readonly ConcurrentDictionary<string, Func<TaskContext, Scenario, Task>> _workers = [];
     private int _crashes;
     private int _results;
-    private volatile bool _isCancelled;
 
     /// <param name="seed">Decides the shape of the program. The timing of threads and crashes differs from run to run.</param>
     /// <param name="breaksRules">Whether it may have mistakes for which a task is held.</param>
@@ -80,17 +79,8 @@ internal sealed partial class RandomProgram
         return null;
     }
 
-    /// <summary>Waits until the code of the cancelled task has stopped. A step that still ran would be repeated by the retry, as after a crash.</summary>
-    public Task WaitUntilCancelledAsync()
-    {
-        _isCancelled = true;
-        return Wait.UntilAsync(() => _newestRuns.Values.Count(run => run.IsCurrent && run.Context.TaskHistory.End.IsRunning), running => running == 0);
-    }
-
     private Run Begin(TaskContext context, Scenario task, string place)
     {
-        if (_isCancelled && !context.TaskId.Contains(".retry-", StringComparison.Ordinal)) throw new OperationCanceledException();
-
         // An update that leaves the method as it is must change nothing.
         if (!BreaksRules && Random.Shared.Next(4) == 0) context.TaskHistory.Replay.Build++;
         var run = _newestRuns[place] = new Run(context, task, own => _newestRuns[place] == own);

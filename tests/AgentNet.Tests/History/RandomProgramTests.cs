@@ -70,7 +70,6 @@ public sealed class RandomProgramTests(ITestOutputHelper output)
         var isCancelled = program.Interruption is Interruptions.Cancel or Interruptions.Undo && await CancelSoonAsync(node, task);
         if (isCancelled && program.Interruption == Interruptions.Cancel)
         {
-            await program.WaitUntilCancelledAsync();
             await task.RetryAsync(state: TaskState.Cancelled);
             isCancelled = false;
         }

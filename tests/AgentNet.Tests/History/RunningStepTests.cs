@@ -36,6 +36,36 @@ public sealed class RunningStepTests(HoldingNode node) : IClassFixture<HoldingNo
         await task.ShouldCompleteAsync("charge");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_cancelled_attempt_begins_no_step_beside_its_retry_and_still_gets_its_cancellation(bool isSubTask)
+    {
+        var (retried, first) = (new TaskCompletionSource(), CancellationToken.None);
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            task.Worker = (_, subTask) => OrderAsync(subTask, task);
+            return await (isSubTask ? task.CallAsync(context, "order") : OrderAsync(context, task));
+        });
+        await Wait.UntilAsync(() => task.Effects.Contains("charge"), hasBegun => hasBegun);
+
+        await node.Tasks.CancelAsync(new CancelTasks { TaskId = task.Id });
+        await task.RetryAsync(state: TaskState.Cancelled);
+
+        await task.ResultAsync();
+        task.Effects.Where(effect => effect != "order").ShouldBe(["reserve", "charge", "charge", "ship"]);
+
+        async Task<string> OrderAsync(TaskContext context, Scenario task)
+        {
+            if (task.Runs == 1) first = context.CancellationToken;
+            else if (retried.TrySetResult()) await Wait.UntilAsync(() => first.IsCancellationRequested || task.Effects.Contains("ship"), isOver => isOver);
+
+            await context.Steps.OnceAsync("reserve", () => task.DoAsync("reserve"));
+            await context.Steps.OnceAsync("charge", () => Task.WhenAll(task.DoAsync("charge"), retried.Task));
+            return await context.Steps.OnceAsync("ship", () => task.DoAsync("ship"));
+        }
+    }
+
     [Fact]
     public async Task A_running_step_goes_on_through_its_inner_steps_while_the_method_begins_nothing()
     {
