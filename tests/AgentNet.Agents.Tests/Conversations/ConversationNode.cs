@@ -23,7 +23,7 @@ public sealed class ConversationNode : NodeFixture
     internal TaskCompletionSource Gate { get; set; } = new();
 
     /// <summary>Completed when a function begins to wait for the gate.</summary>
-    internal TaskCompletionSource Called { get; set; } = new();
+    internal TaskCompletionSource<TaskContext> Called { get; set; } = new();
 
     /// <summary>The first word of the question of the function "lend".</summary>
     internal string Verb { get; set; } = "Borrow";
@@ -133,7 +133,7 @@ public sealed class ConversationNode : NodeFixture
 
     private async Task<string> WaitAsync()
     {
-        Called.TrySetResult();
+        Called.TrySetResult(TaskContext.Current!);
         await Gate.Task;
         return "waited";
     }

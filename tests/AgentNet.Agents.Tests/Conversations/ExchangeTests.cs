@@ -18,7 +18,7 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
         _model.Reset();
         _node.Refunds = 0;
         _node.Gate = new TaskCompletionSource();
-        _node.Called = new TaskCompletionSource();
+        _node.Called = new TaskCompletionSource<TaskContext>(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     [Fact]
@@ -122,6 +122,24 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
         _model.LastRequest.ElementAt(2).ShouldMatch("may or may not have taken effect.*It had no effect");
         await Wait.UntilAsync(() => AnswersAsync("support@running"), all => all[0].EndsWith("tool: waited"));
         _node.Refunds.ShouldBe(0);
+    }
+
+    [Fact]
+    public async Task A_call_that_ends_just_before_its_attempt_learns_of_the_stop_gets_its_result_too()
+    {
+        _model.Answer(_model.Call("wait"));
+        var id = await _node.SendAsync("support@ending", "Go.");
+        var caller = await _node.Called.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        await _node.Tasks.CancelAsync(new CancelTasks { TaskId = id });
+
+        // The function returns, but its step cannot pass the result on until the cancellation has arrived.
+        lock (caller.TaskHistory.Lock)
+        {
+            _ = Task.Run(_node.Gate.SetResult);
+            SpinWait.SpinUntil(() => caller.CancellationToken.IsCancellationRequested, TimeSpan.FromMinutes(1));
+        }
+
+        await Wait.UntilAsync(() => AnswersAsync("support@ending"), all => all[0].EndsWith("tool: waited"));
     }
 
     [Fact]

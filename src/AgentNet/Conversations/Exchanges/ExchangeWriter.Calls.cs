@@ -36,9 +36,18 @@ internal sealed partial class ExchangeWriter
     }
 
     /// <summary>Stores the result of a call. A function that ends after the exchange was stopped has had its effect, so its result is stored too.</summary>
-    public Task AddResultAsync(Invocation invocation, object? result, HostedFileContent? file) => _stop.IsCancellationRequested
-        ? WriteAfterStopAsync(time => StoreResultAsync(Find(invocation), result, file, time))
-        : WriteAsync(() => StoreResultAsync(Find(invocation), result, file, _stop, inBackground: invocation.IsOwn));
+    public async Task AddResultAsync(Invocation invocation, object? result, HostedFileContent? file)
+    {
+        try
+        {
+            _stop.ThrowIfCancellationRequested();
+            await WriteAsync(() => StoreResultAsync(Find(invocation), result, file, _stop, inBackground: invocation.IsOwn));
+        }
+        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        {
+            await WriteAfterStopAsync(time => StoreResultAsync(Find(invocation), result, file, time));
+        }
+    }
 
     /// <summary>Notes that work inside a step was undone, if that step is a call. The replay that has found the undo has passed the call.</summary>
     public Task AddUndoAsync(string step) => WriteAsync(async () =>

@@ -250,7 +250,10 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
         var index = _entries.Count;
         entry = entry with { AfterTurn = await Retry.WhileUnavailableAsync(() => Services.GetLastTurnAsync(stop), stop) };
         if (entry.IsLast && IsCutOff) entry = entry with { IsCutOff = true };
-        var writing = Retry.WhileUnavailableAsync(() => Services.Store.AddAsync(Owner, Info.Number, index, entry, stop), stop);
+
+        // Nothing would repeat a write that a stop has interrupted in the background.
+        var interrupt = inBackground ? CancellationToken.None : stop;
+        var writing = Retry.WhileUnavailableAsync(() => Services.Store.AddAsync(Owner, Info.Number, index, entry, interrupt), stop);
         if (!inBackground) await writing;
         _entries.Add(entry);
         _calls.Add(entry);

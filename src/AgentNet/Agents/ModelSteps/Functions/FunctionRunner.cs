@@ -19,6 +19,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
     private readonly TaskContext _context = models.Context;
     private readonly TaskStep _step = new() { Name = call.Step, What = invocation.Function.Name, Member = call.Run.MemberName };
     private object? _result;
+    private FunctionOutcome? _outcome;
 
     private TaskHistory History => _context.TaskHistory;
 
@@ -100,9 +101,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         await new FunctionRules(_context, call).JudgeAsync(invocation);
         if (IsOfBackgroundAgents(function) || !call.Run.IsStored) return await RunUnstoredAsync(cancellationToken);
 
-        var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true) { MayRunAgain = MayRunAgain(function) };
-        var stored = await History.RunAsync(step);
-        var outcome = FunctionOutcome.Read((JsonElement)stored!);
+        var outcome = await RunStepAsync(cancellationToken);
         if (outcome.Result.ValueKind == JsonValueKind.String && outcome.Result.GetString()!.StartsWith(StepReader.FunctionFailed, StringComparison.Ordinal))
             call.Run.NoteFailedCall(call);
         if (_step.StartedAt == 0) return await RecallAsync(outcome, cancellationToken);
@@ -110,6 +109,22 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         _step.EndedAt = Now();
         if (History.Finder is null) _context.Budget.AddToTimeline(_step);
         return call.IsOwn ? FunctionResult.Read(outcome, call) : _result;
+    }
+
+    private async Task<FunctionOutcome> RunStepAsync(CancellationToken cancellationToken)
+    {
+        var mayRunAgain = MayRunAgain(invocation.Function);
+        var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true) { MayRunAgain = mayRunAgain };
+        try
+        {
+            return FunctionOutcome.Read((JsonElement)(await History.RunAsync(step))!);
+        }
+        catch (OperationCanceledException) when (_outcome is { } finished && IsCancelled(cancellationToken))
+        {
+            // The cancellation has arrived while the step was being stored.
+            await KeepAsync(FunctionResult.Read(finished, call));
+            throw;
+        }
     }
 
     /// <summary>Whether all effects of a function are steps inside it: it has an undo, or is an agent.</summary>
@@ -154,6 +169,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
 
         // The step of a cancelled attempt never returns.
         if (IsCancelled(cancellationToken)) await KeepAsync(FunctionResult.Read(outcome, call));
+        else _outcome = outcome;
         return outcome.Write();
     }
 
