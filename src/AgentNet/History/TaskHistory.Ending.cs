@@ -136,6 +136,9 @@ internal sealed partial class TaskHistory
     {
         if (operation is not StepOperation step) return;
 
+        // The loser of a race runs on beside the method, and no sleep passes through it.
+        if (End.IsUnwinding && operation.Scope.IsWithdrawn) return;
+
         // The sleep of a wait inside the step passes through it. If the step has caught that, its result is made up.
         if (End.IsUnwinding)
         {

@@ -143,6 +143,42 @@ public sealed class HoldTests(HoldingNode node) : IClassFixture<HoldingNode>
     }
 
     [Fact]
+    public async Task A_step_that_has_lost_its_race_and_ends_while_the_task_falls_asleep_does_not_hold_it()
+    {
+        var (begun, asleep) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            await context.FirstAsync("race", () => context.Steps.OnceAsync("slow", LoseAsync), () => context.Steps.OnceAsync("fast", WinAsync));
+            try
+            {
+                await task.SleepAsync(context);
+                return null;
+            }
+            finally
+            {
+                if (asleep.TrySetResult()) await Task.Delay(100);
+            }
+        });
+        await task.UntilAsleepAsync();
+        await task.WakeAsync();
+
+        await task.ShouldCompleteAsync();
+
+        async Task<int> LoseAsync()
+        {
+            begun.SetResult();
+            await asleep.Task;
+            return 1;
+        }
+
+        async Task<int> WinAsync()
+        {
+            await begun.Task;
+            return 2;
+        }
+    }
+
+    [Fact]
     public async Task A_caught_failure_stays_whatever_the_code_throws_later()
     {
         var task = await node.StartAsync(async (context, task) =>
