@@ -164,7 +164,7 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
         EqualUses.NoteArrival(operation);
         if ((FindEqual(operation) ?? FindSameTime(operation)) is { } record) Match(operation, record);
         else if (operation.Begun.IsUnordered) history.Start(operation);
-        else if (IsReplaying() || !TryStart(operation)) Park(operation);
+        else if (IsReplaying() || IsEqualParked(operation.Begun) || !TryStart(operation)) Park(operation);
     }
 
     /// <summary>Finds the oldest equal operation of earlier attempts. Each step keeps its own, but an update may move one to another step.</summary>
@@ -183,6 +183,10 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
             || (operation is not StepOperation && step is not null && record.Parent is { } other
                 && OperationKey.Of(other.Begun) == OperationKey.Of(step.Begun)));
     }
+
+    /// <summary>Only their order tells equal operations apart, so one that comes just after the replay must not overtake those that came during it.</summary>
+    private bool IsEqualParked(OperationBegun begun) =>
+        _parked.Count > 0 && _parked.Exists(other => other.Begun.Parent == begun.Parent && OperationKey.Of(other.Begun) == OperationKey.Of(begun));
 
     private void Park(Operation operation)
     {

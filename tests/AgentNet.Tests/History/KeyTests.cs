@@ -14,6 +14,27 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode, KeyTests
     private static readonly string[] People = ["ann", "ben", "cy"];
 
     [Fact]
+    public async Task Items_keep_their_order_if_the_replay_ends_between_them()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            var first = task.Runs > 1 ? context.Steps.EachAsync("pay", () => task.DoAsync("ada")) : null;
+            var other = context.Steps.OnceAsync("other", () => first is null ? new TaskCompletionSource().Task : Task.CompletedTask);
+
+            // Only the other branch has begun before the crash.
+            if (first is null && await context.TaskHistory.WriteAsync()) await Scenario.CrashAsync(context);
+            var paid = await Task.WhenAll(first!, context.Steps.EachAsync("pay", () => task.DoAsync("bob")));
+            await other;
+            if (task.Runs == 2) await Scenario.CrashAsync(context);
+            return string.Join(", ", paid);
+        });
+
+        (await task.ResultAsync()).ShouldBe("ada done, bob done");
+        task.Effects.ShouldBe(["ada", "bob"], ignoreOrder: true);
+        (await task.GetWarningsAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task Steps_and_ids_with_keys_may_come_in_any_order()
     {
         var ids = new HashSet<(string, Guid)>();
