@@ -16,6 +16,8 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     // Nodes count independently of each other, so each uses only a part of the room before it counts again.
     private const int NodesThatSend = 10;
 
+    private static readonly TimeSpan RefusalDelay = TimeSpan.FromMilliseconds(250);
+
     private readonly ConcurrentDictionary<string, int> _room = [];
 
     /// <summary>Raised after a signal was stored through this node.</summary>
@@ -87,15 +89,9 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     internal Task<OfferedSignal?> PeekAsync(string topic, string taskId, DateTimeOffset since, CancellationToken cancellationToken) =>
         store.FindAsync(Tenant.Current.Enter(topic), taskId, since, cancellationToken);
 
-    /// <summary>Takes a signal that <see cref="PeekAsync"/> has found. Returns null if another task or attempt was faster.</summary>
-    internal async Task<JsonElement?> TryTakeAsync(OfferedSignal offer, string topic, string taskId, string step, CancellationToken cancellationToken)
-    {
-        if (await store.FindContentAsync(offer, cancellationToken) is not { } content) return null;
-
-        var signal = new Signal(Tenant.Current.Leave(offer.Id), topic, offer.SentAt, JsonElement.Parse(content));
-        var taken = JsonSerializer.SerializeToUtf8Bytes(signal, AgentJson.Options);
-        return await store.TryTakeAsync(offer, taskId, step, taken, cancellationToken) ? JsonElement.Parse(taken) : null;
-    }
+    /// <summary>Takes a signal that <see cref="PeekAsync"/> has found. Returns null if another task or attempt was faster, or the task has ended.</summary>
+    internal async Task<JsonElement?> TryTakeAsync(OfferedSignal offer, string topic, string taskId, string step, CancellationToken cancellationToken) =>
+        await MayTakeAsync(taskId, cancellationToken) ? await TryHandOverAsync(offer, topic, taskId, step, cancellationToken) : null;
 
     /// <summary>Returns the signal that a task gets in one of its waits, or JSON's null after the time of the wait. Returns null as long as neither is known.</summary>
     /// <param name="topics">The signals that it waits for, of which it gets one.</param>
@@ -107,12 +103,33 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
             if (await store.FindOutcomeAsync(taskId, step, cancellationToken) is { } known) return JsonElement.Parse(known);
             if (await FindFirstAsync(topics, taskId, since, cancellationToken) is var (offer, topic))
             {
-                if (await TryTakeAsync(offer, topic, taskId, step, cancellationToken) is { } taken) return taken;
+                if (!await MayTakeAsync(taskId, cancellationToken)) return null;
+                if (await TryHandOverAsync(offer, topic, taskId, step, cancellationToken) is { } taken) return taken;
                 continue;
             }
 
             return clock.GetUtcNow() < until ? null : JsonElement.Parse(await store.GiveUpAsync(taskId, step, cancellationToken));
         }
+    }
+
+    /// <summary>Asks whether a task is still open. Its attempt learns of the end only with its next lease, and would take the signal of its retry.</summary>
+    private async Task<bool> MayTakeAsync(string taskId, CancellationToken cancellationToken)
+    {
+        var found = await tasks.AskAsync<TasksFound>(new FindTasks { Ids = { taskId }, Limit = 1 }, cancellationToken);
+        if (found.Tasks is [{ EndedAt: 0 }]) return true;
+
+        // The attempt would ask again at once, until its cancellation arrives.
+        await Task.Delay(RefusalDelay, TimeProvider.System, cancellationToken);
+        return false;
+    }
+
+    private async Task<JsonElement?> TryHandOverAsync(OfferedSignal offer, string topic, string taskId, string step, CancellationToken cancellationToken)
+    {
+        if (await store.FindContentAsync(offer, cancellationToken) is not { } content) return null;
+
+        var signal = new Signal(Tenant.Current.Leave(offer.Id), topic, offer.SentAt, JsonElement.Parse(content));
+        var taken = JsonSerializer.SerializeToUtf8Bytes(signal, AgentJson.Options);
+        return await store.TryTakeAsync(offer, taskId, step, taken, cancellationToken) ? JsonElement.Parse(taken) : null;
     }
 
     private async Task<SentSignal> StoreAsync(
