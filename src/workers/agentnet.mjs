@@ -121,6 +121,9 @@ export class Task {
   /** @type {Set<number>} The positions of the outcomes that the code has got. */
   #delivered = new Set([0]);
 
+  /** The first position that the code has not got. Other branches may have got later ones. */
+  #firstMissing = 1;
+
   /** @type {Turn | undefined} */
   #turn;
   #turnCount = 0;
@@ -379,10 +382,11 @@ export class Task {
     const isInOrder = this.#delivered.has(next.position - 1);
     const mayComeBefore = (/** @type {Operation} */ other) =>
       other.state === "asking" || other.state === "storing" || (other.state !== "ended" && other.number === next.answer.previous);
-    if (!isInOrder && next.position > 0 && open.some(mayComeBefore)) return;
+    if (next.position > this.#firstMissing && open.some(mayComeBefore)) return;
 
     this.#open.delete(next);
     this.#delivered.add(next.position);
+    while (this.#delivered.has(this.#firstMissing)) this.#firstMissing++;
     this.#quietUntil = performance.now() + QUIET_TIME_MS;
     for (const other of this.#open) other.noteOutcomeOf(next);
     next.settle(this.#beginTurn(isInOrder ? next.turn.origin : undefined));

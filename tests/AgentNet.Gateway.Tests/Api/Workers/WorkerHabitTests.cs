@@ -118,10 +118,12 @@ public sealed class WorkerHabitTests(WorkerHabitTests.Node node) : IClassFixture
         worker.Effects.ShouldBe(["charge", "stock", "stock"]);
     }
 
-    [FactIf(Needs)]
-    public async Task A_race_of_promises_has_the_same_winner_in_a_replay()
+    [TheoryIf(Needs)]
+    [InlineData("race")]
+    [InlineData("overtake")]
+    public async Task A_race_of_promises_has_the_same_winner_in_a_replay(string name)
     {
-        using var worker = await BeginAsync("javascript", "race");
+        using var worker = await BeginAsync("javascript", name);
         await worker.WakeAsync();
 
         (await worker.WaitAsync()).ShouldBe("fast");

@@ -25,6 +25,12 @@ function failTimes(effect, times) {
   return effect;
 }
 
+/** @param {string} step */
+function delayRequests(step) {
+  const send = globalThis.fetch;
+  globalThis.fetch = (url, request) => pause(`${request?.body}`.includes(`"step":"${step}"`) ? 500 : 0).then(() => send(url, request));
+}
+
 /** @type {Record<string, (task: import("../../../../src/workers/agentnet.mjs").Task) => unknown>} */
 const cases = {
   async order(task) {
@@ -91,6 +97,18 @@ const cases = {
 
   async race(task) {
     const slow = task.step("slow", () => until(() => count("won") > 0).then(() => "slow"));
+    const winner = await Promise.race([slow, task.step("fast", () => "fast")]);
+    note("won");
+    await slow;
+    await task.waitFor("go", name);
+    return winner;
+  },
+
+  // The outcome of "other" lies between those of the race. A replay gets it before the race begins, and the answer for the winner comes last.
+  async overtake(task) {
+    const other = task.step("other", () => until(() => count("won") > 0)).then(() => note("other"));
+    if (count("won") > 0) await until(() => count("other") > 1).then(() => delayRequests("fast"));
+    const slow = task.step("slow", () => other.then(() => "slow"));
     const winner = await Promise.race([slow, task.step("fast", () => "fast")]);
     note("won");
     await slow;
