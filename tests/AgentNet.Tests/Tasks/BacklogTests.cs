@@ -73,7 +73,12 @@ public sealed class BacklogTests : IAsyncLifetime
     [Fact]
     public async Task A_stream_reads_its_turns_in_small_pages()
     {
-        await StartAsync([("AgentNet:TimeToFinish", "1s"), ("AgentNet:Tasks:MaxOpen", "1000")]);
+        // With the snapshots and the retention of the profile "tight", the turns may be deleted before they are read.
+        await StartAsync(
+        [
+            ("AgentNet:TimeToFinish", "1s"), ("AgentNet:Tasks:MaxOpen", "1000"),
+            ("AgentNet:Tasks:EventsPerSnapshot", "500000"), ("AgentNet:Tasks:Retention", "1d"),
+        ]);
         foreach (var some in Enumerable.Range(0, 3 * Count).Select(TaskOf).Chunk(Count)) await Tasks.SubmitAsync(some);
 
         var page = await _network.Get<CoordinatorJournal>().ReadAsync(after: 0);
