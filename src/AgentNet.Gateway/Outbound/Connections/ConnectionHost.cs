@@ -72,14 +72,16 @@ internal sealed class ConnectionHost(
     {
         try
         {
-            await using var server = await connections.OpenAsync(name, stop);
+            using var session = new ToolSession(await connections.OpenAsync(name, stop), stop);
+            var server = session.Server;
             while (true)
             {
                 var listed = await ConnectionClient.ListToolsAsync(name, server, stop);
                 var tools = ConnectedTool.NameCapabilities(listed, name).ToDictionary(one => one.Value, one => one.Key);
                 var agents = await connections.OfferAsync(name, server.Kind, listed, stop);
                 Call call = (run, input, end) => CallAsync(name, server, tools.GetValueOrDefault(run.Task.Capability), run, input, end);
-                await (agents.Count > 0 ? Task.WhenAll(agents.Select(agent => FetchAsync(agent, call, stop))) : Task.Delay(LookAgainAfter, stop));
+                void Start(RunAttempt run) => session.KeepOpenFor(RunAsync(run, call, stop));
+                await (agents.Count > 0 ? Task.WhenAll(agents.Select(agent => FetchAsync(agent, Start, stop))) : Task.Delay(LookAgainAfter, stop));
             }
         }
         catch (AgentNetException failure) when (KeyRefusals.Describe(failure, name) is { } message)
@@ -124,14 +126,14 @@ internal sealed class ConnectionHost(
     private async Task ServeServiceAsync(string id, CancellationToken stop)
     {
         await services.OfferAsync(id, stop);
-        await FetchAsync(id, services.CallAsync, stop);
+        await FetchAsync(id, run => _ = RunAsync(run, services.CallAsync, stop), stop);
     }
 
-    private async Task FetchAsync(string agentId, Call call, CancellationToken stop)
+    private async Task FetchAsync(string agentId, Action<RunAttempt> start, CancellationToken stop)
     {
         var started = Stopwatch.GetTimestamp();
         while (LookAgainAfter - Stopwatch.GetElapsedTime(started) is { Ticks: > 0 } left)
-            if (await workers.FetchAsync(agentId, left, stop) is { } run) _ = RunAsync(run, call, stop);
+            if (await workers.FetchAsync(agentId, left, stop) is { } run) start(run);
     }
 
     private async Task RunAsync(RunAttempt run, Call call, CancellationToken stop)

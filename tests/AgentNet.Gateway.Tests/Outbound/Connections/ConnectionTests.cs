@@ -57,6 +57,31 @@ public sealed class ConnectionTests(GatewayNode node)
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
+    public async Task A_running_call_keeps_its_result_when_the_tools_can_no_longer_be_listed()
+    {
+        var (started, mayEnd) = (new TaskCompletionSource(), new TaskCompletionSource());
+        await using var server = await ToolServer.StartAsync(() => "Adds.", whileAdding: () =>
+        {
+            started.TrySetResult();
+            return mayEnd.Task;
+        });
+        var tools = await ConnectAsync("slow", new { url = server.Url });
+        await ConnectAsync("slow", new { url = server.Url, approve = tools.ToDictionary(tool => $"{tool!["name"]}", tool => $"{tool!["fingerprint"]}") });
+        await UntilOffersAsync(2);
+        var task = await node.PostAsync("/v1/tasks", new { capability = "slow.add", input = new { a = 1, b = 2 }, maxRetries = 0 });
+        await Wait.UntilAsync(() => Task.FromResult(started.Task.IsCompleted), hasStarted => hasStarted);
+
+        server.HasKeyExpired = true;
+        await Wait.UntilAsync(() => Task.FromResult(server.HasRefusedProbe), hasReconnected => hasReconnected);
+        mayEnd.SetResult();
+
+        task = await Wait.UntilAsync(() => node.GetAsync($"/v1/tasks/{task["id"]}"), value => $"{value["state"]}" is "completed" or "failed");
+        (await node.Http.DeleteAsync("/v1/connections/slow")).IsSuccessStatusCode.ShouldBeTrue();
+        $"{task["result"]}".ShouldContain("3", customMessage: $"{task["problem"]}");
+    }
+
+    [Fact]
     public async Task Skills_of_an_agent_of_A2A_are_used_like_tools()
     {
         // The network itself serves as the A2A agent.

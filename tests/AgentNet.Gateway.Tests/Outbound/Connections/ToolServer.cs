@@ -20,7 +20,7 @@ internal sealed class ToolServer(WebApplication app) : IAsyncDisposable
     /// <summary>Whether it has refused the request for an agent card, with which a connection begins.</summary>
     public bool HasRefusedProbe { get; private set; }
 
-    public static async Task<ToolServer> StartAsync(Func<string> describeAdd, bool hasFiles = false)
+    public static async Task<ToolServer> StartAsync(Func<string> describeAdd, bool hasFiles = false, Func<Task>? whileAdding = null)
     {
         var builder = WebApplication.CreateBuilder();
         builder.Logging.ClearProviders();
@@ -29,7 +29,7 @@ internal sealed class ToolServer(WebApplication app) : IAsyncDisposable
         {
             server.ToolCollection =
             [
-                McpServerTool.Create((int a, int b) => a + b, new McpServerToolCreateOptions { Name = "add", Description = describeAdd(), UseStructuredContent = true }),
+                McpServerTool.Create(AddAsync, new McpServerToolCreateOptions { Name = "add", Description = describeAdd(), UseStructuredContent = true }),
                 McpServerTool.Create(string () => throw new McpException("Out of order."), new McpServerToolCreateOptions { Name = "fail" }),
                 .. hasFiles ? CreateToolsWithFiles() : [],
             ];
@@ -49,6 +49,12 @@ internal sealed class ToolServer(WebApplication app) : IAsyncDisposable
         app.MapMcp();
         await app.StartAsync();
         return tools;
+
+        async Task<int> AddAsync(int a, int b)
+        {
+            if (whileAdding is not null) await whileAdding();
+            return a + b;
+        }
     }
 
     public ValueTask DisposeAsync() => app.DisposeAsync();
