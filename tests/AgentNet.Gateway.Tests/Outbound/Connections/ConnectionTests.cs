@@ -70,10 +70,10 @@ public sealed class ConnectionTests(GatewayNode node)
         await ConnectAsync("slow", new { url = server.Url, approve = tools.ToDictionary(tool => $"{tool!["name"]}", tool => $"{tool!["fingerprint"]}") });
         await UntilOffersAsync(2);
         var task = await node.PostAsync("/v1/tasks", new { capability = "slow.add", input = new { a = 1, b = 2 }, maxRetries = 0 });
-        await Wait.UntilAsync(() => Task.FromResult(started.Task.IsCompleted), hasStarted => hasStarted);
+        await Wait.UntilAsync(() => started.Task.IsCompleted);
 
         server.HasKeyExpired = true;
-        await Wait.UntilAsync(() => Task.FromResult(server.HasRefusedProbe), hasReconnected => hasReconnected);
+        await Wait.UntilAsync(() => server.HasRefusedProbe);
         mayEnd.SetResult();
 
         task = await Wait.UntilAsync(() => node.GetAsync($"/v1/tasks/{task["id"]}"), value => $"{value["state"]}" is "completed" or "failed");
