@@ -72,7 +72,7 @@ internal sealed class ConnectionHost(
     {
         try
         {
-            using var session = new ToolSession(await connections.OpenAsync(name, stop), stop);
+            using var session = new ToolSession(name, await connections.OpenAsync(name, stop), logger, stop);
             var server = session.Server;
             while (true)
             {

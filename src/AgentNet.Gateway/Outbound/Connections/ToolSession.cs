@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace AgentNet.Gateway.Connections;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace AgentNet.Gateway.Connections;
 /// then would lose its result and run again.
 /// </summary>
 /// <param name="stop">Ends the wait for the calls.</param>
-internal sealed class ToolSession(IToolServer server, CancellationToken stop) : IDisposable
+internal sealed class ToolSession(string name, IToolServer server, ILogger logger, CancellationToken stop) : IDisposable
 {
     private readonly List<Task> _calls = [];
 
@@ -29,6 +31,13 @@ internal sealed class ToolSession(IToolServer server, CancellationToken stop) : 
     private async Task CloseAfterAsync(Task calls)
     {
         await calls.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await server.DisposeAsync();
+        try
+        {
+            await server.DisposeAsync();
+        }
+        catch (Exception failure)
+        {
+            if (!stop.IsCancellationRequested) logger.LogWarning("Connection {Name} could not close its previous session: {Reason}", name, failure.Message);
+        }
     }
 }
