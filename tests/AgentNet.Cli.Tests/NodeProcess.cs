@@ -39,7 +39,13 @@ internal sealed class NodeProcess : IDisposable
         await WaitForExitAsync();
     }
 
-    private static ProcessStartInfo CommandOf(string[] command) => new("dotnet", [typeof(CommandLine).Assembly.Location, .. command]) { RedirectStandardOutput = true };
+    private static ProcessStartInfo CommandOf(string[] command) => new("dotnet", [typeof(CommandLine).Assembly.Location, .. command])
+    {
+        RedirectStandardOutput = true,
+
+        // Beside other tests, a node can be silent for seconds, and would be removed from its cluster.
+        Environment = { ["akka__cluster__failure-detector__acceptable-heartbeat-pause"] = "10s" },
+    };
 
     private async Task<int> WaitForExitAsync()
     {

@@ -59,7 +59,9 @@ public sealed class CertificatesCommandTests : IDisposable
         var seed = JsonElement.Parse((await Outcome.OfAsync(["cluster", "--url", url, .. remote, "--json"])).Output).GetProperty("members")[0].GetProperty("address").GetString()!.Split('@')[1];
         using var stranger = new NodeProcess([.. NodeWith("theirs", "n3"), "--set", $"AgentNet:Seeds:0={seed}", "--set", "Logging:LogLevel:Default=Warning"]);
         while (!(await stranger.ReadLineAsync()).Contains("which is not the authority in ca.crt")) { }
-        (await Outcome.OfAsync(["cluster", "--url", url, .. remote])).Output.ShouldNotContain("n3");
+        var members = (await Outcome.OfAsync(["cluster", "--url", url, .. remote])).Output;
+        members.ShouldContain("n2");
+        members.ShouldNotContain("n3");
         (await Outcome.OfAsync("cluster", "--url", url, "--key", "key")).Error.ShouldEndWith("(certificate-untrusted)\n");
     }
 

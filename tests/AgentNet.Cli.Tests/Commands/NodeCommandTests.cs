@@ -32,7 +32,11 @@ public sealed class NodeCommandTests(TestNode node) : IDisposable
     [Fact]
     public async Task A_node_joins_the_one_that_runs_on_its_folder_and_ends_by_itself_when_told_to_leave()
     {
-        string[] command = ["node", "--data", _folder.Path, "--set", "urls=http://127.0.0.1:0", "--set", "Logging:LogLevel:Default=None"];
+        string[] command =
+        [
+            "node", "--data", _folder.Path, "--set", "urls=http://127.0.0.1:0", "--set", "Logging:LogLevel:Default=None",
+            "--set", "akka:cluster:failure-detector:acceptable-heartbeat-pause=10s",
+        ];
         var first = Outcome.OfAsync(command);
         await Wait.UntilAsync(() => NodeFile.FindRunning(_folder.Path).Count > 0 || first.IsCompleted);
         var second = Outcome.OfAsync(command);
