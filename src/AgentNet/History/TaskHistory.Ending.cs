@@ -13,6 +13,9 @@ internal sealed partial class TaskHistory
     /// <inheritdoc cref="AttemptEnd.Pause"/>
     public AttemptPause? Pause => End.Pause;
 
+    /// <summary>Whether the attempt has learned from one of its calls that its task has ended.</summary>
+    public bool HasTaskEnded { get; private set; }
+
     public static IEnumerable<Exception> CausesOf(Exception error) => error switch
     {
         AggregateException several => [error, .. several.InnerExceptions.SelectMany(CausesOf)],
@@ -78,6 +81,13 @@ internal sealed partial class TaskHistory
     public void Break(Exception error)
     {
         lock (Lock) End.Break(error);
+    }
+
+    /// <summary>Cancels the token, and through it the operations. Code tells a cancellation from a timeout or another failure by that token.</summary>
+    public void CancelEndedTask()
+    {
+        HasTaskEnded = true;
+        CancelAttempt();
     }
 
     /// <summary>The first task that sleeps changes the format of the store. That blocks, so it must not happen under the lock.</summary>

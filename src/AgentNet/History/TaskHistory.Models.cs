@@ -35,6 +35,12 @@ internal sealed partial class TaskHistory
         lock (Lock) return End.Admits(CurrentScope) ? Task.CompletedTask : End.Refuse(CurrentScope, new TaskCompletionSource<object?>().Task);
     }
 
+    /// <summary>Whether the end of the attempt may have cancelled the operations of the code on this thread.</summary>
+    public bool MayHaveCancelledCode()
+    {
+        lock (Lock) return Pause is not null || !End.Admits(CurrentScope);
+    }
+
     /// <inheritdoc cref="ReplayCursor.IsBehind"/>
     public bool IsBehind()
     {

@@ -143,6 +143,39 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
     }
 
     [Fact]
+    public async Task A_call_whose_sub_task_is_stopped_with_the_answer_has_not_failed()
+    {
+        var (id, caller) = await EscalateAsync("support@escalated");
+
+        await _node.Tasks.CancelAsync(new CancelTasks { TaskId = id });
+        await Wait.UntilAsync(() => caller.HasEnded, hasEnded => hasEnded);
+        await _node.SayAsync("support@escalated", "Done?");
+
+        _model.LastRequest.ElementAt(4).ShouldEndWith("It may or may not have taken effect.");
+    }
+
+    [Theory]
+    [InlineData("history")]
+    [InlineData("method")]
+    public async Task A_call_that_is_open_when_its_attempt_fails_gets_its_result_in_the_next_one(string failing)
+    {
+        var conversation = $"support@failing-{failing}";
+        var (id, caller) = await EscalateAsync(conversation);
+
+        lock (caller.TaskHistory.Lock)
+        {
+            if (failing == "history") caller.TaskHistory.End.Break(new IOException());
+            else caller.TaskHistory.End.Fail(new IOException(), isFinal: false);
+        }
+
+        await Wait.UntilAsync(() => caller.HasEnded, hasEnded => hasEnded);
+        await _node.Inbox.AnswerAsync((await _node.Inbox.GetAsync(id)).Single().Id, "yes");
+        await _node.Tasks.WaitAsync(id);
+
+        (await AnswersAsync(conversation)).Single().ShouldEndWith("call escalate | tool: granted | assistant: Done.");
+    }
+
+    [Fact]
     public async Task A_failed_message_is_shown_to_the_model_only_if_its_answer_had_begun()
     {
         var refusal = new PermanentTaskException("model-refused", "No.");
@@ -278,6 +311,18 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
         await _node.Tasks.WaitAsync(second);
 
         (await AnswersAsync("steered@late")).ShouldBe(["Completed: assistant: One", "Completed: assistant: Two"]);
+    }
+
+    /// <summary>Begins an answer whose attempt never sleeps, and returns when its sub-task waits for a person.</summary>
+    private async Task<(string Id, TaskContext Caller)> EscalateAsync(string conversation)
+    {
+        _model.Answer(_model.Call("wait")).Answer(_model.Call("escalate", "A refund?")).Answer("Done.");
+        var id = await _node.SendAsync(conversation, "Go.");
+        var caller = await _node.Called.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        caller.TaskHistory.KeepAwake();
+        _node.Gate.SetResult();
+        await _node.ReadAsync(id, until: "paused");
+        return (id, caller);
     }
 
     private async Task<string[]> AnswersAsync(string conversation) =>

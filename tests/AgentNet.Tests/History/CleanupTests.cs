@@ -49,6 +49,10 @@ public sealed class CleanupTests(CleanupTests.Node node) : IClassFixture<Cleanup
                 if (task.Runs == 1 && !isSubmitted) await node.Tasks.CancelAsync(new CancelTasks { TaskId = task.Id });
                 return await task.CallAsync(context, "work");
             }
+            catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
+            {
+                return await task.DoAsync("took the cancellation for a timeout");
+            }
             finally
             {
                 await task.DoAsync($"left {task.Runs}");

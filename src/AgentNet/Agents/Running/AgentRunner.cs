@@ -110,10 +110,10 @@ public sealed partial class AgentRunner(
             result.MayLeaveMemory = result.Sleeps && tasks.Format.IsInUse(Feature.SleepingTrees);
             result.RetryAfter = Math.Max(1, (long)(pause.Until - clock.GetUtcNow()).TotalMilliseconds);
         }
-        catch (Exception) when (taskHistory is { Undos.IsStopped: true })
+        catch (Exception) when (taskHistory is { Undos.IsStopped: true } or { HasTaskEnded: true })
         {
             result.Outcome = TaskState.Cancelled;
-            result.Problem = new Problem("cancelled", "The attempt has stopped, since its task is undone.");
+            result.Problem = new Problem("cancelled", "The attempt has stopped, since its task has ended or is undone.");
         }
         catch (Exception caught)
         {

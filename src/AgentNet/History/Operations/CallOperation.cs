@@ -97,7 +97,7 @@ internal sealed partial class CallOperation : Operation
     /// <summary>The code gets a cancellation. After a failure it would run the steps of its catch and finally blocks, which a retry would not repeat.</summary>
     private Outcome? EndAttempt()
     {
-        History.Break(new OperationCanceledException("The task has ended."));
+        History.CancelEndedTask();
         return null;
     }
 

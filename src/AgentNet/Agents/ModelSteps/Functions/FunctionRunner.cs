@@ -227,7 +227,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
 
     private bool IsForModel(Exception error)
     {
-        if (History.Pause is not null && TaskHistory.CausesOf(error).Any(cause => cause is OperationCanceledException)) return false;
+        if (TaskHistory.CausesOf(error).Any(cause => cause is OperationCanceledException) && History.MayHaveCancelledCode()) return false;
 
         var limit = call.Run.Loop?.MaximumConsecutiveErrorsPerRequest ?? UsualErrorLimit;
         return !EndsAttempt(error) && !models.IsFailureOfAgent(error)
