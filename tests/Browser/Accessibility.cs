@@ -4,7 +4,9 @@ using Microsoft.Playwright;
 
 namespace BrowserTests;
 
-/// <summary>Checks the page that a browser shows: with axe-core, by keyboard, for links that only a color marks, and for content that is wider than the window.</summary>
+/// <summary>
+/// Checks the page that a browser shows: with axe-core, by keyboard, for links that only a color marks, and for content that is wider than the window.
+/// </summary>
 internal static class Accessibility
 {
     // Colors do not depend on the width, so two looks cover light and dark, wide and narrow.

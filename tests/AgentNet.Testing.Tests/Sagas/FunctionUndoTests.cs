@@ -72,6 +72,45 @@ public sealed class FunctionUndoTests : SagaTest
     }
 
     [Theory]
+    [InlineData("handoff")]
+    [InlineData("sequence")]
+    [InlineData("tool")]
+    public async Task The_function_of_a_team_inside_a_team_is_undone_in_its_turn(string outer)
+    {
+        await StartNetworkAsync(net =>
+        {
+            net.Services.AddScriptedModel();
+            net.AddAgent("desk", services =>
+            {
+                var model = services.GetRequiredService<IChatClient>();
+                var booker = model.AsAIAgent(name: "booker", tools: [Book]);
+                var cashier = model.AsAIAgent(name: "cashier", tools: [Pay]);
+                var inner = AgentWorkflowBuilder.BuildSequential(booker, cashier).AsAIAgent(name: "travel");
+                var first = model.AsAIAgent(name: "first", tools: outer == "tool" ? [Book, inner.AsAIFunction()] : [Book]);
+                return outer switch
+                {
+                    "handoff" => AgentWorkflowBuilder.CreateHandoffBuilderWith(first).WithHandoff(first, inner, "Books.").Build().AsAIAgent(),
+                    "sequence" => AgentWorkflowBuilder.BuildSequential(first, inner).AsAIAgent(),
+                    _ => first,
+                };
+            });
+        });
+        Network.Model.CallTool("book", new { what = "flight" });
+        _ = outer switch
+        {
+            "handoff" => Network.Model.CallTool("handoff_to_1"),
+            "sequence" => Network.Model.Reply("The flight is booked."),
+            _ => Network.Model.CallTool("travel", new { query = "A hotel." }),
+        };
+        Network.Model.CallTool("book", new { what = "hotel" }).Reply("The hotel is booked.").CallTool("pay");
+
+        (await CancelAsync(await SayAsync("Book a trip."))).ShouldBe("cancelled");
+
+        Effects.ShouldBe("flight hotel -hotel -flight");
+        Network.Model.Requests.Count.ShouldBe(5);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_next_answer_of_a_team_learns_what_a_keyed_member_has_undone(bool hasExpired)

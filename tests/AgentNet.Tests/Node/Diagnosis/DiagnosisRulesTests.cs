@@ -129,6 +129,16 @@ public sealed class DiagnosisRulesTests
     }
 
     [Fact]
+    public void A_crashing_task_is_found_with_all_its_crashes()
+    {
+        _network = _network with { Crashing = [new TaskInfo { Request = new TaskRequest { Id = "order-7" }, Crashes = 1, ExcusedCrashes = 2 }] };
+
+        var finding = Find().ShouldHaveSingleItem();
+        (finding.Rule, finding.Summary).ShouldBe(("task-crashing", "The process of task order-7 has died 3 times"));
+        finding.Command.ShouldBe("agentnet task order-7 --timeline");
+    }
+
+    [Fact]
     public void Held_tasks_are_found_with_the_newest_reason()
     {
         var newest = new TaskInfo { Request = new TaskRequest { Id = "order-7", Capability = "order" }, Problem = new Problem("held", "'total' is missing.") };
