@@ -137,6 +137,8 @@ internal static class TaskCommand
             { IsHeld: true } => $"update the program, or see what going on would do: agentnet retry {task.Id} --reuse --dry-run",
             { Capability: ".message", State: TaskState.Failed or TaskState.TimedOut } => $"agentnet deadletters resend {task.Id}",
             { Capability: ['.', ..] } => null,
+            { ParentId: null, RetriedAs: null, Problem.Code: "signal-mismatch" } when TaskOutput.HasFailed(task) =>
+                $"send a correct signal, then: agentnet retry {task.Id} --from NAME/KEY",
             { ParentId: null, RetriedAs: null } when TaskOutput.HasFailed(task) => $"agentnet retry {task.Id}",
             _ => null,
         }),

@@ -34,6 +34,17 @@ public sealed class RetryCommandTests : IClassFixture<ShopNode>
     }
 
     [Fact]
+    public async Task A_task_that_got_a_wrong_signal_shows_the_command_that_waits_again()
+    {
+        await _node.RunAsync("signal", "weighed", "parcel", "grams=heavy");
+        await _tasks.RunAsync(new TaskRequest(Order("parcel")) { Capability = "weigh" });
+
+        (await _node.RunAsync("task", "parcel")).Output.ShouldContain("send a correct signal, then: agentnet retry parcel --from NAME/KEY");
+        await _node.RunAsync("signal", "weighed", "parcel", "grams=800");
+        (await _node.RunAsync("retry", "parcel", "--from", "weighed/parcel", "--wait")).Output.ShouldContain("800");
+    }
+
+    [Fact]
     public async Task A_failed_task_shows_its_input_its_history_and_the_next_command()
     {
         await _tasks.RunAsync(Order("one"));

@@ -35,6 +35,8 @@ public sealed class ShopNode : NodeFixture
 
     private sealed record Order(string Id, Guid? Nonce = null);
 
+    private sealed record Parcel(int Grams);
+
     [Agent("shop")]
     private sealed class Shop(Ledger effects)
     {
@@ -76,6 +78,9 @@ public sealed class ShopNode : NodeFixture
             await context.CallAsync<string>("charge", order, undo: _ => throw new PermanentTaskException("broken", "Refunds are broken."));
             await context.WaitForAsync("packed", order.Id);
         }
+
+        [Capability("weigh")]
+        public static async Task<int> WeighAsync(Order order, TaskContext context) => (await context.WaitForAsync<Parcel>("weighed", order.Id))!.Grams;
 
         [Capability("charge")]
         public Task<string> ChargeAsync(Order order) => effects.AddAsync($"charge {order.Id}");
