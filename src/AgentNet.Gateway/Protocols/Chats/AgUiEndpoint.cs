@@ -50,10 +50,11 @@ internal static class AgUiEndpoint
         }
         else if (mayRepeat && known is not null)
         {
-            // A client regenerates an answer by removing its messages. With the id of the first run, it only repeats that request.
+            // A client regenerates an answer by removing its messages. With the id of the first run or an idempotency key, it only repeats that request.
             var isRemoved = (known.State == ExchangeState.Stopped && resume.Count == 0)
                 || (request.Get<GatewayOptions>().ReplaceByHistory && AgUiMessages.AnswerOf(thread.Show(known)).Any());
-            run = await thread.RepeatAsync(known, last.AllText(), regenerates: isFinal && isRemoved && runId != known.RequestId, ReadLast);
+            var isNewRun = runId != known.RequestId && IdempotencyKey.Of(request.Http.Request) == "";
+            run = await thread.RepeatAsync(known, last.AllText(), regenerates: isFinal && isRemoved && isNewRun, ReadLast);
         }
 
         var old = run is null ? null : known?.TaskId;

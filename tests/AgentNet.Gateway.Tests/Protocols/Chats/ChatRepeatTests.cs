@@ -99,6 +99,20 @@ public sealed class ChatRepeatTests(ChatApplication app)
     }
 
     [Fact]
+    public async Task A_request_with_an_idempotency_key_joins_although_its_run_has_a_new_id()
+    {
+        var page = _page with { Headers = new() { ["Idempotency-Key"] = _key } };
+        var body = page.BodyOf($"book+cancel {_key}");
+        await page.PostAsync(AgUi, body);
+        body["runId"] = NewKey();
+
+        await page.PostAsync(AgUi, body);
+
+        (await ShapeAsync()).ShouldBe(["paused"]);
+        Calls.ShouldBe([$"book {_key}"]);
+    }
+
+    [Fact]
     public async Task A_tab_that_has_missed_an_edit_does_not_take_it_back_by_regenerating()
     {
         var body = _page.BodyOf("Hello");
