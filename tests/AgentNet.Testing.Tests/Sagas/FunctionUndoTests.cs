@@ -138,6 +138,32 @@ public sealed class FunctionUndoTests : SagaTest
             .Count(returned => $"{returned.Result}".Contains("was undone afterwards")).ShouldBe(1);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_replacing_answer_repeats_only_what_a_keyed_member_has_undone(bool hasExpired)
+    {
+        await StartNetworkAsync(net =>
+        {
+            var mail = AIFunctionFactory.Create(() => Do("mail"), "mail");
+            net.Services.AddScriptedModel();
+            net.AddAgent("booker", services => services.GetRequiredService<IChatClient>().AsAIAgent(tools: [mail, Book, Pay]));
+            net.AddAgent("desk", services => AgentWorkflowBuilder.BuildSequential(services.GetRequiredKeyedService<AIAgent>("booker")).AsAIAgent());
+        });
+        Network.Model.CallTool("mail").CallTool("book", new { what = "flight" }).CallTool("pay");
+        var trip = await SayAsync("Book a trip.");
+        (await CancelAsync(trip)).ShouldBe("cancelled");
+        var position = (await Network.Services.GetRequiredService<TaskClient>().GetAsync(trip.Id)).Number;
+        if (hasExpired) await ExpireAsync(trip);
+        Network.Model.CallTool("mail").CallTool("book", new { what = "flight" }).Reply("Booked.");
+
+        var input = Definitions.ChatInput.Of("Book a trip.") with { Replaces = position };
+        var again = await Network.SubmitAsync<string>("desk", configure: task => (task.Agent, task.Input) = ("desk@ada", input.ToPayload()));
+
+        (await again.ResultAsync()).ShouldBe("Booked.");
+        Effects.ShouldBe("mail flight -flight flight");
+    }
+
     [Fact]
     public void An_undo_around_an_approval_is_refused() =>
         Should.Throw<ArgumentException>(() => Pay.WithUndo<string>(Undo)).Message.ShouldContain("WithUndo first");

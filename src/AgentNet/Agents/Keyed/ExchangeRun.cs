@@ -134,9 +134,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                     edits[edited.CallId] = JsonSerializer.Serialize(edited.Arguments, ChatInput.Json);
                     break;
                 case ToolReturned { Result: var returned }:
-                    // The team has the call as the model has made it.
-                    if (edits.Remove(returned.CallId, out var arguments))
-                        returned = new(returned.CallId, $"[A person has changed arguments of this call. It ran with {arguments}.]\n{returned.Result}");
+                    if (edits.Remove(returned.CallId, out var arguments)) returned = NoteEdit(returned, arguments);
                     if (role != ChatRole.Tool) (id, role) = ($"{id}-results", ChatRole.Tool);
                     isRetracted = false;
                     Write(lastWithCalls = id, role, await OpenAsync(returned, stop));
@@ -152,6 +150,14 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
             }
         }
     }
+
+    /// <summary>The other members have the call as the model has made it.</summary>
+    private static FunctionResultContent NoteEdit(FunctionResultContent returned, string arguments) =>
+        new(returned.CallId, $"[A person has changed arguments of this call. It ran with {arguments}.]\n{returned.Result}")
+        {
+            RawRepresentation = new EditedResult(
+                JsonElement.Parse(arguments), ToolResult.PartsOf(returned.Result) is { } parts ? ToolResult.TextOf(parts) : returned.Result),
+        };
 
     private Task<AIContent> OpenAsync(HostedFileContent file, CancellationToken stop) =>
         Retry.WhileUnavailableAsync(() => exchanges.OpenAsync(Request, file, stop), stop);

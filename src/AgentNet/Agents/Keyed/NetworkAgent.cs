@@ -61,7 +61,7 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         var (caller, sent) = (Caller, RunMessages.ToRequest([.. messages]));
         var target = ChatTarget.Of(name, await agents.DescribeAsync(name, stop));
         if (caller?.Exchange is { } exchange) await RunMessages.LoadFilesAsync(sent, exchange);
-        var input = new ChatInput(sent);
+        var input = new ChatInput(sent) { ReplacedCalls = caller?.Exchange?.ReplacedCalls?.Results };
         if (options is not null && Services is not null) input = Services.AddOptions(input, options, target.Capability);
 
         // Teams give each member a session, but workers have no conversations.

@@ -24,6 +24,9 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
     /// <summary>The position of the exchange that this one replaces, since its message was edited or is answered again. Only a chat sets it.</summary>
     public long? Replaces { get; init; }
 
+    /// <summary>What the answers that the caller's exchange replaces have done. Only a keyed agent sets it, and earlier versions ignore it.</summary>
+    public IReadOnlyDictionary<string, string>? ReplacedCalls { get; init; }
+
     /// <summary>The id of the chat request that has sent the message, if its protocol has one.</summary>
     public string? RequestId { get; init; }
 

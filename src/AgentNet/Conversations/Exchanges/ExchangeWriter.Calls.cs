@@ -86,7 +86,12 @@ internal sealed partial class ExchangeWriter
         _streamedCalls.Remove(found);
 
         // A function loop reports a sleep as a failure, but the next attempt continues that call.
-        if (result.Exception is null) await StoreResultAsync(found.Call, result.Result, file: null, _stop);
+        if (result.Exception is not null) return;
+
+        var edited = result.RawRepresentation as EditedResult;
+        if (edited is not null && found.Call is { Edited: null, Result: null })
+            await AppendAsync(new([]) { Call = NoteOf(found.Call) with { Edits = edited.Arguments } }, _stop);
+        await StoreResultAsync(found.Call, edited is null ? result.Result : edited.Result, file: null, _stop);
     }
 
     private Task StoreResultAsync(ExchangeCall call, object? result, HostedFileContent? file, CancellationToken stop, bool inBackground = false)

@@ -38,7 +38,8 @@ internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)
             if (!HasSameRights(task.Request) || task.Request.UsesResults || task.Untrusted is not null) break;
 
             var input = await ChatInput.ReadAsync(task.Request.Input, _exchanges.Payloads.Patient, stop);
-            if (input is not { Options: null, ResultSchema: null, Replaces: null, Messages: [var message] } || message.Role != ChatRole.User) break;
+            if (input is not { Options: null, ResultSchema: null, Replaces: null, ReplacedCalls: null, Messages: [var message] }) break;
+            if (message.Role != ChatRole.User) break;
             found.Add(new Steering(task.Request.Id, task.Number, task.SubmittedAt, message));
         }
 

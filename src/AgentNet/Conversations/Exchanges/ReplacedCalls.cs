@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using AgentNet.Definitions;
+using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
@@ -8,15 +9,17 @@ namespace AgentNet.Exchanges;
 
 /// <summary>
 /// The completed calls of the exchanges that an exchange replaces. If the model makes one of them again, it first gets the earlier result, so only a
-/// call that it repeats in spite of that has a second effect.
+/// call that it repeats in spite of that has a second effect. A team passes them on to its keyed members.
 /// </summary>
 /// <param name="results">The beginning of each result, by the name and arguments of its call, and an empty text by the name alone.</param>
-internal sealed class ReplacedCalls(Dictionary<string, string> results)
+internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
 {
     private const string NotRepeated = "[This call has run before, and was not repeated. Call it again only if it must run once more.] ";
     private const int MaxResultLength = 2000;
 
     private readonly ConcurrentDictionary<(string Run, string Call), int> _firstAnswers = [];
+
+    public IReadOnlyDictionary<string, string> Results => results;
 
     public static async Task<Dictionary<string, string>> ReadAsync(ExchangeWriter own, CancellationToken stop)
     {
@@ -24,7 +27,8 @@ internal sealed class ReplacedCalls(Dictionary<string, string> results)
         for (var replaced = own.Entries[0].Replaces; replaced is { } position;)
         {
             var entries = await own.Services.Store.ReadAsync(own.Owner, position, 0, stop);
-            foreach (var call in ExchangeCalls.Of(entries).All.Reverse())
+            var ofMembers = await ReadCallsOfMembersAsync(entries, own.Services, stop);
+            foreach (var call in ofMembers.Concat(ExchangeCalls.Of(entries).All.Reverse()))
             {
                 // A file was given to the person with the answer that is discarded, so its call must run again.
                 if (call is not { State: ToolCallState.Completed, Result.Contents: [FunctionResultContent result] }) continue;
@@ -60,6 +64,27 @@ internal sealed class ReplacedCalls(Dictionary<string, string> results)
         KeyOf(call) is var key && results.TryGetValue(key, out var result) && _firstAnswers.GetOrAdd((run, key), answer) == answer
             ? NotRepeated + result
             : null;
+
+    /// <summary>
+    /// Returns the calls of the keyed members at any depth, newest first. The team's transcript lacks those that were made while it slept, but is
+    /// all that remains once the tasks have expired.
+    /// </summary>
+    private static async Task<List<ExchangeCall>> ReadCallsOfMembersAsync(List<TranscriptEntry> ofTeam, ExchangeServices exchanges, CancellationToken stop)
+    {
+        if (ofTeam is not [{ TaskId: { } team }, ..]) return [];
+
+        List<ExchangeCall> calls = [];
+        var below = await exchanges.Tasks.FindAsync(new FindTasks { BelowIds = { team }, Limit = int.MaxValue }, stop);
+        foreach (var member in below.Where(task => ChatInput.Is(task.Request.Input)))
+        {
+            var address = ExchangeAddress.Of(member);
+            var entries = await exchanges.Store.ReadAsync(address.Owner, address.Position, 0, stop);
+            if (member.EndedAt > 0) entries = await MemberUndos.AddToAsync(entries, address, exchanges.Store, stop);
+            calls.AddRange(ExchangeCalls.Of(entries).All.Reverse());
+        }
+
+        return calls;
+    }
 
     private static string Shorten(string text) => text.Length <= MaxResultLength
         ? text

@@ -38,6 +38,7 @@ public sealed class ChatApplication : NodeFixture
             Model.AddTo(net);
             net.AddAgent(Model.CreateAgent("steered"), options => options.OnNewMessage = NewMessageBehavior.Steer);
             net.AddAgent("team", services => AgentWorkflowBuilder.BuildSequential(services.GetRequiredKeyedService<AIAgent>("support")).AsAIAgent());
+            net.AddAgent("outer", services => AgentWorkflowBuilder.BuildSequential(services.GetRequiredKeyedService<AIAgent>("team")).AsAIAgent());
             net.AddAgent("notifier", "notify", (string thread, TaskContext task) =>
                 task.CallAsync<string>("support", "INTERNAL: confide it", new TaskCallOptions { Agent = $"support@{thread}" }));
             net.AddAgent("follower", "follow-up", async (string thread, TaskContext task) =>
@@ -55,6 +56,7 @@ public sealed class ChatApplication : NodeFixture
         app.MapAgentChat("/open", "support");
         app.MapAgentChat("/steered", "steered");
         app.MapAgentChat("/team", "team");
+        app.MapAgentChat("/outer", "outer");
         app.MapAgentChat("/misspelt", "suport");
         app.MapGroup("/shops/{shop}").MapAgentChat("/clerk", "confirm");
         app.MapAgentChat("/budget", "support", chat => chat.Budget = new BudgetLimits { Tokens = 50_000 });

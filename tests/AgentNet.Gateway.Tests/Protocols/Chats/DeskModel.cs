@@ -38,6 +38,7 @@ internal sealed class DeskModel(string gates) : IChatClient
     [
         Tool("find"),
         Tool("cancel").ApprovedBy(Addressee.Person),
+        Tool("amend").ApprovedBy(Addressee.Person, "Amend {order}?", editable: "order"),
         Tool("refund").ApprovedBy(Addressee.Role("staff")),
         AIFunctionFactory.Create(string (string order) => throw new InvalidOperationException(Secret), "break"),
         AIFunctionFactory.Create((int order) => order, "count"),
@@ -65,7 +66,7 @@ internal sealed class DeskModel(string gates) : IChatClient
         // "quit" fails only the first time.
         if (tools.ElementAtOrDefault(results.Count) == "quit" && _attempts.TryAdd(key, 1)) throw new PermanentTaskException("model-failed", Secret);
         if (tools[0] != "hold"
-            && tools.ElementAtOrDefault(results.Count) is ("find" or "cancel" or "refund" or "break" or "count" or "read" or "book") and var tool)
+            && tools.ElementAtOrDefault(results.Count) is ("find" or "cancel" or "amend" or "refund" or "break" or "count" or "read" or "book") and var tool)
         {
             yield return Update(new TextReasoningContent("I need a tool."));
             yield return Say("One moment.");

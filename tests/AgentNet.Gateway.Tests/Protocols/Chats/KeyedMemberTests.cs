@@ -1,0 +1,104 @@
+using System.Text.Json.Nodes;
+using static AgentNet.Gateway.Tests.Chats.ChatPage;
+
+namespace AgentNet.Gateway.Tests.Chats;
+
+/// <summary>An agent is as safe as a keyed member of a team, or of a team inside a team, as it is alone.</summary>
+[Collection(nameof(ChatApplication))]
+public sealed class KeyedMemberTests(ChatApplication app)
+{
+    private readonly string _key = NewKey();
+
+    public static TheoryData<string> Chats => ["/chat", "/team", "/outer"];
+
+    private IEnumerable<string> Calls => app.Model.Calls.Where(call => call.Contains(_key));
+
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task Regenerating_repeats_no_completed_call(string chat)
+    {
+        var page = app.Open(chat);
+        await page.SayAsync($"find {_key}");
+
+        for (var count = 0; count < 2; count++) await RegenerateAsync(page, $"find {_key}");
+
+        Calls.ShouldBe([$"find {_key}"]);
+        $"{(await CallsOfAsync(page))[0]["result"]}".ShouldBe($"An earlier answer has done this, so it was not repeated. Its result: find {_key} done");
+    }
+
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task Trying_again_repeats_only_what_was_undone(string chat)
+    {
+        var page = app.Open(chat);
+        (await page.SayAsync($"find+book+quit {_key}")).Body.ShouldContain("model-failed");
+
+        await page.SayAsync($"find+book+quit {_key}");
+
+        Calls.ShouldBe([$"find {_key}", $"book {_key}", $"undo book {_key} done", $"book {_key}"]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task A_call_between_two_approvals_is_not_repeated_although_the_team_has_slept_through_it(string chat)
+    {
+        var page = app.Open(chat);
+        await page.SayAsync($"cancel+find+amend {_key}");
+        await AnswerAsync(page, "cancel", new { answer = "yes" });
+        await QuestionAsync(page, "Amend");
+
+        await RegenerateAsync(page, $"cancel+find+amend {_key}");
+
+        await QuestionAsync(page, "Amend");
+        Calls.ShouldBe([$"cancel {_key}", $"find {_key}"]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task An_edited_call_shows_what_has_run_and_is_not_asked_again(string chat)
+    {
+        var page = app.Open(chat);
+        await AmendAsync(page);
+
+        var call = (await CallsOfAsync(page)).ShouldHaveSingleItem();
+        $"{call["arguments"]!["order"]}|{call["proposed"]?["order"]}|{call["result"]}".ShouldBe($"half {_key}|{_key}|amend half {_key} done");
+        (await RegenerateAsync(page, $"amend {_key}")).Text.ShouldEndWith($"once more.] amend half {_key} done");
+        Calls.ShouldBe([$"amend half {_key}"]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task The_approval_of_another_call_says_that_the_function_has_run(string chat)
+    {
+        var page = app.Open(chat);
+        await AmendAsync(page);
+
+        await page.SayAsync($"amend other-{_key}");
+
+        $"{(await QuestionAsync(page, "other"))["text"]}".ShouldStartWith("An earlier answer to this message has already run amend");
+    }
+
+    private static Task<ChatResult> RegenerateAsync(ChatPage page, string text)
+    {
+        var body = page.BodyOf(text);
+        body["trigger"] = "regenerate-message";
+        return page.PostAsync(AiSdk, body);
+    }
+
+    private static async Task<List<JsonNode>> CallsOfAsync(ChatPage page) =>
+        [.. (await page.GetExchangesAsync())[^1]!["steps"]!.AsArray().SelectMany(step => step!["calls"]!.AsArray()).OfType<JsonNode>()];
+
+    private static async Task<JsonNode> QuestionAsync(ChatPage page, string word) => (await Wait.UntilAsync(
+        async () => (await page.GetExchangesAsync())[^1]!["questions"]?.AsArray().FirstOrDefault(question => $"{question!["text"]}".Contains(word)),
+        question => question is not null))!;
+
+    private static async Task AnswerAsync(ChatPage page, string word, object answer) =>
+        (await page.PostAsync($"threads/{page.Thread}/questions/{(await QuestionAsync(page, word))["id"]}", answer)).Status.ShouldBeLessThan(300);
+
+    private async Task AmendAsync(ChatPage page)
+    {
+        await page.SayAsync($"amend {_key}");
+        await AnswerAsync(page, "Amend", new { answer = "yes", arguments = new { order = $"half {_key}" } });
+        await Wait.UntilAsync(page.GetExchangesAsync, exchanges => $"{exchanges[0]!["state"]}" == "completed");
+    }
+}
