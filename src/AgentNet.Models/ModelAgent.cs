@@ -22,6 +22,7 @@ internal sealed class ModelAgent(
 
         var instruction = context.Exchange?.Instruction;
         var input = instruction is null ? context.Exchange?.Input ?? ChatInput.Of(message) : ChatInput.Of(Opening.ToPrompt(instruction));
+        input = input with { Messages = await KeyedMembers.RemoveOwnCallsAsync(input.Messages, context) };
         var (unfinished, later) = await EnterConversationAsync(context);
         var members = TeamMembers.Of(agent);
         services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, members);
@@ -93,8 +94,15 @@ internal sealed class ModelAgent(
 
         return (unfinished, behavior == NewMessageBehavior.Steer ? later : null);
 
-        Task<UnfinishedExchanges> ReadUnfinishedAsync() =>
-            Retry.WhileUnavailableAsync(() => UnfinishedExchanges.ReadAsync(exchange, context.History, context.CancellationToken), context.CancellationToken);
+        async Task<UnfinishedExchanges> ReadUnfinishedAsync()
+        {
+            var stop = context.CancellationToken;
+            var read = await Retry.WhileUnavailableAsync(() => UnfinishedExchanges.ReadAsync(exchange, context.History, stop), stop);
+            return read with
+            {
+                Ended = await KeyedMembers.RemoveOwnCallsAsync(read.Ended, context), Paused = await KeyedMembers.RemoveOwnCallsAsync(read.Paused, context),
+            };
+        }
 
         Task<Dictionary<string, string>> ReadReplacedAsync() =>
             Retry.WhileUnavailableAsync(() => ReplacedCalls.ReadAsync(exchange, context.CancellationToken), context.CancellationToken);

@@ -1,15 +1,19 @@
 using System.Text.Json;
 using AgentNet.Agents;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.Tasks;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models;
 
-/// <summary>Keeps the input of a team with keyed members the same in each replay, since their runs are recognized by their messages.</summary>
+/// <summary>Passes the stopped, failed and replaced exchanges of a team on to its keyed members.</summary>
 internal static class KeyedMembers
 {
-    /// <summary>Returns the stopped and failed exchanges that the first attempt has seen. More may have ended while the team slept.</summary>
+    /// <summary>
+    /// Returns those that the first attempt has seen, since a replay recognizes runs by their messages. More may have ended while the team slept.
+    /// </summary>
     public static async Task<List<ChatMessage>> PinAsync(List<ChatMessage> ended, AIAgent agent, TeamMembers members, TaskContext context)
     {
         if (context.Exchange is not { Positions: var (last, open) } exchange) return ended;
@@ -21,6 +25,34 @@ internal static class KeyedMembers
         // The next exchange reads those that this one has left out.
         if (first.TaskId == now.TaskId && first.After == now.After) exchange.Positions = (first.Last, first.Open);
         return first.Messages.Deserialize<List<ChatMessage>>(ChatInput.Json)!;
+    }
+
+    /// <summary>Removes the team's copies of the calls that a member has in its own conversation. Its model would take each for a second call.</summary>
+    public static async Task<List<ChatMessage>> RemoveOwnCallsAsync(IReadOnlyList<ChatMessage> messages, TaskContext context)
+    {
+        if (context.Exchange is not { } exchange) return [.. messages];
+
+        HashSet<string> own = [];
+        var calls = messages.SelectMany(message => message.Contents).OfType<FunctionCallContent>();
+        foreach (var made in calls.GroupBy(call => call.AdditionalProperties?.GetValueOrDefault(MemberCopy.TaskProperty)?.ToString()))
+        {
+            if (made.Key is not { } task) continue;
+
+            var position = await Retry.WhileUnavailableAsync(
+                () => exchange.Services.Store.FindPositionAsync(exchange.Owner, task, context.CancellationToken), context.CancellationToken);
+            if (position is not null) own.UnionWith(made.Select(call => call.CallId));
+        }
+
+        return [.. own.Count == 0 ? messages : messages.Select(WithoutOwn).Where(message => message.Contents.Count > 0)];
+
+        ChatMessage WithoutOwn(ChatMessage message)
+        {
+            var kept = message.Clone();
+            kept.Contents = [.. message.Contents.Where(content => !own.Contains(CallIdOf(content)))];
+            return kept;
+        }
+
+        static string CallIdOf(AIContent content) => (content as FunctionCallContent)?.CallId ?? (content as FunctionResultContent)?.CallId ?? "";
     }
 
     /// <param name="After">The task of the last turn before the exchange.</param>

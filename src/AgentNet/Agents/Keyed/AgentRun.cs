@@ -151,7 +151,14 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
         }
         catch (SubTaskException failed)
         {
-            if (caller.Exchange is not null) await caller.Exchange.HaltIfEndedAsync();
+            if (caller.Exchange is not null)
+            {
+                await caller.Exchange.HaltIfEndedAsync();
+
+                // The team's transcript gets what the member has done before it failed.
+                if (Reading is not null) await Reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             var failure = FailureOf(failed.Outcome, failed);
             FailIfHidden(failure);
             throw failure;

@@ -155,8 +155,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
     private static FunctionResultContent NoteEdit(FunctionResultContent returned, string arguments) =>
         new(returned.CallId, $"[A person has changed arguments of this call. It ran with {arguments}.]\n{returned.Result}")
         {
-            RawRepresentation = new EditedResult(
-                JsonElement.Parse(arguments), ToolResult.PartsOf(returned.Result) is { } parts ? ToolResult.TextOf(parts) : returned.Result),
+            RawRepresentation = new EditedResult(JsonElement.Parse(arguments), ToolResult.WithoutFiles(returned.Result)),
         };
 
     private Task<AIContent> OpenAsync(HostedFileContent file, CancellationToken stop) =>

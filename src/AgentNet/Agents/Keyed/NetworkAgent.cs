@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.History;
+using AgentNet.ModelSteps;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
@@ -87,6 +88,10 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
 
         // The members of a team see each other's calls. Text before a call would break an answer in JSON.
         var hasCalls = input.Tools is not null || (caller is not null && session is not null && input.Options?.ResponseFormat is not ChatResponseFormatJson);
+
+        // Of an agent that runs inside a function, the transcript has only that outer call.
+        if (hasCalls && caller is { Exchange: not null, TaskHistory: not null, Models.Host: not null } && ModelCall.Current is null)
+            input = input with { SharesCalls = true };
         AgentRun run = ChatInput.Is(request.Input)
             ? new ExchangeRun(name, new(request, input), tasks, Services!.Exchanges) { Caller = caller, IsStreamed = isStreamed, HasCalls = hasCalls }
             : new TextRun(name, request, tasks) { Caller = caller, IsStreamed = isStreamed };

@@ -27,6 +27,9 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
     /// <summary>What the answers that the caller's exchange replaces have done. Only a keyed agent sets it, and earlier versions ignore it.</summary>
     public IReadOnlyDictionary<string, string>? ReplacedCalls { get; init; }
 
+    /// <summary>True if the caller is a team, whose transcript has the calls of the answer too. Only a keyed agent sets it.</summary>
+    public bool? SharesCalls { get; init; }
+
     /// <summary>The id of the chat request that has sent the message, if its protocol has one.</summary>
     public string? RequestId { get; init; }
 

@@ -1,4 +1,6 @@
+using System.Text;
 using AgentNet.People;
+using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Exchanges;
@@ -8,6 +10,9 @@ internal sealed class ExchangeCall(string key, FunctionCallContent content)
 {
     /// <summary>The additional property of an edited call that has the arguments of the model.</summary>
     public const string ProposedProperty = "proposed";
+
+    // The length that the strictest provider accepts.
+    private const int CallIdLength = 9;
 
     /// <summary>The ids of its message and of the call, since some servers use the same id for a call in each answer.</summary>
     public string Key => key;
@@ -43,6 +48,10 @@ internal sealed class ExchangeCall(string key, FunctionCallContent content)
         : ToolCallState.Pending;
 
     public static string KeyOf(string messageId, string callId) => $"{messageId} {callId}";
+
+    /// <summary>Returns a call with an id that no call of another scope has.</summary>
+    public static FunctionCallContent WithIdIn(string scope, FunctionCallContent call) =>
+        new(TaskIds.Hash(Encoding.UTF8.GetBytes($"{scope} {call.CallId}"))[..CallIdLength], call.Name, call.Arguments);
 
     public void Edit(JsonElement edits) => Edited = new FunctionCallContent(content.CallId, content.Name, ApprovalEdit.Apply(edits, content.Arguments))
     {

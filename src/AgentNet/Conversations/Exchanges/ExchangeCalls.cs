@@ -12,6 +12,9 @@ internal sealed class ExchangeCalls
 
     public bool HasNotes { get; private set; }
 
+    /// <summary>Whether a member of a team has written a message.</summary>
+    public bool HasMembers { get; private set; }
+
     /// <summary>The call that runs or waits unless a note says otherwise: the first one without a result in the newest message that has one.</summary>
     public ExchangeCall? Current => All.Where(call => call is { Result: null, Entry: not null }).MaxBy(call => call.Entry);
 
@@ -44,6 +47,7 @@ internal sealed class ExchangeCalls
         if (entry.Call is { } note) Add(note);
         if (entry.Messages is not [var message]) return;
 
+        HasMembers |= message.AuthorName is not null;
         foreach (var content in message.Contents.OfType<FunctionCallContent>())
             GetOrAdd(ExchangeCall.KeyOf(message.MessageId ?? $"{_index}", content.CallId), content).Entry ??= _index;
         if (message.Contents is not [FunctionResultContent result, ..]) return;

@@ -61,10 +61,10 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
             foreach (var update in await ReadEntriesAsync(_answer.Next, cancellationToken)) yield return update;
         }
 
-        if (_task.State != TaskState.Completed && _answer.Calls.HasEffects)
+        if (_task.State != TaskState.Completed)
         {
-            var address = ExchangeAddress.Of(_task);
-            var entries = await Retry.WhileUnavailableAsync(() => MemberUndos.ReadAsync(address, exchanges.Store, cancellationToken), cancellationToken);
+            var entries = await Retry.WhileUnavailableAsync(
+                () => MemberCalls.ReadAsync(ExchangeAddress.Of(_task), hasEnded: true, exchanges.Store, cancellationToken), cancellationToken);
             foreach (var update in entries.Skip(_answer.Next).SelectMany(_answer.Add)) yield return update;
         }
 

@@ -54,6 +54,7 @@ internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files
             Opening = input.Opening,
             IsOfSubTask = task.Request.ParentId == "" ? null : true,
             Replaces = input.Replaces,
+            SharesCalls = input.SharesCalls,
             RequestId = input.RequestId,
         };
         await store.BeginAsync(OwnerOf(task.Request), task.Number, first, cancellationToken);

@@ -1,4 +1,3 @@
-using System.Text;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
@@ -10,14 +9,12 @@ namespace AgentNet.Exchanges;
 /// </summary>
 internal sealed partial class ExchangeWriter
 {
-    // The length that the strictest provider accepts.
-    private const int CallIdLength = 9;
-
     // The calls that the agent has streamed, and whose results it has not.
     private readonly List<(string? Member, FunctionCallContent Streamed, ExchangeCall Call)> _streamedCalls = [];
     private readonly Dictionary<string, int> _callsByMember = [];
     private readonly Dictionary<string, Invocation> _invocationsByStep = [];
     private readonly ExchangeCalls _calls;
+    private bool _isLinked;
 
     /// <summary>Stores the call of a function that is about to run, so that the next exchange knows of every call that may have had an effect.</summary>
     public async Task BeginCallAsync(Invocation invocation)
@@ -54,9 +51,15 @@ internal sealed partial class ExchangeWriter
     {
         if (_entries[^1].IsLast || !_invocationsByStep.TryGetValue(step, out var invocation) || Find(invocation) is not { IsUndone: false } call) return;
 
-        await Retry.WhileUnavailableAsync(() => MemberUndos.LinkAsync(Info, Services, _stop), _stop);
+        await LinkAsync();
         await AppendAsync(new([]) { Call = NoteOf(call) with { IsUndone = true } }, _stop);
     });
+
+    private async Task LinkAsync()
+    {
+        if (!_isLinked) await Retry.WhileUnavailableAsync(() => MemberCalls.LinkAsync(Info, Services, _stop), _stop);
+        _isLinked = true;
+    }
 
     private async Task NoteAsync(Invocation invocation, bool? awaitsApproval, JsonElement? edits = null)
     {
@@ -67,6 +70,7 @@ internal sealed partial class ExchangeWriter
         var isKnown = awaitsApproval is null ? call.IsNoted : call.AwaitsApproval == awaitsApproval || call.AwaitsApproval == false;
         if (isKnown || call.Result is not null) return;
 
+        if (Input.SharesCalls == true) await LinkAsync();
         if (!invocation.IsOwn || call.IsNoted || call != _calls.Current || _updates.Count > 0 || edits is not null)
             await AppendAsync(new([]) { Call = NoteOf(call) with { Step = invocation.Step, AwaitsApproval = awaitsApproval, Edits = edits } }, _stop);
         else if (awaitsApproval is not null)
@@ -134,7 +138,7 @@ internal sealed partial class ExchangeWriter
         var scope = AnswerId.IsOf(_taskId, messageId) ? (AnswerId.IsOfFirstRun(_taskId, messageId) ? null : messageId)
             : member is null ? null
             : $"{_taskId} {member} {_callsByMember[member] = _callsByMember.GetValueOrDefault(member) + 1}";
-        return scope is null ? call : new(TaskIds.Hash(Encoding.UTF8.GetBytes($"{scope} {call.CallId}"))[..CallIdLength], call.Name, call.Arguments);
+        return scope is null ? call : ExchangeCall.WithIdIn(scope, call);
     }
 
     /// <summary>A call as the function loop of an agent runs it.</summary>

@@ -26,7 +26,7 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
         Dictionary<string, string> results = [];
         for (var replaced = own.Entries[0].Replaces; replaced is { } position;)
         {
-            var entries = await own.Services.Store.ReadAsync(own.Owner, position, 0, stop);
+            var entries = await MemberCalls.ReadAsync(new(own.Owner, position), hasEnded: false, own.Services.Store, stop);
             var ofMembers = await ReadCallsOfMembersAsync(entries, own.Services, stop);
             foreach (var call in ofMembers.Concat(ExchangeCalls.Of(entries).All.Reverse()))
             {
@@ -66,8 +66,8 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
             : null;
 
     /// <summary>
-    /// Returns the calls of the keyed members at any depth, newest first. The team's transcript lacks those that were made while it slept, but is
-    /// all that remains once the tasks have expired.
+    /// Returns the calls of the keyed agents that an exchange has run at any depth, newest first, until their tasks expire. Its transcript lacks those
+    /// of an agent that has run without a session, or inside a function.
     /// </summary>
     private static async Task<List<ExchangeCall>> ReadCallsOfMembersAsync(List<TranscriptEntry> ofTeam, ExchangeServices exchanges, CancellationToken stop)
     {
@@ -76,13 +76,7 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
         List<ExchangeCall> calls = [];
         var below = await exchanges.Tasks.FindAsync(new FindTasks { BelowIds = { team }, Limit = int.MaxValue }, stop);
         foreach (var member in below.Where(task => ChatInput.Is(task.Request.Input)))
-        {
-            var address = ExchangeAddress.Of(member);
-            var entries = await exchanges.Store.ReadAsync(address.Owner, address.Position, 0, stop);
-            if (member.EndedAt > 0) entries = await MemberUndos.AddToAsync(entries, address, exchanges.Store, stop);
-            calls.AddRange(ExchangeCalls.Of(entries).All.Reverse());
-        }
-
+            calls.AddRange(ExchangeCalls.Of(await MemberCalls.ReadAsync(ExchangeAddress.Of(member), hasEnded: false, exchanges.Store, stop)).All.Reverse());
         return calls;
     }
 

@@ -35,6 +35,9 @@ internal static class ToolResult
         _ => $"{part}",
     }));
 
+    /// <summary>Returns a result for the transcript of another conversation, which could not open its files.</summary>
+    public static object? WithoutFiles(object? result) => PartsOf(result) is { } parts ? TextOf(parts) : result;
+
     /// <summary>Whether a result refers to files of its conversation. This is asked of all earlier results in each request, and parses hardly any.</summary>
     public static bool HasStoredFiles(object? result) =>
         result is JsonElement { ValueKind: JsonValueKind.Array } list && JsonMarshal.GetRawUtf8Value(list).IndexOf("\"hostedFile\""u8) >= 0

@@ -91,7 +91,7 @@ public sealed class TranscriptClient
             var task = tasks.GetValueOrDefault(entries.Key);
             var whole = task is { EndedAt: 0 }
                 ? [.. entries]
-                : await MemberUndos.AddToAsync([.. entries], new(OwnerOf(conversation), entries.Key), _exchanges.Store, cancellationToken);
+                : await MemberCalls.AddToAsync([.. entries], new(OwnerOf(conversation), entries.Key), hasEnded: true, _exchanges.Store, cancellationToken);
             found.Add(Describe(entries.Key, whole, task) with
             {
                 ReplacedBy = replacing[entries.Key].FirstOrDefault() is { } taskId ? Tenant.Current.LeaveId(taskId) : null,

@@ -18,6 +18,9 @@ internal sealed record TranscriptEntry(IReadOnlyList<ChatMessage> Messages)
     /// <inheritdoc cref="Definitions.ChatInput.Replaces"/>
     public long? Replaces { get; init; }
 
+    /// <inheritdoc cref="Definitions.ChatInput.SharesCalls"/>
+    public bool? SharesCalls { get; init; }
+
     /// <inheritdoc cref="Definitions.ChatInput.RequestId"/>
     public string? RequestId { get; init; }
 

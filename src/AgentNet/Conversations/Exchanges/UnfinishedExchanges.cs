@@ -48,17 +48,19 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             if (task is { EndedAt: > 0 }) await UntrustedMark.AddToCurrentAsync(task.UntrustedAtStart, stop);
 
             var hasAnswer = entries.Count() > 1;
-            var address = new ExchangeAddress(own.Owner, entries.Key);
             if (task is { EndedAt: 0 }) open.Add(entries.Key);
             if (replaced.Contains(entries.Key))
             {
-                if (task is { EndedAt: 0 }) found.Paused.AddRange(CallsOf([.. entries], task));
-                else found.Ended.AddRange(CallsOf(await MemberUndos.AddToAsync([.. entries], address, own.Services.Store, stop), task));
+                (task is { EndedAt: 0 } ? found.Paused : found.Ended).AddRange(CallsOf(await CompleteAsync([.. entries]), task));
             }
             else if (task is { EndedAt: 0 })
             {
-                if (hasAnswer && task.IsUndoing) found.Paused.AddRange(Close([.. entries], Uncertain, NotRun, "[This answer has ended, and is being undone.]"));
-                else if (hasAnswer) found.Paused.AddRange(Close([.. entries], Waits, Waits, "[This request is still open.]"));
+                if (!hasAnswer) continue;
+
+                var whole = await CompleteAsync([.. entries]);
+                found.Paused.AddRange(task.IsUndoing
+                    ? Close(whole, Uncertain, NotRun, "[This answer has ended, and is being undone.]")
+                    : Close(whole, Waits, Waits, "[This request is still open.]"));
             }
             else if (IsOpeningWithAnswer(entries))
             {
@@ -69,9 +71,11 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
                 var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
                 var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
-                whole = await MemberUndos.AddToAsync(whole, address, own.Services.Store, stop);
-                found.Ended.AddRange(Close(whole, Uncertain, NotRun, note + DescribeUndos(task), task));
+                found.Ended.AddRange(Close(await CompleteAsync(whole), Uncertain, NotRun, note + DescribeUndos(task), task));
             }
+
+            Task<List<TranscriptEntry>> CompleteAsync(List<TranscriptEntry> stored) =>
+                MemberCalls.AddToAsync(stored, new(own.Owner, entries.Key), hasEnded: task is not { EndedAt: 0 }, own.Services.Store, stop);
         }
 
         own.Positions = (all.Select(entries => entries.Key).Append(last).Max(), open);
@@ -143,7 +147,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
 
         void Add(ChatRole role, IEnumerable<AIContent> said, IEnumerable<ExchangeCall> made)
         {
-            List<AIContent> contents = [.. said, .. made.Select(call => call.Content)];
+            List<AIContent> contents = [.. said, .. made.Select(call => MemberCopy.WithTask(call, entries))];
             if (contents.Count > 0) messages.Add(new ChatMessage(role, contents));
             if (made.Any()) messages.Add(new ChatMessage(ChatRole.Tool, [.. made.Select(ResultOf)]));
         }

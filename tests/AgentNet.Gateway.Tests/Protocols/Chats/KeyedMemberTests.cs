@@ -1,4 +1,8 @@
 using System.Text.Json.Nodes;
+using AgentNet.Messages;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
 using static AgentNet.Gateway.Tests.Chats.ChatPage;
 
 namespace AgentNet.Gateway.Tests.Chats;
@@ -78,6 +82,82 @@ public sealed class KeyedMemberTests(ChatApplication app)
         $"{(await QuestionAsync(page, "other"))["text"]}".ShouldStartWith("An earlier answer to this message has already run amend");
     }
 
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task A_failed_answer_shows_all_its_calls(string chat)
+    {
+        var page = app.Open(chat);
+        await page.SayAsync($"amend+find+quit {_key}");
+
+        await AnswerAsync(page, "Amend", new { answer = "yes", arguments = new { order = "half" } });
+
+        await UntilAsync(page, "failed");
+        (await CallsOfAsync(page)).Select(Describe).ShouldBe(["amend half completed", $"find {_key} completed"]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task The_thread_and_the_next_answer_know_all_calls_of_an_answer_that_was_stopped_in_its_sleep(string chat)
+    {
+        var page = app.Open(chat);
+        await page.SayAsync($"amend+find+book+cancel {_key}");
+        await AnswerAsync(page, "Amend", new { answer = "yes", arguments = new { order = "half" } });
+        await QuestionAsync(page, "cancel");
+
+        await StopAsync(page);
+
+        (await CallsOfAsync(page)).Take(3).Select(Describe).ShouldBe(["amend half completed", $"find {_key} completed", $"book {_key} undone"]);
+        await page.SayAsync($"Well? {_key}", "m2");
+        app.Model.Describe($"Well? {_key}").ShouldMatch($"amend half done.*find {_key} done.*undone afterwards.*It had no effect");
+    }
+
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task The_model_sees_each_call_of_a_replaced_or_stopped_answer_once(string chat)
+    {
+        var page = app.Open(chat);
+        await page.SayAsync("Hello", "m0");
+        await page.SayAsync($"find {_key}");
+        await page.SayAsync($"count+cancel {_key}");
+        await QuestionAsync(page, "cancel");
+        await StopAsync(page);
+
+        await page.SayAsync($"Well? {_key}", "m2");
+
+        app.Model.Requests[$"Well? {_key}"].Messages.SelectMany(message => message.Contents).OfType<FunctionCallContent>().Select(call => call.Name)
+            .ShouldBe(["find", "count", "cancel"]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task A_question_is_never_shown_with_the_call_before_its_own(string chat)
+    {
+        var page = app.Open(chat);
+        await page.SayAsync($"cancel+amend {_key}");
+        (await NameOfCallAsync("cancel")).ShouldBe("cancel");
+
+        await AnswerAsync(page, "cancel", new { answer = "yes" });
+
+        (await NameOfCallAsync("Amend")).ShouldBeOneOf("amend", "no call");
+        await AnswerAsync(page, "Amend", new { answer = "yes" });
+        await UntilAsync(page, "completed");
+        (await CallsOfAsync(page)).Select(Describe).ShouldBe([$"cancel {_key} completed", $"amend {_key} completed"]);
+
+        async Task<string> NameOfCallAsync(string word) => (await QuestionAsync(page, word))["callId"] is { } id
+            ? $"{(await CallsOfAsync(page)).Single(call => $"{call["id"]}" == $"{id}")["name"]}"
+            : "no call";
+    }
+
+    private static string Describe(JsonNode call) => $"{call["name"]} {call["arguments"]!["order"]} {call["state"]}";
+
+    private static Task UntilAsync(ChatPage page, string state) => Wait.UntilAsync(page.GetExchangesAsync, exchanges => $"{exchanges[^1]!["state"]}" == state);
+
+    private static async Task StopAsync(ChatPage page)
+    {
+        await page.PostAsync($"threads/{page.Thread}/exchanges/{(await page.GetExchangesAsync())[^1]!["id"]}/stop", new { });
+        await UntilAsync(page, "stopped");
+    }
+
     private static Task<ChatResult> RegenerateAsync(ChatPage page, string text)
     {
         var body = page.BodyOf(text);
@@ -92,13 +172,21 @@ public sealed class KeyedMemberTests(ChatApplication app)
         async () => (await page.GetExchangesAsync())[^1]!["questions"]?.AsArray().FirstOrDefault(question => $"{question!["text"]}".Contains(word)),
         question => question is not null))!;
 
-    private static async Task AnswerAsync(ChatPage page, string word, object answer) =>
-        (await page.PostAsync($"threads/{page.Thread}/questions/{(await QuestionAsync(page, word))["id"]}", answer)).Status.ShouldBeLessThan(300);
+    /// <summary>Answers once the exchange sleeps, as it does while a person decides. A team then misses what its member does next.</summary>
+    private async Task AnswerAsync(ChatPage page, string word, object answer)
+    {
+        var question = await QuestionAsync(page, word);
+        var tasks = app.Services.GetRequiredService<TaskClient>();
+        await Wait.UntilAsync(
+            () => tasks.FindAsync(new FindTasks { States = { TaskState.Pending }, Limit = 1000 }),
+            open => open.Any(task => task.AsleepSince > 0 && task.Request.Agent.Contains(page.Thread) && task.Request.ParentId == ""));
+        (await page.PostAsync($"threads/{page.Thread}/questions/{question["id"]}", answer)).Status.ShouldBeLessThan(300);
+    }
 
     private async Task AmendAsync(ChatPage page)
     {
         await page.SayAsync($"amend {_key}");
         await AnswerAsync(page, "Amend", new { answer = "yes", arguments = new { order = $"half {_key}" } });
-        await Wait.UntilAsync(page.GetExchangesAsync, exchanges => $"{exchanges[0]!["state"]}" == "completed");
+        await UntilAsync(page, "completed");
     }
 }
