@@ -89,9 +89,12 @@ public sealed class TranscriptClient
         foreach (var entries in page)
         {
             var task = tasks.GetValueOrDefault(entries.Key);
-            var whole = task is { EndedAt: 0 }
-                ? [.. entries]
-                : await MemberCalls.AddToAsync([.. entries], new(OwnerOf(conversation), entries.Key), hasEnded: true, _exchanges.Store, cancellationToken);
+            var address = new ExchangeAddress(OwnerOf(conversation), entries.Key);
+
+            // A task may have ended since the page was read, which then lacks its last entries.
+            var stored = task is { EndedAt: > 0 } ? await _exchanges.Store.ReadAsync(address.Owner, address.Position, 0, cancellationToken) : [];
+            if (stored.Count == 0) stored = [.. entries];
+            var whole = task is { EndedAt: 0 } ? stored : await MemberCalls.AddToAsync(stored, address, hasEnded: true, _exchanges.Store, cancellationToken);
             found.Add(Describe(entries.Key, whole, task) with
             {
                 ReplacedBy = replacing[entries.Key].FirstOrDefault() is { } taskId ? Tenant.Current.LeaveId(taskId) : null,

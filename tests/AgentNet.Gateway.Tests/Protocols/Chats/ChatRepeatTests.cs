@@ -113,6 +113,26 @@ public sealed class ChatRepeatTests(ChatApplication app)
     }
 
     [Fact]
+    public async Task Another_tab_never_reads_a_completed_exchange_without_its_answer()
+    {
+        for (var count = 0; count < 40; count++)
+        {
+            var page = app.Open();
+            var saying = page.SayAsync("Hello");
+            await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
+            {
+                while (!saying.IsCompleted)
+                {
+                    var read = await page.GetAsync();
+                    if (read.Status == 200 && read.Json["exchanges"]!.AsArray() is [{ } exchange] && $"{exchange["state"]}" == "completed")
+                        exchange["steps"]!.AsArray().ShouldNotBeEmpty();
+                }
+            }));
+            (await saying).Text.ShouldBe("Message 1: Hello");
+        }
+    }
+
+    [Fact]
     public async Task A_tab_that_has_missed_an_edit_does_not_take_it_back_by_regenerating()
     {
         var body = _page.BodyOf("Hello");
