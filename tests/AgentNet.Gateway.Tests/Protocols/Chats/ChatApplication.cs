@@ -5,6 +5,7 @@ using AgentNet.ReadyAgents.Tests.Models;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -39,6 +40,7 @@ public sealed class ChatApplication : NodeFixture
             net.AddAgent(Model.CreateAgent("steered"), options => options.OnNewMessage = NewMessageBehavior.Steer);
             net.AddAgent("team", services => AgentWorkflowBuilder.BuildSequential(services.GetRequiredKeyedService<AIAgent>("support")).AsAIAgent());
             net.AddAgent("outer", services => AgentWorkflowBuilder.BuildSequential(services.GetRequiredKeyedService<AIAgent>("team")).AsAIAgent());
+            net.AddAgent("wrapped", services => Wrap(services.GetRequiredKeyedService<AIAgent>("support")));
             net.AddAgent("notifier", "notify", (string thread, TaskContext task) =>
                 task.CallAsync<string>("support", "INTERNAL: confide it", new TaskCallOptions { Agent = $"support@{thread}" }));
             net.AddAgent("follower", "follow-up", async (string thread, TaskContext task) =>
@@ -57,6 +59,7 @@ public sealed class ChatApplication : NodeFixture
         app.MapAgentChat("/steered", "steered");
         app.MapAgentChat("/team", "team");
         app.MapAgentChat("/outer", "outer");
+        app.MapAgentChat("/wrapped", "wrapped");
         app.MapAgentChat("/misspelt", "suport");
         app.MapGroup("/shops/{shop}").MapAgentChat("/clerk", "confirm");
         app.MapAgentChat("/budget", "support", chat => chat.Budget = new BudgetLimits { Tokens = 50_000 });
@@ -74,6 +77,12 @@ public sealed class ChatApplication : NodeFixture
         });
         return app;
     }
+
+    /// <summary>Returns an agent that runs another one without a session, so its transcript has none of the other's calls.</summary>
+    private AIAgent Wrap(AIAgent inner) => Model.AsAIAgent().AsBuilder().Use(
+        async (messages, _, _, _, stop) => new AgentResponse(
+            new ChatMessage(ChatRole.Assistant, (await inner.RunAsync(messages.Last().Text, cancellationToken: stop)).Text)),
+        null).Build();
 }
 
 [CollectionDefinition(nameof(ChatApplication))]

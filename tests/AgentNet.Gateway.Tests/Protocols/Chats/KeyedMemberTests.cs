@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
@@ -28,6 +29,34 @@ public sealed class KeyedMemberTests(ChatApplication app)
 
         Calls.ShouldBe([$"find {_key}"]);
         $"{(await CallsOfAsync(page))[0]["result"]}".ShouldBe($"An earlier answer has done this, so it was not repeated. Its result: find {_key} done");
+    }
+
+    [Fact]
+    public async Task Regenerating_repeats_no_call_of_an_agent_that_has_run_without_a_session()
+    {
+        var page = app.Open("/wrapped");
+        await page.SayAsync($"find {_key}");
+        (await CallsOfAsync(page)).ShouldBeEmpty();
+
+        (await RegenerateAsync(page, $"find {_key}")).Text.ShouldEndWith($"once more.] find {_key} done");
+
+        Calls.ShouldBe([$"find {_key}"]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Chats))]
+    public async Task A_person_who_was_forgotten_has_no_earlier_calls(string chat)
+    {
+        var page = app.Open(chat);
+        await page.SayAsync($"find {_key}");
+        await RegenerateAsync(page, $"find {_key}");
+
+        await app.Services.GetRequiredService<ConversationClient>().ForgetPersonAsync(page.User!);
+
+        (await page.GetExchangesAsync()).ShouldBeEmpty();
+        (await page.SayAsync($"find {_key}")).Text.ShouldEndWith($"Result: find {_key} done");
+        app.Model.Describe($"find {_key}").ShouldBe($"find {_key}|One moment.|find {_key} done");
+        Calls.ShouldBe([$"find {_key}", $"find {_key}"]);
     }
 
     [Theory]
