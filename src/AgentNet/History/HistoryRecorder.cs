@@ -15,6 +15,7 @@ internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
     private readonly HashSet<string> _slots =
         [.. stored.Operations.Where(record => record.Begun.Kind is not (OperationKind.Saved or OperationKind.Value)).Select(record => record.Begun.Slot)];
 
+    private bool _endsWithFailure = stored.FindLastFailures().Any();
     private int _deliveredEntries;
     private long? _unwrittenSince;
 
@@ -55,6 +56,10 @@ internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
         if (history.Open.Count > operation.Scope.Depth + 1) MarkDeliveredDecisive();
         var record = Record(begun, operation.Scope, operation is WaitOperation wait ? ShareEnd(wait) : null, operation.Input);
 
+        // The retry of a task tries a failure again unless an entry follows it. After a fallback, that would do the work in both ways.
+        if (_endsWithFailure) MarkAllDecisive();
+        _endsWithFailure = false;
+
         // A task that must never repeat a call has to know each one, also after a crash. So has a race, to cancel the calls of its losers.
         if (begun.Kind == OperationKind.Call && (history.HoldsFor(operation) || operation.Scope.IsInRace)) MarkAllDecisive();
 
@@ -74,6 +79,7 @@ internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
         Debug.Assert(record.End is null, "An operation ends once.");
         outcome.End.Operation = record.Number;
         record.End = outcome.End;
+        _endsWithFailure |= outcome.End.Failure is not null;
 
         var slot = record.Begun.Slot;
         if (operation is SignalWait && outcome.Error is null) _writer.Check.Values.Enqueue(stored.NameOf(slot));

@@ -44,6 +44,13 @@ internal sealed partial class StoredHistory
             nextRow: 0);
     }
 
+    /// <summary>Returns the numbers of the failed operations after whose failure no other has begun.</summary>
+    public IEnumerable<int> FindLastFailures()
+    {
+        var last = Operations.FindLast(operation => operation.Begun.Kind != OperationKind.Value)?.Number ?? 0;
+        return NumbersOf(operation => operation.End?.Failure is not null && operation.FailedAfter >= last);
+    }
+
     private static IEnumerable<RecordedOperation> WithOuter(RecordedOperation operation) =>
         operation.Parent is { } outer ? WithOuter(outer).Append(operation) : [operation];
 
@@ -55,8 +62,7 @@ internal sealed partial class StoredHistory
         var amendment = new Amendment { Restored = { NumbersOf(operation => operation.CaughtFailure is not null) } };
 
         // An attempt that timed out or was cancelled has not said which failure ended it. One that nothing has followed is tried again.
-        var last = Operations.FindLast(operation => operation.Begun.Kind != OperationKind.Value)?.Number ?? 0;
-        amendment.Reopened.Add(NumbersOf(operation => operation.End?.Failure is not null && operation.FailedAfter >= last));
+        amendment.Reopened.Add(FindLastFailures());
 
         // What a step has done through its own calls and steps is undone with it.
         foreach (var work in UndoLog.Undone)

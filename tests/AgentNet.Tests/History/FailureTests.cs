@@ -167,6 +167,54 @@ public sealed class FailureTests(HistoryNode node) : IClassFixture<HistoryNode>
         await task.ShouldCompleteAsync("invoice");
     }
 
+    [Theory]
+    [InlineData("step", false)]
+    [InlineData("step", true)]
+    [InlineData("call", false)]
+    [InlineData("call", true)]
+    public async Task The_retry_of_a_cancelled_task_keeps_a_failure_whose_fallback_had_just_begun(string fallback, bool crashes)
+    {
+        // No timer stores the beginning of the fallback before the cancel arrives.
+        var own = new HistoryNode { Times = node.Times with { WriteDelay = Scenario.Day } };
+        await own.InitializeAsync();
+        try
+        {
+            var task = await own.StartAsync(async (context, task) =>
+            {
+                task.Worker = (_, subTask) => WaitForCancelAsync(subTask);
+                try
+                {
+                    return await context.Steps.OnceAsync("card", () => task.Runs == 1 ? throw new IOException() : task.DoAsync("card"));
+                }
+                catch (IOException)
+                {
+                    // A parallel branch or a pause has the same effect: the failure is stored before the code reacts.
+                    await context.TaskHistory.WriteAsync();
+                    if (crashes && task.Runs == 1) await Scenario.CrashAsync(context);
+                    return await (fallback == "call"
+                        ? task.CallAsync(context, "invoice")
+                        : context.Steps.OnceAsync("invoice", () => task.WorkAsync("invoice", context)));
+                }
+            });
+            await task.UntilAsync(_ => !task.Effects.IsEmpty);
+            await own.Tasks.CancelAsync(new CancelTasks { TaskId = task.Id });
+            await task.RetryAsync(state: TaskState.Cancelled);
+
+            (await task.ResultAsync()).ShouldBe("invoiced");
+            task.Effects.ShouldNotContain("card");
+        }
+        finally
+        {
+            await own.DisposeAsync();
+        }
+
+        static async Task<string> WaitForCancelAsync(TaskContext context)
+        {
+            if (context.TaskHistory.Run.Task.RetryOf.Count == 0) await Task.Delay(Timeout.Infinite, context.CancellationToken);
+            return "invoiced";
+        }
+    }
+
     [Fact]
     public async Task A_retry_from_a_step_does_that_and_all_later_work_again_and_its_own_retry_does_not()
     {
