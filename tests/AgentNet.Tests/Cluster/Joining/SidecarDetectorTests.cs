@@ -24,7 +24,10 @@ public sealed class SidecarDetectorTests
         await caller.ConnectAsync((IPEndPoint)node.LocalEndpoint);
         using var call = await node.AcceptSocketAsync();
 
-        SidecarDetector.FindConnections(((IPEndPoint)node.LocalEndpoint).Port).ShouldBe([(IPAddress.Loopback, IPAddress.Parse("127.0.0.2"))]);
+        var connections = SidecarDetector.FindConnections(((IPEndPoint)node.LocalEndpoint).Port);
+
+        // Another test may have the same port on another address.
+        connections.Where(one => one.Local.Equals(IPAddress.Loopback)).ShouldBe([(IPAddress.Loopback, IPAddress.Parse("127.0.0.2"))]);
     }
 
     [Fact]
