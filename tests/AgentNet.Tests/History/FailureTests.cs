@@ -6,7 +6,7 @@ using AgentNet.Storage;
 namespace AgentNet.Tests.History;
 
 /// <summary>Which failures stay and which are tried again, by the next attempt and by a retry of the failed task.</summary>
-public sealed class FailureTests(HistoryNode node) : IClassFixture<HistoryNode>
+public sealed class FailureTests(HistoryNode node, FailureTests.UntimedNode untimed) : IClassFixture<HistoryNode>, IClassFixture<FailureTests.UntimedNode>
 {
     [Fact]
     public async Task A_caught_failure_is_the_same_after_a_sleep_and_after_a_later_failure()
@@ -174,45 +174,48 @@ public sealed class FailureTests(HistoryNode node) : IClassFixture<HistoryNode>
     [InlineData("call", true)]
     public async Task The_retry_of_a_cancelled_task_keeps_a_failure_whose_fallback_had_just_begun(string fallback, bool crashes)
     {
-        // No timer stores the beginning of the fallback before the cancel arrives.
-        var own = new HistoryNode { Times = node.Times with { WriteDelay = Scenario.Day } };
-        await own.InitializeAsync();
-        try
+        var task = await untimed.StartAsync(async (context, task) =>
         {
-            var task = await own.StartAsync(async (context, task) =>
+            task.Worker = (_, subTask) => WaitForCancelAsync(subTask);
+            try
             {
-                task.Worker = (_, subTask) => WaitForCancelAsync(subTask);
-                try
-                {
-                    return await context.Steps.OnceAsync("card", () => task.Runs == 1 ? throw new IOException() : task.DoAsync("card"));
-                }
-                catch (IOException)
-                {
-                    // A parallel branch or a pause has the same effect: the failure is stored before the code reacts.
-                    await context.TaskHistory.WriteAsync();
-                    if (crashes && task.Runs == 1) await Scenario.CrashAsync(context);
-                    return await (fallback == "call"
-                        ? task.CallAsync(context, "invoice")
-                        : context.Steps.OnceAsync("invoice", () => task.WorkAsync("invoice", context)));
-                }
-            });
-            await task.UntilAsync(_ => !task.Effects.IsEmpty);
-            await own.Tasks.CancelAsync(new CancelTasks { TaskId = task.Id });
-            await task.RetryAsync(state: TaskState.Cancelled);
+                return await context.Steps.OnceAsync("card", () => task.Runs == 1 ? throw new IOException() : task.DoAsync("card"));
+            }
+            catch (IOException)
+            {
+                // A parallel branch or a pause has the same effect: the failure is stored before the code reacts.
+                await context.TaskHistory.WriteAsync();
+                if (crashes && task.Runs == 1) await Scenario.CrashAsync(context);
+                return await (fallback == "call"
+                    ? task.CallAsync(context, "invoice")
+                    : context.Steps.OnceAsync("invoice", () => task.WorkAsync("invoice", context)));
+            }
+        });
 
-            (await task.ResultAsync()).ShouldBe("invoiced");
-            task.Effects.ShouldNotContain("card");
-        }
-        finally
-        {
-            await own.DisposeAsync();
-        }
+        await ShouldKeepTheFallbackAsync(task);
+    }
 
-        static async Task<string> WaitForCancelAsync(TaskContext context)
+    [Fact]
+    public async Task The_retry_of_a_cancelled_task_keeps_a_call_that_failed_after_a_sleep()
+    {
+        var task = await untimed.StartAsync(async (context, task) =>
         {
-            if (context.TaskHistory.Run.Task.RetryOf.Count == 0) await Task.Delay(Timeout.Infinite, context.CancellationToken);
-            return "invoiced";
-        }
+            task.Worker = (what, subTask) => what == "invoice" ? WaitForCancelAsync(subTask)
+                : subTask.TaskHistory.Run.Task.RetryOf.Count == 0 ? throw new IOException() : task.DoAsync("card");
+            await task.SleepAsync(context);
+            try
+            {
+                return await task.CallAsync(context, "bank");
+            }
+            catch (SubTaskException)
+            {
+                await context.TaskHistory.WriteAsync();
+                return await context.Steps.OnceAsync("invoice", () => task.WorkAsync("invoice", context));
+            }
+        });
+        await task.WakeAsync();
+
+        await ShouldKeepTheFallbackAsync(task);
     }
 
     [Fact]
@@ -287,7 +290,30 @@ public sealed class FailureTests(HistoryNode node) : IClassFixture<HistoryNode>
         }
     }
 
+    private static async Task<string> WaitForCancelAsync(TaskContext context)
+    {
+        if (context.TaskHistory.Run.Task.RetryOf.Count == 0) await Task.Delay(Timeout.Infinite, context.CancellationToken);
+        return "invoiced";
+    }
+
+    /// <summary>Cancels the task once its invoice has begun, and checks that the retry does not pay by card as well.</summary>
+    private async Task ShouldKeepTheFallbackAsync(Scenario task)
+    {
+        await task.UntilAsync(_ => task.Effects.Contains("invoice"));
+        await untimed.Tasks.CancelAsync(new CancelTasks { TaskId = task.Id });
+        await task.RetryAsync(state: TaskState.Cancelled);
+
+        (await task.ResultAsync()).ShouldBe("invoiced");
+        task.Effects.ShouldNotContain("card");
+    }
+
     private Task<StoredHistory> ReadAsync(Scenario task) => node.Network.Get<HistoryStore>().ReadAsync(TestProfile.Stored(task.TaskId), default);
+
+    /// <summary>No timer stores the beginning of a fallback before the cancel arrives.</summary>
+    public sealed class UntimedNode : HistoryNode
+    {
+        public UntimedNode() => Times = Times with { WriteDelay = Scenario.Day };
+    }
 
     private sealed record Decline(string Code);
 
