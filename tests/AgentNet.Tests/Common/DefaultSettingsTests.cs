@@ -10,6 +10,7 @@ public sealed class DefaultSettingsTests
     [InlineData("""{ "Defaults": null }""", ChangedCalls.Warn, false, false)]
     [InlineData("""{ "Defaults": "0.2" }""", ChangedCalls.Warn, false, false)]
     [InlineData("""{ "Defaults": "0.3" }""", ChangedCalls.Hold, true, true)]
+    [InlineData("""{ "Defaults": "0.4" }""", ChangedCalls.Hold, true, true)]
     [InlineData("""{ "Defaults": 0.3, "Tasks": { "SleepOnCalls": null } }""", ChangedCalls.Hold, true, true)]
     [InlineData("""{ "defaults": "0.3", "tasks": { "changedcalls": "warn", "SleepOnCalls": false } }""", ChangedCalls.Warn, true, false)]
     public void A_release_chooses_the_settings_that_are_not_given(string section, ChangedCalls changedCalls, bool onQuestions, bool onCalls)
@@ -20,12 +21,12 @@ public sealed class DefaultSettingsTests
     }
 
     [Theory]
-    [InlineData("0.4")]
+    [InlineData("0.5")]
     [InlineData("latest")]
     [InlineData("")]
     public void An_unknown_release_is_refused_with_the_known_ones(string release) =>
         Should.Throw<AgentNetException>(() => Read($$"""{ "Defaults": "{{release}}" }""")).Message
-            .ShouldEndWith($"'AgentNet:Defaults' cannot be '{release}'. Use 0.2 or 0.3.");
+            .ShouldEndWith($"'AgentNet:Defaults' cannot be '{release}'. Use 0.2 or 0.3 or 0.4.");
 
     private static AgentNetOptions Read(string section)
     {

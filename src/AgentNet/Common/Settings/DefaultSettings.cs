@@ -29,6 +29,9 @@ internal static class DefaultSettings
             ["AgentNet:Tasks:WaitForModels"] = "true",
             ["Gateway:ReplaceByHistory"] = "true",
         }),
+        ("0.4", new()
+        {
+        }),
     ];
 
     /// <summary>Returns the settings that the configuration chooses with AgentNet:Defaults, those of the newest release first.</summary>
