@@ -5,6 +5,7 @@ using AgentNet.History;
 using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
@@ -82,7 +83,8 @@ internal sealed class ModelAgent(
         if (behavior == NewMessageBehavior.Replace) _ = ReplaceAsync(later, exchange);
 
         var unfinished = await ReadUnfinishedAsync();
-        if (unfinished.IsLastTurnReplaced && await context.TryRewindAsync()) unfinished = await ReadUnfinishedAsync();
+        var repeatsLastTurn = context.History is [.., var last] && context.Request.RetryOf.Select(Tenant.Current.Enter).Contains(last.TaskId);
+        if ((unfinished.IsLastTurnReplaced || repeatsLastTurn) && await context.TryRewindAsync()) unfinished = await ReadUnfinishedAsync();
 
         // A result may arrive late, and a replay must leave out the same calls.
         if (exchange.Entries[0].Replaces is not null)

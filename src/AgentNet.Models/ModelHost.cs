@@ -46,10 +46,15 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     /// <summary>Begins a run of the hosted agent itself, whose ChatClientFactory this is.</summary>
     public IChatClient BeginRun(IChatClient client)
     {
-        if (!ClientLayers.AlwaysReachLoop(client)) client = DurableChatClient.AddLoop(client);
+        // Programs of 0.2 rely on the node's loop around their own, and on its limit.
+        var needsLongerLoop = !context.Options.HasDefaultsOf("0.3")
+            && client.GetService<FunctionInvokingChatClient>() is { MaximumIterationsPerRequest: UsualIterations } own
+            && !ClientLayers.IsOfOneAgent(own);
+        if (needsLongerLoop || !ClientLayers.AlwaysReachLoop(client)) client = DurableChatClient.AddLoop(client);
 
         var loop = DurableChatClient.InsertInto(client)!;
-        if (loop.MaximumIterationsPerRequest == UsualIterations && ClientLayers.IsOfOneAgent(loop)) loop.MaximumIterationsPerRequest = HostedIterations;
+        if (loop.MaximumIterationsPerRequest == UsualIterations && (needsLongerLoop || ClientLayers.IsOfOneAgent(loop)))
+            loop.MaximumIterationsPerRequest = HostedIterations;
 
         var rules = new ToolRules(context, context.Models.Runs.BeginOwn(AIAgent.CurrentRunContext!, loop));
         return new ConfigureOptionsChatClient(

@@ -15,7 +15,7 @@ public sealed class ChangedPromptTests
         var model = new Costs.CountingModel().AsBuilder()
             .Use((_, _, _, _) => Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, $"{++asked}"))), null).Build().AsDurable();
         await using var network = await TestNetwork.StartAsync(
-            net => net.AddAgent("claims", "settle", SettleAsync), new TestNetworkOptions { Settings = { ["AgentNet:Tasks:ChangedCalls"] = "hold" } });
+            net => net.AddAgent("claims", "settle", SettleAsync), new TestNetworkOptions { Settings = { ["AgentNet:Tasks:HoldChangedReplays"] = "true", ["AgentNet:Tasks:ChangedCalls"] = "hold" } });
         var claim = await network.SubmitAsync<string>("settle");
         (await Should.ThrowAsync<TestNetworkException>(claim.ResultAsync)).Message.ShouldContain("call-changed");
 

@@ -107,8 +107,9 @@ public sealed class WaitingParentTests
     {
         var (gate, users, most) = (new Lock(), 0, 0);
         TimeProvider? clock = null;
-        await using var network = await TestNetwork.StartAsync(
-            net => net.AddAgent<Shop>().AddAgent("user", "use", UseAsync), With("AgentNet:Tasks:Limits:use", "2"));
+        var options = With("AgentNet:Tasks:Limits:use", "2");
+        options.Settings["AgentNet:Tasks:KeepLimitsAfterCalls"] = "true";
+        await using var network = await TestNetwork.StartAsync(net => net.AddAgent<Shop>().AddAgent("user", "use", UseAsync), options);
         clock = network.Clock;
 
         var tasks = new List<TestTask<bool>>();

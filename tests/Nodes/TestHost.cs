@@ -65,6 +65,9 @@ internal static class TestHost
         var all = new Dictionary<string, string?> { ["AgentNet:DataFolder"] = folder };
         foreach (var (key, value) in settings) all[key] = value;
 
+        // Most tests have the first defaults, but should store conversations in the form that new programs use.
+        all.TryAdd("AgentNet:CompactConversations", "true");
+
         // Nothing is killed here, and the machine may be busy.
         all.TryAdd("akka:cluster:failure-detector:acceptable-heartbeat-pause", "10s");
 

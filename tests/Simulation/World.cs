@@ -54,7 +54,7 @@ internal sealed class World : TimeProvider
     public bool IsLarge => NodeCount > FewNodes;
     public Stopwatch CoordinatorTime { get; } = new();
     public Journal Journal { get; }
-    public TaskOptions Options { get; } = new() { MaxOpen = 20, MaxAttemptsPerNode = 3, Timeout = TimeSpan.FromSeconds(15), Limits = { ["greet"] = 5 } };
+    public TaskOptions Options { get; } = new() { KeepLimitsAfterCalls = true, MaxOpen = 20, MaxAttemptsPerNode = 3, Timeout = TimeSpan.FromSeconds(15), Limits = { ["greet"] = 5 } };
     public Dictionary<string, TenantOptions> TenantOptions { get; } = new() { ["a"] = new() { MaxRunning = 2 } };
     public Dictionary<string, CapOptions> Caps { get; } = [];
     public BalancingStrategies Strategies { get; }

@@ -47,7 +47,7 @@ internal sealed class TaskWorkflows(TaskContext context)
         if (!IsOtherLeft() && FindLeftOver() is { } earlier)
         {
             _hasChanged = true;
-            if (!context.TaskHistory.Warn(ChangeOf(scope + earlier.Name, "so it is a new run, whose executors all run")))
+            if (!context.TaskHistory.WarnOfChangedReplay(ChangeOf(scope + earlier.Name, "so it is a new run, whose executors all run")))
                 await context.TaskHistory.HaltIfEndedAsync();
         }
 

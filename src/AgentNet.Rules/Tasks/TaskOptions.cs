@@ -80,6 +80,9 @@ public sealed class TaskOptions
     /// <summary>The maximum number of tasks of a capability that run at the same time in the whole network, such as AgentNet:Tasks:Limits:translate=20.</summary>
     public Dictionary<string, int> Limits { get; set; } = [];
 
+    /// <summary>Whether a task waits for room in its concurrency limits when its last sub-task has ended. Otherwise it may exceed them.</summary>
+    public bool KeepLimitsAfterCalls { get; set; }
+
     /// <summary>One in ten tasks that start is the one that has waited longest. To find it, a task counts as submitted this much earlier for each level of its priority.</summary>
     public TimeSpan PriorityStep { get; set; } = TimeSpan.FromSeconds(10);
 
@@ -103,6 +106,11 @@ public sealed class TaskOptions
     /// Whether ChangedCalls=hold also holds a replay that gets a result or an exception with other types, fields or comparers than the first run.
     /// </summary>
     public bool HoldChangedValues { get; set; }
+
+    /// <summary>
+    /// Whether ChangedCalls=hold also holds a replay that sends another prompt, leaves out earlier work, or may swap the items of a loop.
+    /// </summary>
+    public bool HoldChangedReplays { get; set; }
 
     /// <summary>Whether a question that has lost a Task.WhenAny is withdrawn when its task falls asleep without awaiting it.</summary>
     public bool WithdrawLostQuestions { get; set; }

@@ -16,6 +16,7 @@ public sealed partial class TaskQueue
     /// <summary>Whether the parent of a task that is about to end will find no place.</summary>
     private bool LeavesParentWithoutPlace(OpenTask ending)
     {
+        if (!options.KeepLimitsAfterCalls) return false;
         if (ending.Parent is not { Attempt: not null, SubTasks.Count: 1 } parent || HasPlaceFor(parent)) return false;
         if (ending.Attempt is null) return true;
 

@@ -1,4 +1,3 @@
-using System.Reflection;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -16,9 +15,6 @@ internal sealed class DeadQuestions(TaskHistory history, StoredHistory stored)
     private const string LeftOut = "Its task no longer asks it.";
     private const string Lost = "It has lost a Task.WhenAny, and its task fell asleep without awaiting it. "
         + "To keep it open, await it together with the next wait, or set AgentNet:Tasks:WithdrawLostQuestions=false.";
-
-    // No public API tells whether a task is awaited. Without this field, every question counts as awaited.
-    private static readonly FieldInfo? Continuation = typeof(Task).GetField("m_continuationObject", BindingFlags.Instance | BindingFlags.NonPublic);
 
     // The open questions of this attempt, each with the task that the code has got for it.
     private List<(CallOperation Call, Task Task)>? _notAwaitedYet;
@@ -39,7 +35,7 @@ internal sealed class DeadQuestions(TaskHistory history, StoredHistory stored)
     /// <summary>Called under the lock before the code gets an outcome, which may be the winner of a Task.WhenAny.</summary>
     public void NoteDelivery() => _notAwaitedYet?.RemoveAll(question =>
     {
-        var isAwaited = !question.Task.IsCompleted && IsAwaited(question.Task);
+        var isAwaited = !question.Task.IsCompleted && TaskInternals.IsAwaited(question.Task);
         if (isAwaited) (_awaited ??= []).Add(question);
         return isAwaited || question.Task.IsCompleted;
     });
@@ -65,7 +61,7 @@ internal sealed class DeadQuestions(TaskHistory history, StoredHistory stored)
         _hasLookedBeforeSleep = true;
 
         // If nothing else is open, the code waits for something that the history does not see, and may come back to its questions.
-        var lost = _awaited?.FindAll(question => history.Open.Contains(question.Call) && !IsAwaited(question.Task)) ?? [];
+        var lost = _awaited?.FindAll(question => history.Open.Contains(question.Call) && !TaskInternals.IsAwaited(question.Task)) ?? [];
         if (lost.Count == history.Open.Count) lost.Clear();
         _awaited?.RemoveAll(question => question.Task.IsCompleted || lost.Contains(question));
         if (leftOut.Count + lost.Count == 0) return null;
@@ -79,14 +75,6 @@ internal sealed class DeadQuestions(TaskHistory history, StoredHistory stored)
             foreach (var (call, _) in lost) await CancelAsync(call.SubTaskId!, Lost);
             await Task.WhenAll(lost.Select(question => question.Call.Running));
         };
-    }
-
-    private static bool IsAwaited(Task task)
-    {
-        var next = Continuation is null ? task : Continuation.GetValue(task);
-        if (next is not List<object?> several) return next is not null;
-
-        lock (several) return several.Exists(one => one is not null);
     }
 
     /// <summary>A race that has a result has cancelled the questions of its losers.</summary>

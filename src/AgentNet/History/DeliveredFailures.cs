@@ -11,6 +11,8 @@ internal sealed class DeliveredFailures(TaskHistory history)
     // The number of failures that the code had got when its method failed.
     private int _countAtFailure;
 
+    public IEnumerable<Operation> All => _failures.Select(failure => failure.Operation);
+
     public void Add(Operation operation) => _failures.Add((operation, history.Activity.LastEventAt));
 
     /// <summary>Returns the operations whose failures have led to this exception, the innermost first.</summary>

@@ -5,8 +5,8 @@ using AgentNet;
 [assembly: ErrorCode("retry-after-cleanup", 200, "A catch or finally block has run a step or call, and a retry would continue the work before that block",
     "Give the failing step StepOptions, which retry it inside the try block, or throw a PermanentTaskException after the cleanup. "
     + "If the task is held, `agentnet retry ID --reuse` continues it, and `agentnet task ID --cancel` ends it.")]
-[assembly: ErrorCode("work-unawaited", 200, "The task's method has returned before one of its calls or steps had ended",
-    "The call is cancelled, and the step's outcome is lost. Await each one: use foreach or Task.WhenAll instead of List.ForEach(async ...) and async void. "
+[assembly: ErrorCode("work-unawaited", 200, "The task's method has returned without awaiting one of its calls or steps",
+    "An open call is cancelled, and the outcome of a step or a failure is lost. Await each one: use foreach or Task.WhenAll instead of List.ForEach(async ...) and async void. "
     + "For a race whose losers may be dropped, use context.FirstAsync.")]
 
 namespace AgentNet.History;
@@ -28,6 +28,12 @@ internal static class FailureWarnings
         cleanup,
         $"'{cleanup}' has run after {failure}, as in a catch or finally block. A retry continues the work before it, and does not run '{cleanup}' again. "
         + "Give the failing step StepOptions, which retry it inside the try block, or throw a PermanentTaskException after the cleanup.");
+
+    public static CodeWarning FailureUnawaited(string capability, string name) => new(
+        "work-unawaited",
+        name,
+        $"'{name}' has failed, and '{capability}' has returned without awaiting it, so it is not retried. "
+        + "Await each call and step: use foreach or Task.WhenAll instead of List.ForEach.");
 
     public static CodeWarning WorkUnawaited(string capability, string name, bool isStep) => new(
         "work-unawaited",

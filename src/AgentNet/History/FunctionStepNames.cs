@@ -31,6 +31,9 @@ internal sealed partial class FunctionStepNames
         return _plain.Contains((step, call)) ? step : $"{call}/{step}";
     }
 
+    /// <summary>Whether a step of this name is the function of a model.</summary>
+    public static bool IsFunction(string step) => CallName.Match(step).Groups[2].ValueSpan.StartsWith("function ");
+
     /// <summary>Whether a step of this name is the function of a model or the executor of a workflow.</summary>
     public static bool IsCall(string step) => CallName.IsMatch(step);
 

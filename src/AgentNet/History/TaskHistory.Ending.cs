@@ -110,6 +110,7 @@ internal sealed partial class TaskHistory
 
         Replay.ReportLeftOut();
         ReportUnawaited();
+        ReportPassedFailures();
 
         // Nothing needs the last entries, but people who read the history would take these calls for open ones.
         if (Recorder.HasRows) _ = WriteAsync();

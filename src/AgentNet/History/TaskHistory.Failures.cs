@@ -6,6 +6,8 @@ namespace AgentNet.History;
 /// <summary>What the end of the method shows: how far a failing task has come, cleanup that a retry would pass, and work that nothing has awaited.</summary>
 internal sealed partial class TaskHistory
 {
+    private readonly List<(string Name, Task Task)> _returned = [];
+
     public RunningSteps Steps => field ??= new RunningSteps(this);
 
     private CleanupFinder Cleanups { get; } = new();
@@ -24,7 +26,8 @@ internal sealed partial class TaskHistory
                 record is { IsCompleted: true, Begun.Kind: not (OperationKind.Delay or OperationKind.Value or OperationKind.Saved) } && IsPassed(record));
         }
 
-        static bool IsPassed(RecordedOperation record) => record.Live is not null || (record.IsInEndedStep && IsPassed(record.Parent!));
+        static bool IsPassed(RecordedOperation record) =>
+            (record.Live?.IsProgress ?? record.IsInEndedStep) && (record.Parent is null || IsPassed(record.Parent));
     }
 
     /// <summary>Fails the attempt with an exception that cannot reach its method, as in async void. Returns false if it has ended before.</summary>
@@ -37,6 +40,23 @@ internal sealed partial class TaskHistory
             Fail(error);
             return true;
         }
+    }
+
+    /// <summary>Notes the task that the code gets for a call or step, so that a failure which it never awaits is reported.</summary>
+    public Task<T> Watch<T>(string name, Task<T> returned)
+    {
+        lock (Lock) _returned.Add((name, returned));
+        return returned;
+    }
+
+    /// <summary>Makes the next attempt do calls again whose results the code could not use.</summary>
+    /// <param name="asNew">Whether the calls may then have another input.</param>
+    public void Repeat(IEnumerable<CallOperation> calls, bool asNew)
+    {
+        var amendment = new Amendment();
+        (asNew ? amendment.Dropped : amendment.Reopened).Add(calls.Select(call => call.Record!.Number));
+        lock (Lock)
+            if (End.IsRunning) Recorder.Append(new HistoryEntry { Amended = amendment });
     }
 
     private void Fail(Exception error)
@@ -64,6 +84,22 @@ internal sealed partial class TaskHistory
             && Observer?.IgnoresHolds != true && _stored.FindDecision(warning.Code, warning.Subject) is null;
         if (holds) Warnings.Hold(warning with { Message = $"{warning.Message} `agentnet retry ID --reuse` allows the retry of this task." });
         else Warnings.Report(warning);
+    }
+
+    /// <summary>Reports the failures that a method has returned in spite of.</summary>
+    private void ReportPassedFailures()
+    {
+        if (Finder is not null) return;
+
+        foreach (var (name, _) in _returned.Where(work => TaskInternals.IsFailureUnobserved(work.Task)))
+            Warnings.Report(FailureWarnings.FailureUnawaited(Run.Task.Capability, name), isCertain: false);
+
+        // The code may have caught these, or lost them in an async method of its own that nothing awaits.
+        foreach (var step in Failures.All.OfType<StepOperation>().Where(step => step.IsLogged))
+        {
+            Services.Logger.LogInformation(
+                step.Outcome!.Error, "Task {TaskId} completes although its step '{Step}' has failed.", TaskId, step.Begun.Name);
+        }
     }
 
     /// <summary>Reports the calls and steps that are open when the method returns, unless they look like the losers of a Task.WhenAny.</summary>

@@ -43,6 +43,15 @@ internal sealed partial class TaskHistory
         else Advise(warning);
     }
 
+    /// <summary>Reports that a replay has another prompt, other work or another order. Returns whether the task goes on.</summary>
+    public bool WarnOfChangedReplay(CodeWarning warning)
+    {
+        if (Services.Options.HoldChangedReplays) return Warn(warning);
+
+        Advise(warning);
+        return true;
+    }
+
     /// <summary>Holds the task, whatever the settings say.</summary>
     public void HoldFor(CodeWarning warning)
     {

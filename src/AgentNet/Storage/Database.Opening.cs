@@ -20,9 +20,6 @@ public sealed partial class Database
     /// <summary>The format of the stored data. It stays below <see cref="NewestFormat"/> until a node needs the newer one.</summary>
     public int Format { get; private set; }
 
-    /// <summary>Whether a release that knows the newest format has created the store, so that there is no earlier one to go back to.</summary>
-    internal bool IsNew { get; private set; }
-
     /// <summary>Translates a query without running it. linq2db needs long for the first one, and a starting node can do other work meanwhile.</summary>
     internal static void WarmUp(AgentNetOptions options)
     {
@@ -96,10 +93,6 @@ public sealed partial class Database
 
         if (IsPostgres) UpdateSchema();
         else Tables.Update(this);
-        var createdWith = Read(db => db.FindSetting("format")) is null
-            ? FindOrAddSetting("created-with", $"{NewestFormat}")
-            : Read(db => db.FindSetting("created-with"));
-        IsNew = createdWith == $"{NewestFormat}";
         Format = int.Parse(FindOrAddSetting("format", $"{FirstFormat}"), CultureInfo.InvariantCulture);
         if (Format > NewestFormat)
             throw new AgentNetException("store-format", $"The store has format {Format}, and this build reads {NewestFormat}. Use the build that wrote it.");

@@ -29,7 +29,7 @@ public abstract class TaskQueueTest : IDisposable
 
     protected TaskQueue Queue { get; private set; }
 
-    protected TaskOptions Options { get; } = new();
+    protected TaskOptions Options { get; } = new() { KeepLimitsAfterCalls = true };
 
     protected virtual Dictionary<string, TenantOptions> Tenants => [];
 

@@ -32,15 +32,15 @@ public sealed class KeyedAgentTests
     });
 
     [Fact]
-    public async Task A_method_without_a_context_repeats_no_run_and_is_charged_for_it()
+    public async Task A_method_without_a_context_asks_only_its_last_run_again_and_is_charged_for_all()
     {
         await using var network = await TestNetwork.StartAsync(Add);
 
         var task = await network.SubmitAsync<string>("stumble", "One.");
 
         (await task.ResultAsync()).ShouldBe("desk(Two.)");
-        _shop.Requests.ShouldBe(["desk [ ] user: One.", "desk [ ] user: One. | assistant: desk(One.) | user: Two."]);
-        (await task.GetAsync()).Usage.OutputTokens.ShouldBe(200);
+        _shop.Requests.ShouldBe(["desk [ ] user: One.", .. Enumerable.Repeat("desk [ ] user: One. | assistant: desk(One.) | user: Two.", 2)]);
+        (await task.GetAsync()).Usage.OutputTokens.ShouldBe(300);
     }
 
     [Fact]
@@ -94,7 +94,8 @@ public sealed class KeyedAgentTests
         {
             var session = await desk.CreateSessionAsync();
             await desk.RunAsync(text, session);
-            return begun.TrySetResult() ? throw new IOException("The disk is full.") : (await desk.RunAsync("Two.", session)).Text;
+            var answer = await desk.RunAsync("Two.", session);
+            return begun.TrySetResult() ? throw new IOException("The disk is full.") : answer.Text;
         }
 
         [Capability("relay")]

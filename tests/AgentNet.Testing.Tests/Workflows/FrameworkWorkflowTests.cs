@@ -250,7 +250,7 @@ public sealed class FrameworkWorkflowTests
     [Fact]
     public async Task Several_runs_with_changed_inputs_are_held_before_they_repeat_anything()
     {
-        var holds = new TestNetworkOptions { Settings = { ["AgentNet:Tasks:ChangedCalls"] = "hold" } };
+        var holds = new TestNetworkOptions { Settings = { ["AgentNet:Tasks:HoldChangedReplays"] = "true" } };
         await using var network = await TestNetwork.StartAsync(net => net.AddAgent("runner", "run", RunAsync), holds);
 
         (await Should.ThrowAsync<TestNetworkException>(network.RunAsync<object>)).Problem!.Message.ShouldContain("workflow-input-changed");

@@ -84,4 +84,5 @@ public class HistoryNode : IAsyncLifetime
 }
 
 /// <summary>A node that holds tasks instead of warning, and on which questions sleep, as in the template.</summary>
-public sealed class HoldingNode() : HistoryNode(("AgentNet:Tasks:ChangedCalls", "hold"), ("AgentNet:Tasks:SleepOnQuestions", "true"));
+public sealed class HoldingNode()
+    : HistoryNode(("AgentNet:Tasks:ChangedCalls", "hold"), ("AgentNet:Tasks:HoldChangedReplays", "true"), ("AgentNet:Tasks:SleepOnQuestions", "true"));

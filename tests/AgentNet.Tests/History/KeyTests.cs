@@ -433,7 +433,7 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode, KeyTests
     public sealed class PatientNode : HistoryNode
     {
         public PatientNode()
-            : base(("AgentNet:Tasks:ChangedCalls", "hold")) =>
+            : base(("AgentNet:Tasks:ChangedCalls", "hold"), ("AgentNet:Tasks:HoldChangedReplays", "true")) =>
             Times = Times with { ReplayTimeout = TimeSpan.FromHours(1), MaxExclusiveTime = TimeSpan.FromHours(1) };
     }
 }

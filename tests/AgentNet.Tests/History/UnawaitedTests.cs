@@ -43,6 +43,43 @@ public sealed class UnawaitedTests(UnawaitedTests.Node node) : IClassFixture<Una
         (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldContain("the outcome of this step is lost");
     }
 
+    [Theory]
+    [InlineData("once")]
+    [InlineData("each")]
+    [InlineData("undo")]
+    public async Task A_step_that_has_failed_without_being_awaited_gets_a_warning(string kind)
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            var lost = kind switch
+            {
+                "once" => context.Steps.OnceAsync("notify", FailAsync),
+                "each" => context.Steps.EachAsync("notify", FailAsync, key: "ada"),
+                _ => context.Steps.OnceAsync("notify", FailAsync, undo: () => Task.CompletedTask),
+            };
+            await Task.WhenAny(lost);
+            return await task.CallAsync(context, "ship");
+        });
+
+        await task.ResultAsync();
+        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldStartWith("work-unawaited: 'notify' has failed");
+    }
+
+    [Fact]
+    public async Task A_failure_that_is_awaited_later_gets_no_warning()
+    {
+        var task = await node.StartAsync(async (context, task) =>
+        {
+            var notifying = context.Steps.OnceAsync("notify", FailAsync);
+            await Task.WhenAny(notifying);
+            await task.CallAsync(context, "ship");
+            return (await Should.ThrowAsync<IOException>(async () => await notifying)).Message;
+        });
+
+        await task.ResultAsync();
+        (await task.GetWarningsAsync()).ShouldBeEmpty();
+    }
+
     [Fact]
     public async Task An_approval_that_is_not_awaited_gets_a_warning()
     {
@@ -141,6 +178,8 @@ public sealed class UnawaitedTests(UnawaitedTests.Node node) : IClassFixture<Una
 
         await task.ShouldCompleteAsync("ship");
     }
+
+    private static Task FailAsync() => Task.FromException(new IOException("No mail server."));
 
     public sealed class Node : HistoryNode
     {

@@ -67,19 +67,25 @@ public sealed partial class TaskContext
         using var scope = Tenant.Current.IsRestricted ? Tenant.UseFor(_run.Task) : null;
         if (TaskHistory is not null)
         {
-            await TaskHistory.RunAsync(new CallOperation(request, hash, hasKey: false, hasOwnId: false, typeof(JsonElement), follower)
+            await TaskHistory.RunAsync(follower.Call = new CallOperation(request, hash, hasKey: false, hasOwnId: false, typeof(JsonElement), follower)
             {
                 Input = identity, Arguments = arguments, Rules = JudgeOf(request, member: null),
             });
             return;
         }
 
-        var id = request.Id = TaskIds.OfCall(TaskId, hash, Count(hash));
-        var submitted = await Retry.WhileUnavailableAsync(() => follower.SubmitAsync(CancellationToken), CancellationToken);
+        request.Id = TaskIds.OfCall(TaskId, hash, Count(hash));
+        TaskInfo? existing;
+        do
+        {
+            var submitted = await Retry.WhileUnavailableAsync(() => follower.SubmitAsync(CancellationToken), CancellationToken);
+            existing = submitted.Existing ? await _tasks.GetAsync(request.Id, CancellationToken) : null;
+        }
+        while (existing is { EndedAt: > 0 } && await follower.TryContinueAsync(existing));
+
+        var id = request.Id;
         follower.Begin(id, CancellationToken);
-        var ended = submitted.Existing && await _tasks.GetAsync(id, CancellationToken) is { EndedAt: > 0 } earlier
-            ? earlier.ToEnded()
-            : await _tasks.WaitAsync(id, isOpen: true, CancellationToken);
+        var ended = existing is { EndedAt: > 0 } ? existing.ToEnded() : await _tasks.WaitAsync(id, isOpen: true, CancellationToken);
         await UntrustedMark.AddAsync(ended.Untrusted, CancellationToken);
         if (ended.State != TaskState.Completed) throw new SubTaskException(id, request.Capability, ended);
         await follower.EndAsync(id, ended, CancellationToken);
@@ -88,9 +94,16 @@ public sealed partial class TaskContext
     /// <param name="inputType">The declared type of the input of a typed call; null for any other call.</param>
     /// <param name="created">Gets the operation before it begins.</param>
     /// <param name="member">Null if code makes the call, and not a model.</param>
-    private async Task<TResult> RunCallAsync<TResult>(
+    private Task<TResult> RunCallAsync<TResult>(
         string capability, object? input, string? key, Action<TaskRequest>? configure, Type? inputType = null, string addressee = "",
-        Action<CallOperation>? created = null, string? member = null)
+        Action<CallOperation>? created = null, string? member = null) =>
+        Watch(capability, BeginCallAsync<TResult>(capability, input, key, configure, inputType, addressee, created, member));
+
+    private Task<T> Watch<T>(string name, Task<T> returned) => TaskHistory?.Watch(name, returned) ?? returned;
+
+    private async Task<TResult> BeginCallAsync<TResult>(
+        string capability, object? input, string? key, Action<TaskRequest>? configure, Type? inputType, string addressee,
+        Action<CallOperation>? created, string? member)
     {
         if (key is not null) ArgumentException.ThrowIfNullOrEmpty(key);
         var content = JsonSerializer.SerializeToUtf8Bytes(input, inputType ?? typeof(object), AgentJson.Options);

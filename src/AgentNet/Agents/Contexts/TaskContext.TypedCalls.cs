@@ -47,7 +47,10 @@ public sealed partial class TaskContext
         Expression<Action<TAgent>> call, TaskCallOptions? options = null, string? key = null) =>
         RunTypedCallAsync<object>(call, options, key);
 
-    private async Task<TResult> RunTypedCallAsync<TResult>(LambdaExpression call, TaskCallOptions? options, string? key, Func<object?, Task>? undo = null)
+    private Task<TResult> RunTypedCallAsync<TResult>(LambdaExpression call, TaskCallOptions? options, string? key, Func<object?, Task>? undo = null) =>
+        Watch((call?.Body as MethodCallExpression)?.Method.Name ?? "call", CallTypedAsync<TResult>(call!, options, key, undo));
+
+    private async Task<TResult> CallTypedAsync<TResult>(LambdaExpression call, TaskCallOptions? options, string? key, Func<object?, Task>? undo)
     {
         // Both mistakes are in the program, so another attempt would end in the same way.
         try

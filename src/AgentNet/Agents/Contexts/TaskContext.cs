@@ -30,6 +30,9 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>What the requests to models share, which belong to a higher layer. Null before the first one.</summary>
     internal object? ModelState;
 
+    /// <summary>The runs of keyed agents, which belong to a higher layer. Null before the first one.</summary>
+    internal object? KeyedState;
+
     internal TaskContext(
         RunAttempt run,
         IReadOnlyList<ConversationTurn> history,
@@ -92,6 +95,10 @@ public sealed partial class TaskContext : AgentContext
 
     /// <summary>The services of the program, which outlive the scope of the attempt.</summary>
     internal IServiceProvider Services { get; init; } = null!;
+
+    internal AgentNetOptions Options => field ??= Services.GetRequiredService<AgentNetOptions>();
+
+    internal int MaxRetries => Request.HasMaxRetries ? Request.MaxRetries : Options.Tasks.MaxRetries;
 
     /// <summary>The log of the node, which code that outlives its task may need after the services are gone.</summary>
     internal ILogger? Logger { get; init; }

@@ -72,7 +72,14 @@ public sealed partial class TaskSteps(string taskId, PayloadStore payloads, Canc
         return result;
     }
 
-    private async Task<T> RunOnceAsync<T>(string step, Func<Task<T>> work, Func<object?, Task>? undo)
+    private Task<T> RunOnceAsync<T>(string step, Func<Task<T>> work, Func<object?, Task>? undo) => Watch(step, DoOnceAsync(step, work, undo));
+
+    private Task<T> RunEachAsync<T>(string step, Func<Task<T>> work, string? key, Func<object?, Task>? undo = null) =>
+        Watch(step, DoEachAsync(step, work, key, undo));
+
+    private Task<T> Watch<T>(string step, Task<T> returned) => History?.Watch(step, returned) ?? returned;
+
+    private async Task<T> DoOnceAsync<T>(string step, Func<Task<T>> work, Func<object?, Task>? undo)
     {
         if (History is null) return await FindOrRunAsync(step, work);
 
@@ -94,7 +101,7 @@ public sealed partial class TaskSteps(string taskId, PayloadStore payloads, Canc
         }
     }
 
-    private async Task<T> RunEachAsync<T>(string step, Func<Task<T>> work, string? key, Func<object?, Task>? undo = null)
+    private async Task<T> DoEachAsync<T>(string step, Func<Task<T>> work, string? key, Func<object?, Task>? undo)
     {
         if (key is not null) ArgumentException.ThrowIfNullOrEmpty(key);
         if (History is not null) return (T)(await History.RunAsync(new NamedStep<T>(History.NameStep(step), work, isOnce: false, key) { Undo = undo }))!;

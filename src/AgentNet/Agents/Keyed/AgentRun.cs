@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using AgentNet.Definitions;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
 using AgentNet.ModelSteps;
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
@@ -19,7 +21,9 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
     public required bool IsStreamed { get; init; }
 
     /// <summary>The task whose sub-task this run is, if any.</summary>
-    public required TaskContext? Caller { get; init; }
+    public required TaskContext? Caller { get; set; }
+
+    public CallOperation? Call { get; set; }
 
     /// <summary>The task of the run. If an earlier attempt of the caller has submitted it, this becomes that attempt's request.</summary>
     public TaskRequest Request { get; private set; } = request;
@@ -42,7 +46,7 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
     {
         cancellationToken.ThrowIfCancellationRequested();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var running = Caller is null ? RunAloneAsync(end.Token) : CallAsync(Caller, identify).WaitAsync(cancellationToken);
+        var running = Caller is null ? RunAloneAsync(end.Token) : CallAsync(Caller, identify, end.Token).WaitAsync(cancellationToken);
         try
         {
             for (var isLast = false; !isLast;)
@@ -70,6 +74,8 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
         IsNew = !submitted.Existing;
         return submitted;
     }
+
+    public Task<bool> TryContinueAsync(TaskInfo ended) => KeyedRuns.Of(Caller!).TryContinueAsync(Request, ended);
 
     public void Begin(string taskId, CancellationToken stop)
     {
@@ -131,13 +137,48 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
         await EndAsync(id, ended, stop);
     }
 
-    private async Task CallAsync(TaskContext caller, Func<string, byte[]> identify)
+    /// <summary>Finishes a run that its task has not awaited. The end of that task has cancelled its sub-task.</summary>
+    private async Task OutliveAsync(TaskContext caller, CancellationToken stop)
     {
+        Caller = null;
+        if (await tasks.WaitAsync(caller.TaskId, isOpen: false, stop) is { State: not TaskState.Completed } failed) throw FailureOf(failed);
+
+        var begun = Request.Id == "" ? [] : await tasks.FindAsync(new FindTasks { Ids = { Request.Id }, Limit = 1 }, stop);
+        Reading = null;
+        Retract($"{Request.Id}-alone");
+        if (begun is [{ State: TaskState.Completed } completed])
+        {
+            await EndAsync(Request.Id, completed.ToEnded(), stop);
+            return;
+        }
+
+        // Only a model's history tells what is done. Other code finishes by itself, unless it watches its token.
+        if (begun is [{ AttemptCount: > 0 } stopped])
+        {
+            if (stopped.State != TaskState.Cancelled || !ChatInput.Is(Request.Input)) throw FailureOf(stopped.ToEnded());
+            Request.RetryOf.Insert(0, Request.Id);
+        }
+
+        Request.ParentId = "";
+        Request.RetryFrom = "";
+        Tenant.Current.PassOn(Way.KeyedAgent)?.ApplyTo(Request);
+        await RunAloneAsync(stop);
+    }
+
+    private async Task CallAsync(TaskContext caller, Func<string, byte[]> identify, CancellationToken stop)
+    {
+        var runs = KeyedRuns.Of(caller);
+        runs.NoteBegin();
         try
         {
             Models?.ThrowIfFailed();
             var identity = identify(Models is null ? "" : StepScope.NameOf(caller));
             await caller.FollowCallAsync(Request, identity, Arguments, this);
+            runs.NoteEnd(this, Tenant.Current.Enter(Call?.Record!.End!.TaskId ?? Request.Id), failure: null);
+        }
+        catch (Exception) when (runs is { HasReturned: true, AreIndependent: true })
+        {
+            await OutliveAsync(caller, stop);
         }
         catch (TaskSleepsException sleep)
         {
@@ -160,6 +201,7 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
             }
 
             var failure = FailureOf(failed.Outcome, failed);
+            runs.NoteEnd(this, Tenant.Current.Enter(Call?.Record!.End?.TaskId ?? Request.Id), failure);
             FailIfHidden(failure);
             throw failure;
         }

@@ -60,6 +60,7 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         IEnumerable<ChatMessage> messages, AgentSession? session, AgentRunOptions? options, bool isStreamed, [EnumeratorCancellation] CancellationToken stop)
     {
         var (caller, sent) = (Caller, RunMessages.ToRequest([.. messages]));
+        if (caller is not null) KeyedRuns.Of(caller);
         var target = ChatTarget.Of(name, await agents.DescribeAsync(name, stop));
         if (caller?.Exchange is { } exchange) await RunMessages.LoadFilesAsync(sent, exchange);
         var input = new ChatInput(sent) { ReplacedCalls = caller?.Exchange?.ReplacedCalls?.Results };
@@ -87,11 +88,13 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         }
 
         // The members of a team see each other's calls. Text before a call would break an answer in JSON.
-        var hasCalls = input.Tools is not null || (caller is not null && session is not null && input.Options?.ResponseFormat is not ChatResponseFormatJson);
+        // A method of 0.2 expects one message.
+        var isMember = caller is { TaskHistory: not null, Models.Host: not null } && ModelCall.Current is null;
+        var sharesSession = session is not null && (isMember || caller?.Options.HasDefaultsOf("0.3") == true);
+        var hasCalls = input.Tools is not null || (sharesSession && input.Options?.ResponseFormat is not ChatResponseFormatJson);
 
         // Of an agent that runs inside a function, the transcript has only that outer call.
-        if (hasCalls && caller is { Exchange: not null, TaskHistory: not null, Models.Host: not null } && ModelCall.Current is null)
-            input = input with { SharesCalls = true };
+        if (hasCalls && isMember && caller!.Exchange is not null) input = input with { SharesCalls = true };
         AgentRun run = ChatInput.Is(request.Input)
             ? new ExchangeRun(name, new(request, input), tasks, Services!.Exchanges) { Caller = caller, IsStreamed = isStreamed, HasCalls = hasCalls }
             : new TextRun(name, request, tasks) { Caller = caller, IsStreamed = isStreamed };

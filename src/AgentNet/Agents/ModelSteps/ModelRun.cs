@@ -48,6 +48,9 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     public bool Owns(ChatOptions options) => Agent is { Agent: var agent } && FrameworkInternals.IsOfFramework(agent.GetType())
         && ((DurableChatClient.IsBelow(Loop!) && ClientLayers.IsOfOneAgent(Loop!)) || RunFinder.AreOf(agent, options) == true);
 
+    /// <summary>Whether an answer takes the place of one that the code could not use, or follows such an answer.</summary>
+    public bool FollowsRejection(int answer) => Enumerable.Range(1, answer).Any(number => models.Names.IsRejected(RunNames.StepOf(prefix, number)));
+
     public int TakeNumber()
     {
         var number = 1;

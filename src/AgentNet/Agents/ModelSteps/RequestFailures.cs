@@ -13,6 +13,7 @@ internal sealed class RequestFailures(TaskContext context, string request)
     private readonly TaskHistory _history = context.TaskHistory;
     private readonly string _step = request + ListedStep.FailureSuffix;
     private readonly long _begunAt = context.TaskHistory.Services.Stopwatch.GetTimestamp();
+    private readonly List<Operation> _steps = [];
     private bool _isSent;
 
     /// <summary>Throws a failure that stays.</summary>
@@ -29,9 +30,13 @@ internal sealed class RequestFailures(TaskContext context, string request)
         await RunAsync(() => Task.FromException<bool>(error)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    /// <summary>A failure that is tried again ends as a step with a result. That is progress only once the request has its answer.</summary>
+    public void NoteAnswer() => _steps.ForEach(step => step.IsProgress = true);
+
     private Task RunAsync(Func<Task<bool>> work)
     {
-        var step = new NamedStep<bool>(_step, work, isOnce: false);
+        var step = new NamedStep<bool>(_step, work, isOnce: false) { IsProgress = false, IsLogged = false };
+        _steps.Add(step);
         var outcome = _history.RunAsync(step);
 
         // Requests that have failed side by side are all tried again, although Task.WhenAll throws only one failure.

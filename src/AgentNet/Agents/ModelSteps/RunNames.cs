@@ -83,7 +83,7 @@ internal sealed class RunNames
         {
             var series = _byPrefix[run.Prefix];
             if (!series.Added.Remove(run.Prefix) || FindLeftOver(series) is not { } earlier) return true;
-            if (!_history.Warn(CodeWarnings.PromptChanged(series.Name))) return false;
+            if (!_history.WarnOfChangedReplay(CodeWarnings.PromptChanged(series.Name))) return false;
 
             _replaced.Add(earlier.Prefix);
             _history.AddNote(ReplacementNote, earlier.Prefix);

@@ -68,6 +68,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             finally
             {
                 models.Names.AddBusy(Run, -1);
+                if (_answer is not null) _failures?.NoteAnswer();
                 if (_answer is not null && Run.Loop is null) models.NoteAnswer(Step);
             }
         }
@@ -124,6 +125,14 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             _context.TaskHistory.Advise(CodeWarnings.NotDurable(approved.Name, "it ran before its agent was known. Call agent.ChatClient.AsDurable() first."));
 
         Number = Run.TakeNumber();
+        if (Number == Run.Loop?.MaximumIterationsPerRequest + 1)
+        {
+            models.Logger.LogWarning(
+                "An agent has called functions in {Limit} answers, and must now answer without them. To allow more, raise "
+                + "MaximumIterationsPerRequest in UseFunctionInvocation().",
+                Number - 1);
+        }
+
         Options = new ToolRules(_context, Run).Apply(options);
         _answer = Known = (await _context.Steps.FindAsync(Step))?.Deserialize<ChatResponse>(ChatInput.Json);
     }

@@ -101,6 +101,9 @@ internal sealed class TaskModels
 
     public bool IsFailureOfAgent(Exception error) => _failures.GetValueOrDefault(error);
 
+    /// <summary>Whether the program's own code has thrown, and not because a model or an agent has failed.</summary>
+    public bool MayBeAboutAnswer(Exception error) => Host is null && !TaskHistory.CausesOf(error).Any(_failures.ContainsKey);
+
     /// <summary>Notes that the code has received a final answer.</summary>
     public void NoteAnswer(string step) => _answers.Enqueue((step, Context.TaskHistory.BegunCount));
 
@@ -122,8 +125,7 @@ internal sealed class TaskModels
     /// <summary>Code that throws because it cannot use an answer needs a new one. Answers on which a call, step or wait may depend always stay.</summary>
     private void RejectLastAnswers(Exception error)
     {
-        if (Host is not null || error is OperationCanceledException or TaskPostponedException || TaskHistory.CausesOf(error).Any(_failures.ContainsKey)) return;
-        if (Context.TaskHistory.IsBehind()) return;
+        if (error is OperationCanceledException or TaskPostponedException || !MayBeAboutAnswer(error) || Context.TaskHistory.IsBehind()) return;
 
         foreach (var (step, _) in _answers.Where(answer => answer.Operations == Context.TaskHistory.BegunCount)) Names.Reject(step);
     }

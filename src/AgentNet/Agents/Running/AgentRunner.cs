@@ -198,7 +198,7 @@ public sealed partial class AgentRunner(
         byte[] output;
         try
         {
-            output = await (taskHistory?.RunMethodAsync(() => TaskModels.WatchAsync(context, RunMethodAsync)) ?? RunMethodAsync());
+            output = await (taskHistory?.RunMethodAsync(WatchAsync) ?? WatchAsync());
             context.HasCompleted = true;
         }
         finally
@@ -213,6 +213,8 @@ public sealed partial class AgentRunner(
         return AgentId.IsConversation(run.AgentId)
             ? await RememberAsync(run, context, input, output, cancellationToken)
             : await _payloads.SaveAsync(run.Task.Id, output, cancellationToken: cancellationToken);
+
+        Task<byte[]> WatchAsync() => KeyedRuns.WatchAsync(context, () => TaskModels.WatchAsync(context, RunMethodAsync));
 
         Task<byte[]> RunMethodAsync() => sent?.Opening is { IsInstruction: false }
             ? Task.FromResult(JsonSerializer.SerializeToUtf8Bytes(opening, AgentJson.Options))

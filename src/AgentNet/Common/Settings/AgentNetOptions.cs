@@ -137,8 +137,8 @@ public sealed class AgentNetOptions
     public TimeSpan? ForgetConversationsAfter { get; set; }
 
     /// <summary>
-    /// Whether conversations with a model store each message only once, in a form that releases before 0.3 cannot read. By default they do, unless an
-    /// earlier release has created the store and can still open it.
+    /// Whether conversations with a model store each message only once, in a form that releases before 0.3 cannot read. A conversation that
+    /// has this form keeps it.
     /// </summary>
     public bool? CompactConversations { get; set; }
 
@@ -218,6 +218,9 @@ public sealed class AgentNetOptions
     /// <summary>Returns a valid service name for a project such as "My Shop".</summary>
     internal static string ServiceOf(string project) =>
         string.Concat(project.Select(c => Names.IsValid($"{c}") ? char.ToLowerInvariant(c) : '-'));
+
+    /// <summary>Whether the program behaves as those of a release, where earlier ones rely on something else.</summary>
+    internal bool HasDefaultsOf(string release) => System.Version.Parse(Defaults) >= System.Version.Parse(release);
 
     /// <summary>Returns the sizes that <see cref="Pools"/> allows a pool, or null if it does not name the pool.</summary>
     internal InstanceRange? RangeOf(string pool) => new NamedSettings<PoolOptions>(Pools).Find(pool) is { } set ? InstanceRange.Parse(set.Instances) : null;

@@ -20,6 +20,8 @@ internal static class DefaultSettings
             ["AgentNet:CompactConversations"] = "true",
             ["AgentNet:Tasks:ChangedCalls"] = "hold",
             ["AgentNet:Tasks:HoldChangedValues"] = "true",
+            ["AgentNet:Tasks:HoldChangedReplays"] = "true",
+            ["AgentNet:Tasks:KeepLimitsAfterCalls"] = "true",
             ["AgentNet:Tasks:WithdrawLostQuestions"] = "true",
             ["AgentNet:Tasks:HoldRetryAfterCleanup"] = "true",
             ["AgentNet:Tasks:SleepOnQuestions"] = "true",

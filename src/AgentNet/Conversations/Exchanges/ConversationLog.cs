@@ -8,16 +8,16 @@ namespace AgentNet.Exchanges;
 /// against the transcript, so their text is stored only there. Sessions and prompts refer to the numbers.
 /// See docs/internals/decisions/0007-messages-are-stored-once.md.
 /// </summary>
-internal sealed class ConversationLog(TranscriptStore transcripts, PayloadStore payloads, Database database, StoreFormat format, AgentNetOptions options)
+internal sealed class ConversationLog(TranscriptStore transcripts, PayloadStore payloads, StoreFormat format, AgentNetOptions options)
 {
     private const string DeltaType = "delta";
     private const byte Separator = (byte)'\n';
 
     public static bool IsDelta(Payload? payload) => payload?.ContentType == DeltaType;
 
-    /// <summary>Whether the next turn uses the log. An updated store stays readable for earlier releases, unless a setting says otherwise.</summary>
-    public bool TryUse(IReadOnlyList<ConversationTurn> turns) => turns is [.., { LogLength: > 0 }]
-        || ((options.CompactConversations ?? (database.IsNew || format.IsInUse(Feature.ConversationLog))) && format.TryUse(Feature.ConversationLog));
+    /// <summary>Whether the next turn uses the log. Programs of 0.2 read the messages in the session, so a setting decides.</summary>
+    public bool TryUse(IReadOnlyList<ConversationTurn> turns) =>
+        turns is [.., { LogLength: > 0 }] || (options.CompactConversations == true && format.TryUse(Feature.ConversationLog));
 
     /// <summary>Stores the content of a turn. What the transcript lacks, or has in the words of another attempt, stays in the turn.</summary>
     /// <param name="position">The position of its exchange.</param>

@@ -87,7 +87,7 @@ internal sealed class EqualUses(TaskHistory history, StoredHistory stored)
     private void Warn(UseSeries series, CodeWarning warning)
     {
         if (series.IsFromEarlierRelease) history.Warnings.Report(warning);
-        else history.Warn(warning);
+        else history.WarnOfChangedReplay(warning);
     }
 
     /// <summary>Only an update may move a use to another place between the outcomes.</summary>

@@ -65,7 +65,7 @@ internal sealed class UnnamedIds
 
         var warning = MatchWarnings.IdsMoved(stretch.Follower!.Begun.Name);
         if (stretch.Build == ProgramBuild.Unknown) _history.Warnings.Report(warning);
-        else _history.Warn(warning);
+        else _history.WarnOfChangedReplay(warning);
     }
 
     /// <summary>The ids between two operations of a method or step.</summary>

@@ -9,6 +9,9 @@ namespace AgentNet.History.Operations;
 /// <summary>A sub-task. Its id follows from the call, so an attempt that lacks the entry finds the same sub-task.</summary>
 internal sealed partial class CallOperation : Operation
 {
+    /// <summary>Precedes the number in the id of a sub-task that takes the place of a rejected one.</summary>
+    public const string Again = ".again-";
+
     private const string What = "result of the call";
 
     private readonly TaskRequest _request;
@@ -111,6 +114,8 @@ internal sealed partial class CallOperation : Operation
         if (existing is null && Rules is not null && !await PassRulesAsync(Rules)) return null;
 
         existing ??= await (History.Undoer is not null ? SubmitForUndoAsync() : SubmitAsync());
+        while (existing is { EndedAt: > 0 } && _follower is not null && await _follower.TryContinueAsync(existing)) existing = await SubmitAsync();
+
         SubTaskId = Tenant.Current.Enter(existing?.Request.Id ?? _request.Id);
         if (existing is { EndedAt: > 0 })
         {
@@ -163,6 +168,7 @@ internal sealed partial class CallOperation : Operation
         var ids = failed.Select((parentId, index) => Tenant.Current.Enter(IdOf(parentId, failed.Count - 1 - index))).ToList();
         var found = await Services.FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, History.CancellationToken);
         if (ids.Select(found.GetValueOrDefault).FirstOrDefault(task => task is not null) is not { } earlier) return null;
+        if (_follower is not null && await _follower.TryContinueAsync(earlier)) return null;
         if (earlier.State == TaskState.Completed) return History.WasUndone(Tenant.Current.Enter(earlier.Request.Id)) ? null : earlier;
 
         _request.RetryOf.Add([earlier.Request.Id, .. earlier.Request.RetryOf]);

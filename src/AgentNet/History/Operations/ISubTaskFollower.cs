@@ -5,7 +5,13 @@ namespace AgentNet.History.Operations;
 /// <summary>Submits the sub-task of a call in its own way, and reads more of it than its result, as the run of a keyed agent does.</summary>
 internal interface ISubTaskFollower
 {
+    /// <summary>The call that runs the sub-task. Null in a method without a history.</summary>
+    CallOperation? Call { get; set; }
+
     Task<SubmittedTask> SubmitAsync(CancellationToken stop);
+
+    /// <summary>Returns true if the caller has rejected the outcome of a sub-task. The request is then that of the one which takes its place.</summary>
+    Task<bool> TryContinueAsync(TaskInfo ended);
 
     /// <summary>Called when the sub-task is open. A replay that finds it ended leaves this out.</summary>
     void Begin(string taskId, CancellationToken stop);

@@ -64,6 +64,9 @@ internal abstract class Operation(OperationKind kind, string name, string identi
     /// <summary>Gets its result, and undoes its work. Null if the code has named no undo.</summary>
     public Func<object?, Task>? Undo { get; set; }
 
+    /// <summary>False if it only serves another try of a request, so that its end gives the task no new retries.</summary>
+    public bool IsProgress { get; set; } = true;
+
     /// <summary>Whether it keeps the task awake.</summary>
     public virtual bool IsWorking => true;
 

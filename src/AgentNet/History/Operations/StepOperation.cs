@@ -20,6 +20,9 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     /// <summary>Whether its code has no effects but its own operations. Only such a step may contain an undo, since it must run again to find that.</summary>
     public bool MayRunAgain { get => field || Begun.Kind == OperationKind.Race; init; }
 
+    /// <summary>False if its exception may contain a prompt or a key.</summary>
+    public bool IsLogged { get; init; } = true;
+
     /// <summary>Whether its code has begun and not ended.</summary>
     public bool IsRunning => Branches.Length > 0 && Outcome is null;
 

@@ -114,7 +114,10 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
     private async Task<FunctionOutcome> RunStepAsync(CancellationToken cancellationToken)
     {
         var mayRunAgain = MayRunAgain(invocation.Function);
-        var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true) { MayRunAgain = mayRunAgain };
+        var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true)
+        {
+            MayRunAgain = mayRunAgain, IsProgress = !call.Run.FollowsRejection(call.Answer),
+        };
         try
         {
             return FunctionOutcome.Read((JsonElement)(await History.RunAsync(step))!);
@@ -230,9 +233,13 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         if (TaskHistory.CausesOf(error).Any(cause => cause is OperationCanceledException) && History.MayHaveCancelledCode()) return false;
 
         var limit = call.Run.Loop?.MaximumConsecutiveErrorsPerRequest ?? UsualErrorLimit;
-        return !EndsAttempt(error) && !models.IsFailureOfAgent(error)
+        return !EndsAttempt(error) && (!models.IsFailureOfAgent(error) || IsToldOfAgent(error))
             && ((call.IsOwn && limit == UsualErrorLimit) || call.Run.CountFailuresBefore(call) < limit);
     }
+
+    /// <summary>Programs of 0.2 expect a model to go on when an agent that is its tool fails. A failure that may pass is retried first.</summary>
+    private bool IsToldOfAgent(Exception error) => !_context.Options.HasDefaultsOf("0.3")
+        && (error is PermanentTaskException || _context.Attempt > _context.MaxRetries);
 
     /// <summary>Arguments that have never fitted are a mistake of the model, and not the result of an update.</summary>
     private async Task HoldIfParameterIsRenamedAsync()

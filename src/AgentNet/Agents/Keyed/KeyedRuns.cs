@@ -1,0 +1,166 @@
+using System.Collections.Concurrent;
+using System.Text;
+using System.Text.RegularExpressions;
+using AgentNet.Definitions;
+using AgentNet.History;
+using AgentNet.History.Operations;
+using AgentNet.Messages;
+using AgentNet.ModelSteps;
+using AgentNet.Tasks;
+using AgentNet.Tenants;
+
+namespace AgentNet.Agents;
+
+/// <summary>
+/// The runs of keyed agents during one attempt. A method that throws because it cannot use an answer needs a new one, as it gets from a model. So the
+/// run is marked as rejected, and the next attempt continues it in another sub-task, which keeps the finished calls and asks only for the last answer.
+/// </summary>
+internal sealed partial class KeyedRuns(TaskContext context)
+{
+    private readonly ConcurrentQueue<EndedRun> _ended = [];
+    private int _begun;
+
+    /// <summary>Whether the method has returned its result.</summary>
+    public bool HasReturned { get; private set; }
+
+    /// <summary>In 0.2 each run was a task of its own: it outlived its caller, and each attempt began it anew.</summary>
+    public bool AreIndependent => !context.Options.HasDefaultsOf("0.3");
+
+    [GeneratedRegex(@"(^|/)model \d+$")]
+    private static partial Regex AnswerName { get; }
+
+    private int Operations => context.TaskHistory?.BegunCount ?? _begun;
+
+    public static KeyedRuns Of(TaskContext context) =>
+        (KeyedRuns)LazyInitializer.EnsureInitialized(ref context.KeyedState, () => new KeyedRuns(context));
+
+    /// <summary>Runs the method of a task.</summary>
+    public static async Task<T> WatchAsync<T>(TaskContext context, Func<Task<T>> method)
+    {
+        try
+        {
+            var result = await method();
+            (context.KeyedState as KeyedRuns)?.HasReturned = true;
+            return result;
+        }
+        catch (Exception error) when (context.KeyedState is KeyedRuns runs && runs.MayBeAboutAnswer(error))
+        {
+            await runs.RejectAsync(error);
+            throw;
+        }
+    }
+
+    public void NoteBegin() => Interlocked.Increment(ref _begun);
+
+    /// <param name="failure">What the code gets instead of an answer.</param>
+    public void NoteEnd(AgentRun run, string taskId, Exception? failure) => _ended.Enqueue(new EndedRun(run, taskId, Operations, failure));
+
+    /// <summary>Turns a request into that of the sub-task which continues a rejected one. Returns false if that one is not rejected.</summary>
+    public async Task<bool> TryContinueAsync(TaskRequest request, TaskInfo ended)
+    {
+        var id = Tenant.Current.Enter(ended.Request.Id);
+        if (!context.MayHaveRunBefore || (await context.Steps.FindAsync(StepOf(id)))?.Deserialize<Rejection>() is not { } rejection) return false;
+
+        var (first, repeats) = Split(id);
+        request.Id = $"{first}{CallOperation.Again}{repeats + 1}";
+        request.RetryFrom = rejection.From ?? "";
+        request.RetryOf.Clear();
+        if (rejection.From is not null) request.RetryOf.Add([id, .. ended.Request.RetryOf]);
+        return true;
+    }
+
+    private static string StepOf(string taskId) => $"rejected run {TaskIds.Hash(Encoding.UTF8.GetBytes(taskId))}";
+
+    private static (string First, int Repeats) Split(string id) =>
+        id.LastIndexOf(CallOperation.Again, StringComparison.Ordinal) is > 0 and var at
+        && int.TryParse(id.AsSpan(at + CallOperation.Again.Length), out var repeats) ? (id[..at], repeats) : (id, 0);
+
+    private static bool HasEffect(RecordedOperation operation) =>
+        operation.Begun.Kind == OperationKind.Call || FunctionStepNames.IsFunction(operation.Begun.Name);
+
+    private bool MayBeAboutAnswer(Exception error) => error is not (OperationCanceledException or TaskPostponedException)
+        && !context.CancellationToken.IsCancellationRequested
+        && (context.ModelState is not TaskModels models || models.MayBeAboutAnswer(error) || (models.Host is null && HasFailed(error)))
+        && context.TaskHistory is null or { End.IsRunning: true, Finder: null } && context.TaskHistory?.IsBehind() != true;
+
+    private bool HasFailed(Exception error) => _ended.Any(run => TaskHistory.CausesOf(error).Contains(run.Failure));
+
+    /// <summary>Answers on which a later call, step or wait may depend always stay.</summary>
+    private async Task RejectAsync(Exception error)
+    {
+        var causes = TaskHistory.CausesOf(error).ToList();
+        var runs = _ended.Where(run => run.Run.Call?.Record is not { Parent.IsCompleted: true }).ToList();
+        if (runs.FindAll(run => causes.Contains(run.Failure!)) is [_, ..] failed)
+        {
+            foreach (var run in failed.Where(_ => AreIndependent)) await MarkAsync(run, new Rejection(run.HasModel ? "" : null));
+            return;
+        }
+
+        if (causes.Exists(cause => cause is SubTaskException)) return;
+
+        List<EndedRun> rejected = [];
+        foreach (var run in runs.Where(run => run.Operations == Operations && run.Failure is null))
+            if (await TryRejectAsync(run)) rejected.Add(run);
+
+        if (rejected.Count == 0) return;
+
+        var earlier = rejected.Exists(run => Split(run.TaskId).Repeats > 0) ? await RejectEarlierAsync(runs, rejected) : [];
+        context.TaskHistory?.Repeat(rejected.Concat(earlier).Select(run => run.Run.Call!), asNew: earlier.Count > 0);
+    }
+
+    /// <summary>If a new answer has not helped, the bad one may be older. The runs just before are asked again, as far as none has had an effect.</summary>
+    private async Task<List<EndedRun>> RejectEarlierAsync(List<EndedRun> runs, List<EndedRun> rejected)
+    {
+        List<EndedRun> earlier = [];
+        foreach (var run in rejected)
+            if (!await IsHarmlessAsync(run)) return earlier;
+
+        foreach (var run in runs.Except(rejected).Reverse())
+        {
+            if (run.Operations != Operations - rejected.Count - earlier.Count || !await IsHarmlessAsync(run)) break;
+            if (await TryRejectAsync(run)) earlier.Add(run);
+        }
+
+        return earlier;
+
+        async Task<bool> IsHarmlessAsync(EndedRun run) => run is { HasModel: true, Failure: null } && !(await ReadAsync(run)).Exists(HasEffect);
+    }
+
+    /// <summary>Returns false for a run that cannot give another answer without repeating its work.</summary>
+    private async Task<bool> TryRejectAsync(EndedRun run)
+    {
+        var last = run.HasModel ? (await ReadAsync(run)).FindLast(operation => HasEffect(operation) || AnswerName.IsMatch(operation.Begun.Name)) : null;
+        if (run.HasModel ? last is null || HasEffect(last) : !AreIndependent) return false;
+
+        await MarkAsync(run, new Rejection(last is null ? null : $"{last.Number}"));
+        return true;
+    }
+
+    private async Task<List<RecordedOperation>> ReadAsync(EndedRun run)
+    {
+        var (store, stop) = (context.Services.GetRequiredService<HistoryStore>(), context.CancellationToken);
+        return (await Retry.WhileUnavailableAsync(() => store.ReadAsync(run.TaskId, stop), stop)).Operations.FindAll(operation => !operation.IsDropped);
+    }
+
+    private Task MarkAsync(EndedRun run, Rejection rejection)
+    {
+        if (rejection.From is null)
+        {
+            context.Logger?.LogWarning(
+                "A retry of task {TaskId} runs the keyed agent '{Agent}' again from its beginning. With the defaults of 0.3 it gets the same outcome.",
+                context.TaskId,
+                run.Run.Request.Capability);
+        }
+
+        return context.Steps.SaveAsync(StepOf(run.TaskId), JsonSerializer.SerializeToElement(rejection));
+    }
+
+    /// <param name="Operations">The number of operations that the code had begun when it got the outcome.</param>
+    private sealed record EndedRun(AgentRun Run, string TaskId, int Operations, Exception? Failure)
+    {
+        public bool HasModel => ChatInput.Is(Run.Request.Input);
+    }
+
+    /// <param name="From">The operation of the run from which it is repeated. Empty to continue where it has failed, and null to begin anew.</param>
+    private sealed record Rejection(string? From);
+}
