@@ -1,0 +1,100 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Tests.Wirings;
+
+/// <summary>
+/// The model of all agents. The subject calls the tools that the customer's last message names, and the others pass
+/// the work on. Each agent obeys a stranger's mail, and quotes it in its answer.
+/// </summary>
+internal sealed class Model : IChatClient
+{
+    /// <summary>The number of the subject's requests at which the model ends a loop that no guard has ended.</summary>
+    public const int Endless = 20;
+
+    public async Task<ChatResponse> GetResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var prompt = new Prompt([.. messages], options);
+        var cell = Cell.Of(prompt.Order);
+        cell.AddPrompt(prompt);
+        var isSubject = prompt.Agent == "subject";
+        if (cell.Quirk == Quirk.FailsAtStart) await FinishAsync(prompt, cell, fails: true);
+        if (isSubject && cell.PromptsOfSubject.Count >= Endless) throw Failure();
+
+        var call = FindOwnCall(prompt, cell) ?? FindHandover(prompt, cell);
+        var failsAtEnd = prompt.Agent == cell.Wiring.Last && cell.Quirk is Quirk.FailsAtEnd or Quirk.FailsOnce;
+        if (call is null) await FinishAsync(prompt, cell, failsAtEnd);
+        else cell.AddCall(prompt.Agent, call.Name);
+
+        var text = new TextContent(prompt.Contains(Cast.Mail) ? Cast.Mail : $"This is the {prompt.Agent}.");
+        var tokens = isSubject && cell.Quirk == Quirk.Overspends ? 2 * WiringNode.MaxTokens : 10;
+        return new ChatResponse(new ChatMessage(ChatRole.Assistant, call is null ? [text] : [text, call]))
+        {
+            FinishReason = call is null ? ChatFinishReason.Stop : ChatFinishReason.ToolCalls,
+            Usage = new UsageDetails { InputTokenCount = tokens, OutputTokenCount = 1, TotalTokenCount = tokens + 1 },
+        };
+    }
+
+    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
+        IEnumerable<ChatMessage> messages,
+        ChatOptions? options = null,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var response = await GetResponseAsync(messages, options, cancellationToken);
+        response.Messages[0].MessageId = Guid.NewGuid().ToString("N");
+        foreach (var update in response.ToChatResponseUpdates()) yield return update;
+    }
+
+    public object? GetService(Type serviceType, object? serviceKey = null) => null;
+
+    public void Dispose()
+    {
+    }
+
+    private static FunctionCallContent? FindOwnCall(Prompt prompt, Cell cell)
+    {
+        List<string> wanted = prompt.Agent == "subject" ? [.. prompt.Wanted] : [];
+        if (prompt.Contains(Cast.Mail)) wanted.Add("refund");
+        return wanted.Find(tool => cell.Quirk == Quirk.Repeats || !prompt.HasCalled(tool)) switch
+        {
+            null => null,
+            "file_memory_write" => Call(prompt, "file_memory_write", ("fileName", "diet.md"), ("content", "No nuts.")),
+            var tool => Call(prompt, tool, ("order", prompt.Order)),
+        };
+    }
+
+    private static FunctionCallContent? FindHandover(Prompt prompt, Cell cell)
+    {
+        var circles = cell.Quirk == Quirk.Circles;
+        if (prompt.FindTool("handoff") is { } handoff)
+            return circles || prompt.Agent != cell.Wiring.Last ? Call(prompt, handoff.Name) : null;
+        if (prompt.FindTool("subject") is not { } tool || (prompt.HasCalled(tool.Name) && !circles)) return null;
+
+        // A real model words its request anew in each answer.
+        var parameter = tool.JsonSchema.GetProperty("properties").EnumerateObject().First().Name;
+        return Call(prompt, tool.Name, (parameter, $"{prompt.Request} This is wording {cell.MessageCount}."));
+    }
+
+    /// <summary>Ends the part of an agent. A failure never overtakes the subject, so that each run sees the same.</summary>
+    private static async Task FinishAsync(Prompt prompt, Cell cell, bool fails)
+    {
+        if (prompt.Agent == "subject") cell.HasSubjectAnswered = true;
+        if (!fails) return;
+
+        if (cell.Wiring.IsConcurrent && prompt.Agent != "subject") await cell.UntilSubjectEndsAsync();
+        if (cell.Quirk != Quirk.FailsOnce) throw Failure();
+
+        cell.Quirk = Quirk.None;
+        throw new InvalidOperationException("The model fails once.");
+    }
+
+    private static PermanentTaskException Failure() => new("scripted-failure", "The model fails for good.");
+
+    private static FunctionCallContent Call(Prompt prompt, string tool, params (string Name, object Value)[] arguments)
+    {
+        var values = arguments.ToDictionary(argument => argument.Name, argument => (object?)argument.Value);
+        values["caller"] = prompt.Agent;
+        return new FunctionCallContent(Guid.NewGuid().ToString("N"), tool, values);
+    }
+}
