@@ -41,6 +41,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: AgentNet__Defaults
+              value: "0.4"
             - name: AgentNet__DataFolder
               value: /data
             - name: AgentNet__ManagementPort

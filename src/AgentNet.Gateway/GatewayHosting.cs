@@ -37,6 +37,19 @@ namespace AgentNet;
 public static class GatewayHosting
 {
     /// <summary>Adds the node, its agents and its HTTP interface to the application. <c>MapAgentNet</c> maps the routes.</summary>
+    /// <param name="builder">The application.</param>
+    /// <param name="defaults">
+    /// The release whose defaults the program uses. New programs write "0.4". The setting AgentNet:Defaults overrides it.
+    /// </param>
+    /// <param name="configure">Adds the agents.</param>
+    public static WebApplicationBuilder AddAgentNet(
+        this WebApplicationBuilder builder, string defaults, Action<AgentNetBuilder>? configure = null)
+    {
+        builder.UseDefaults(defaults);
+        return builder.AddAgentNet(configure);
+    }
+
+    /// <summary>Adds the node, its agents and its HTTP interface, with the defaults of AgentNet:Defaults, or else those of 0.2.</summary>
     public static WebApplicationBuilder AddAgentNet(this WebApplicationBuilder builder, Action<AgentNetBuilder>? configure = null)
     {
         var node = AgentNetOptions.Read(builder.Configuration);

@@ -14,9 +14,15 @@ public sealed class GatewayOptions : IValidatableObject
 
     /// <summary>
     /// The keys for full access to the API. Clients send one as "Authorization: Bearer KEY". Without keys or tokens, only programs on this machine
-    /// can use the API.
+    /// can use the API, as far as Gateway:AllowWithoutKeys allows.
     /// </summary>
     public string[] ApiKeys { get; set; } = [];
+
+    /// <summary>
+    /// Whether an API without keys or tokens gives all programs on this machine full access outside of the environment
+    /// Development. It is false with the defaults of 0.4. If it is not set, they have access, and the log warns.
+    /// </summary>
+    public bool? AllowWithoutKeys { get; set; }
 
     /// <summary>The keys of clients that can change nothing, and read all but steps, transcripts, the audit log and the list of clients.</summary>
     public string[] ReadOnlyKeys { get; set; } = [];

@@ -42,11 +42,10 @@ public sealed partial class TestNetwork : IAsyncDisposable
 
     internal TaskClient Tasks => Services.GetRequiredService<TaskClient>();
 
-    /// <summary>The build copies appsettings.json of the tested program beside the tests.</summary>
-    private static string DefaultsOfProgram => field ??=
-        new ConfigurationBuilder().AddJsonFile("appsettings.json", optional: true).Build()[DefaultSettings.Key] ?? DefaultSettings.First;
-
-    /// <summary>Starts a network. As in the template, a mistake in durable code holds its task, and tasks sleep while they wait for a person.</summary>
+    /// <summary>
+    /// Starts a network with the defaults that the tested program names, in appsettings.json or in its call of AddAgentNet.
+    /// With any defaults, a mistake in durable code holds its task, and tasks sleep while they wait for a person.
+    /// </summary>
     /// <param name="configure">Adds agents and services, as in AddAgentNet.</param>
     public static async Task<TestNetwork> StartAsync(Action<AgentNetBuilder> configure, TestNetworkOptions? options = null)
     {
@@ -57,11 +56,11 @@ public sealed partial class TestNetwork : IAsyncDisposable
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
             ["AgentNet:Service"] = "test",
-            [DefaultSettings.Key] = DefaultsOfProgram,
             ["AgentNet:Tasks:ChangedCalls"] = "hold",
             ["AgentNet:Tasks:SleepOnQuestions"] = "true",
         });
         builder.Configuration.AddInMemoryCollection(options?.Settings);
+        if (builder.Configuration[DefaultSettings.Key] is null) builder.Configuration[DefaultSettings.Key] = ProgramDefaults.OfTestedProgram;
         builder.AddAgentNet(configure);
         await system;
         builder.Services.AddTestNetwork(options).AddSingleton<IHostLifetime>(new NoLifetime());

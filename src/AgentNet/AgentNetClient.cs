@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AgentNet.Agents;
 using AgentNet.Groups;
 using AgentNet.Messaging;
@@ -30,8 +31,23 @@ public sealed class AgentNetClient : IAsyncDisposable
     /// <param name="address">The address of any node, such as http://localhost:8080.</param>
     /// <param name="configure">Adds this program's agents.</param>
     /// <param name="key">One of the node's API keys, if it has any.</param>
-    public static async Task<AgentNetClient> JoinAsync(
-        string address, Action<AgentNetBuilder>? configure = null, string? key = null, CancellationToken cancellationToken = default)
+    [OverloadResolutionPriority(1)] // Keeps JoinAsync(address, null) unambiguous.
+    public static Task<AgentNetClient> JoinAsync(
+        string address, Action<AgentNetBuilder>? configure = null, string? key = null, CancellationToken cancellationToken = default) =>
+        StartAsync(address, key, builder => builder.AddAgentNet(configure), cancellationToken);
+
+    /// <summary>Joins a network. Returns once this program is a member and its own agents accept tasks.</summary>
+    /// <param name="address">The address of any node, such as http://localhost:8080.</param>
+    /// <param name="defaults">The release whose defaults this program uses, as in AddAgentNet. New programs write "0.4".</param>
+    /// <param name="configure">Adds this program's agents.</param>
+    /// <param name="key">One of the node's API keys, if it has any.</param>
+    public static Task<AgentNetClient> JoinAsync(
+        string address, string defaults, Action<AgentNetBuilder>? configure = null, string? key = null,
+        CancellationToken cancellationToken = default) =>
+        StartAsync(address, key, builder => builder.AddAgentNet(defaults, configure), cancellationToken);
+
+    private static async Task<AgentNetClient> StartAsync(
+        string address, string? key, Action<IHostApplicationBuilder> addNode, CancellationToken cancellationToken)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Configuration.AddEnvironmentVariables().AddInMemoryCollection(new Dictionary<string, string?>
@@ -39,7 +55,7 @@ public sealed class AgentNetClient : IAsyncDisposable
             [$"{AgentNetOptions.Section}:{nameof(AgentNetOptions.Join)}"] = address,
             [$"{AgentNetOptions.Section}:{nameof(AgentNetOptions.JoinKey)}"] = key,
         });
-        builder.AddAgentNet(configure);
+        addNode(builder);
         var host = builder.Build();
         try
         {

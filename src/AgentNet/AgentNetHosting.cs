@@ -48,6 +48,19 @@ public static class AgentNetHosting
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Reads the section "AgentNet" of the configuration, and adds the node and its agents to the host.</summary>
+    /// <param name="builder">The host.</param>
+    /// <param name="defaults">
+    /// The release whose defaults the program uses. New programs write "0.4". The setting AgentNet:Defaults overrides it.
+    /// </param>
+    /// <param name="configure">Adds the agents.</param>
+    public static IHostApplicationBuilder AddAgentNet(
+        this IHostApplicationBuilder builder, string defaults, Action<AgentNetBuilder>? configure = null)
+    {
+        builder.UseDefaults(defaults);
+        return builder.AddAgentNet(configure);
+    }
+
+    /// <summary>Adds the node and its agents to the host, with the defaults of AgentNet:Defaults, or else those of 0.2.</summary>
     public static IHostApplicationBuilder AddAgentNet(this IHostApplicationBuilder builder, Action<AgentNetBuilder>? configure = null)
     {
         if (builder.Services.Any(service => service.ServiceType == typeof(AgentCatalog)))

@@ -15,6 +15,8 @@ spec:
             # Only `kubectl port-forward` can reach this address, so no key is needed.
             - name: ASPNETCORE_URLS
               value: http://localhost:8080
+            - name: Gateway__AllowWithoutKeys
+              value: "true"
       volumes:
         - name: data
           emptyDir: null

@@ -15,3 +15,17 @@ patches:
     patch: |
       - op: remove
         path: /spec/template/spec/containers/0/args
+  # Your program names its defaults in code, which the variable would override.
+  - patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: agentnet
+      spec:
+        template:
+          spec:
+            containers:
+              - name: agentnet
+                env:
+                  - name: AgentNet__Defaults
+                    $patch: delete

@@ -5,6 +5,7 @@ using AgentNet.Cli.Output;
 using AgentNet.Dashboard;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Connections;
+using AgentNet.Joining;
 using AgentNet.ReadyAgents;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.Configuration;
@@ -25,14 +26,19 @@ internal static class ConfigCommand
         show.SetAction(context =>
         {
             var below = context.Get(path) ?? "";
-            var settings = Read<AgentNetOptions>(context, AgentNetOptions.Section)
-                .Concat(Read<GatewayOptions>(context, GatewayOptions.Section))
-                .Concat(Read<DashboardOptions>(context, DashboardOptions.Section))
-                .Concat(Read<ReadyAgentsOptions>(context, ReadyAgentsOptions.Section))
-                .Concat(ReadEach<ModelOptions>(context, ModelOptions.Section))
-                .Concat(ReadEach<ModelAgentOptions>(context, ModelAgentOptions.Section))
-                .Concat(ReadEach<ConnectionOptions>(context, ConnectionOptions.Section))
+            var running = FindRunningDefaults(context);
+            var configuration = running is null
+                ? context.Configuration
+                : new ConfigurationManager().AddSettings(context.Typed, new Dictionary<string, string?> { [DefaultSettings.Key] = running });
+            var settings = Read<AgentNetOptions>(configuration, AgentNetOptions.Section)
+                .Concat(Read<GatewayOptions>(configuration, GatewayOptions.Section))
+                .Concat(Read<DashboardOptions>(configuration, DashboardOptions.Section))
+                .Concat(Read<ReadyAgentsOptions>(configuration, ReadyAgentsOptions.Section))
+                .Concat(ReadEach<ModelOptions>(configuration, ModelOptions.Section))
+                .Concat(ReadEach<ModelAgentOptions>(configuration, ModelAgentOptions.Section))
+                .Concat(ReadEach<ConnectionOptions>(configuration, ConnectionOptions.Section))
                 .Where(setting => $"{setting.Key}:".StartsWith(below == "" ? "" : $"{below}:", StringComparison.OrdinalIgnoreCase))
+                .Select(setting => running is not null && setting.Key == DefaultSettings.Key ? setting with { From = "running node" } : setting)
                 .ToList();
             if (settings.Count == 0) throw new AgentNetException("invalid-setting", $"There is no setting '{below}'. List all with: agentnet config show");
 
@@ -41,12 +47,18 @@ internal static class ConfigCommand
         return new CliCommand("config", "Shows the configuration", "agentnet config show") { show };
     }
 
-    private static IEnumerable<Setting> Read<T>(CommandContext context, string section)
-        where T : class, new() => Flatten(section, AgentNetOptions.Read<T>(context.Configuration, section), context.Configuration);
+    /// <summary>Returns the defaults of a program that runs on the data folder, which may name them in its code.</summary>
+    private static string? FindRunningDefaults(CommandContext context) =>
+        !context.Options.NamesDefaults && LocalNode.FindDefaultsOn(context.Options.DataFolder) is var release && DefaultSettings.IsKnown(release)
+            ? release
+            : null;
+
+    private static IEnumerable<Setting> Read<T>(IConfigurationRoot configuration, string section)
+        where T : class, new() => Flatten(section, AgentNetOptions.Read<T>(configuration, section), configuration);
 
     /// <summary>Reads a section whose entries are named by the user.</summary>
-    private static IEnumerable<Setting> ReadEach<T>(CommandContext context, string section)
-        where T : class, new() => AgentNetOptions.ReadEach<T>(context.Configuration, section).SelectMany(entry => Flatten($"{section}:{entry.Key}", entry.Value, context.Configuration));
+    private static IEnumerable<Setting> ReadEach<T>(IConfigurationRoot configuration, string section)
+        where T : class, new() => AgentNetOptions.ReadEach<T>(configuration, section).SelectMany(entry => Flatten($"{section}:{entry.Key}", entry.Value, configuration));
 
     private static IEnumerable<Setting> Flatten(string path, object options, IConfigurationRoot configuration) =>
         options.GetType().GetProperties().SelectMany(property =>

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using AgentNet.Dashboard;
+using AgentNet.Joining;
 using AgentNet.ReadyAgents;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -54,6 +55,7 @@ internal static class NodeHost
             .AddFilter("Microsoft.Extensions.Hosting.Internal.Host", level => level == LogLevel.Critical && !context.CancellationToken.IsCancellationRequested);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         builder.Services.AddSentenceEmbeddings();
+        if (!isDeployed && FindDefaultsOfProgram(context.Options) is { } defaults) builder.Configuration[DefaultSettings.Key] = defaults;
         builder.AddAgentNet(net => net.AddReadyAgents(configure).AddConfiguredAgents());
 
         var app = builder.Build();
@@ -85,6 +87,20 @@ internal static class NodeHost
         await app.WaitForShutdownAsync(stop);
         await app.DisposeAsync();
         return Environment.ExitCode;
+    }
+
+    /// <summary>
+    /// Returns the defaults of the local program that a node for development joins, since the node may become its coordinator.
+    /// Beside a program with defaults before 0.4, the node keeps its own.
+    /// </summary>
+    private static string? FindDefaultsOfProgram(AgentNetOptions options)
+    {
+        if (options.NamesDefaults) return null;
+
+        var defaults = options.Join?.OriginalString == AgentNetOptions.LocalNetwork
+            ? LocalNode.FindNewest()?.Defaults
+            : LocalNode.FindDefaultsOn(options.DataFolder);
+        return DefaultSettings.Includes(defaults, "0.4") ? defaults : null;
     }
 
     /// <summary>Leaves signals to Program.cs, which handles them for all commands.</summary>

@@ -8,10 +8,10 @@ using Microsoft.Extensions.Options;
 
 namespace AgentNet.Gateway.Access;
 
-/// <summary>Authenticates the clients of the API by a key, a token or a certificate. If none are set up, all local programs have full access.</summary>
+/// <summary>Authenticates the clients of the API by a key, a token or a certificate. If none are set up, <see cref="KeylessAccess"/> decides.</summary>
 internal sealed class AccessHandler(
     GatewayOptions access, ClientKeys keys, ClientCertificates certificates, ClientBlocks blocks, WorkerHost host, SignInSchemes schemes, ShortTokens tokens,
-    IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder)
+    KeylessAccess keyless, IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder)
     : AuthenticationHandler<AuthenticationSchemeOptions>(options, logger, encoder)
 {
     public const string SchemeName = "AgentNet";
@@ -54,6 +54,7 @@ internal sealed class AccessHandler(
         if (!access.HasSignIn)
         {
             if (!isLocal) return Refuse("api-key-missing", "This node serves other machines only with keys. Set Gateway:ApiKeys.");
+            if (worker is null && keyless.Refusal is { } closed) return Refuse(closed.Code, closed.Message);
             return RefuseForwarded() ?? RefuseForeignPage() ?? SignIn(worker ?? LocalProgram);
         }
 

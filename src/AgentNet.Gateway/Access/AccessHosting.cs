@@ -18,7 +18,7 @@ internal static class AccessHosting
     public static void AddAccess(this WebApplicationBuilder builder, GatewayOptions options)
     {
         builder.Services.AddHostedService<PermissionCheck>().AddSingleton<ClientKeys>().AddSingleton<ClientCertificates>()
-            .AddSingleton<ShortTokenKeys>().AddSingleton<ShortTokens>()
+            .AddSingleton<ShortTokenKeys>().AddSingleton<ShortTokens>().AddSingleton<KeylessAccess>()
             .AddSingleton<ClientBlocks>().AddHostedService(services => services.GetRequiredService<ClientBlocks>())
             .AddSingleton<ClientRefusals>().AddHostedService(services => services.GetRequiredService<ClientRefusals>());
 

@@ -15,6 +15,9 @@ using AgentNet;
     "List them with `agentnet clients`.")]
 [assembly: ErrorCode("api-key-missing", 403, "The node has no way to sign in, so it serves only programs on its own machine",
     "Set Gateway:ApiKeys or Gateway:JwtAuthority to serve others.")]
+[assembly: ErrorCode("api-closed", 403, "The API has no keys, and the environment is not Development",
+    "Set Gateway:ApiKeys, or Gateway:AllowWithoutKeys=true to give all programs on the node's machine full access. "
+    + "To develop, start the program with --environment Development.")]
 [assembly: ErrorCode("https-required", 403, "The connection is not encrypted",
     "Use HTTPS, or set Gateway:BehindProxy if a proxy encrypts.")]
 [assembly: ErrorCode("host-refused", 421, "The request names another host",

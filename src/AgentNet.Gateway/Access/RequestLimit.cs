@@ -29,6 +29,10 @@ internal sealed class RequestLimit(GatewayOptions options, TimeProvider clock)
             ? next(http)
             : RefuseAsync(http, options.RequestsPerSecondOfPerson);
 
+    /// <summary>Limits each address, for a route that other machines may call although the node has no keys.</summary>
+    public Task InvokeForAddressAsync(HttpContext http, RequestDelegate next) =>
+        TryCount($"{http.Connection.RemoteIpAddress}") ? next(http) : RefuseAsync(http, options.RequestsPerSecond);
+
     /// <summary>Refuses a request that the client may repeat after some seconds.</summary>
     public static Task RefuseForAsync(HttpContext http, long seconds, Problem problem)
     {

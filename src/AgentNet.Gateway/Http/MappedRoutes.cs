@@ -15,13 +15,14 @@ internal sealed partial class MappedRoutes
 
     public bool HasDashboard { get; set; }
 
+    public bool HasWebhooks { get; set; }
+
     public static MappedRoutes Of(HttpContext http) => http.RequestServices.GetRequiredService<MappedRoutes>();
 
     public RouteGroupBuilder Begin(WebApplication app, string prefix, AgentNetRoutes parts)
     {
         if (Group is not null) throw new InvalidOperationException("MapAgentNet was called twice. Call it once, with all parts that you need.");
-        if (!PlainPath().IsMatch(prefix))
-            throw new ArgumentException($"'{prefix}' cannot be a prefix. Use a path without parameters, such as /agents.", nameof(prefix));
+        CheckPrefix(prefix, example: "/agents");
         if (Array.Find(prefix.Split('/'), NodeUrl.IsRoute) is { } route)
             throw new ArgumentException($"A prefix cannot contain '{route}', since clients take it for a route. Use a path such as /agents.", nameof(prefix));
         if (parts.HasFlag(AgentNetRoutes.A2A) && !parts.HasFlag(AgentNetRoutes.Api))
@@ -32,6 +33,12 @@ internal sealed partial class MappedRoutes
         Prefix = prefix.TrimEnd('/');
         Parts = parts;
         return Group = app.MapGroup(Prefix).WithMetadata(this);
+    }
+
+    public static void CheckPrefix(string prefix, string example)
+    {
+        if (!PlainPath().IsMatch(prefix))
+            throw new ArgumentException($"'{prefix}' cannot be a prefix. Use a path without parameters, such as {example}.", nameof(prefix));
     }
 
     /// <summary>Returns a path without the prefix.</summary>

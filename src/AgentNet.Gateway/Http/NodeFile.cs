@@ -38,7 +38,10 @@ public sealed record NodeFile(string Name, Uri Url, int ProcessId)
         var host = binding.Host is "*" or "+" or "0.0.0.0" or "[::]" ? "localhost" : binding.Host;
         var url = new Uri($"{binding.Scheme}://{host}:{binding.Port}{mapped.Prefix}{(mapped.Prefix == "" ? "" : "/")}");
         var options = services.GetRequiredService<AgentNetOptions>();
-        var node = new LocalNode(options.Name, url, Environment.ProcessId);
+        var node = new LocalNode(options.Name, url, Environment.ProcessId)
+        {
+            Defaults = options.NamesDefaults ? options.Defaults : options.IsForDevelopment ? null : "",
+        };
         return mapped.Parts.HasFlag(AgentNetRoutes.Api) ? node.Announce(options.DataFolder) : node.AnnounceWithoutApi(options.DataFolder);
     }
 }

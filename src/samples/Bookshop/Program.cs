@@ -4,7 +4,7 @@ using Bookshop;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddSingleton<Catalog>().AddSingleton<Payments>();
-builder.AddAgentNet(net => net.AddAgent<Librarian>().AddAgent<Seller>());
+builder.AddAgentNet(defaults: "0.4", net => net.AddAgent<Librarian>().AddAgent<Seller>());
 
 var app = builder.Build();
 app.MapAgentNet();

@@ -7,7 +7,9 @@ using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
 // This node has the members of the team. It starts a second node for the planner, kills it halfway, and starts another.
-var builder = WebApplication.CreateBuilder(["--urls", "http://127.0.0.1:0", "--Logging:LogLevel:Default", "Critical", .. args]);
+// In Development, the other nodes join without a key.
+var builder = WebApplication.CreateBuilder(
+    ["--environment", "Development", "--urls", "http://127.0.0.1:0", "--Logging:LogLevel:Default", "Critical", .. args]);
 var isPlanner = builder.Configuration["AgentNet:Service"] == "planner";
 if (!isPlanner)
 {
@@ -16,7 +18,7 @@ if (!isPlanner)
 }
 
 builder.Services.AddSingleton<IChatClient, ScriptedPlanner>();
-builder.AddAgentNet(net => _ = isPlanner ? net.AddAgent<Planner>() : net.AddAgent<Bookings>());
+builder.AddAgentNet(defaults: "0.4", net => _ = isPlanner ? net.AddAgent<Planner>() : net.AddAgent<Bookings>());
 await using var app = builder.Build();
 app.MapAgentNet();
 await app.StartAsync();

@@ -15,6 +15,10 @@ public sealed class ChatApplicationTests(ChatApplicationTests.Application app) :
     }
 
     [Fact]
+    public async Task The_doctor_finds_that_the_program_names_no_defaults() =>
+        (await Outcome.OfAsync("doctor", "--data", app.DataFolder)).Output.ShouldMatch("warning +defaults +The program names no defaults");
+
+    [Fact]
     public async Task A_node_that_joins_says_what_the_program_must_map()
     {
         using var folder = new TemporaryFolder();

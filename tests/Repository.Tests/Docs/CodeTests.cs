@@ -51,7 +51,7 @@ public sealed partial class CodeTests
     private static readonly string[] Unavailable = ["WebApplicationFactory", "PetabridgeCmdOptions"];
 
     // Each page is compiled against the same files, which are read once.
-    private static readonly List<MetadataReference> Libraries =
+    internal static readonly List<MetadataReference> Libraries =
         [.. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).Select(file => MetadataReference.CreateFromFile(file))];
 
     // A library of its own, so that a block can declare types of the same names.
@@ -74,6 +74,26 @@ public sealed partial class CodeTests
     [InlineData("await context.DelayAsync(days: 3);")]
     [InlineData("var builder = WebApplication.CreateBuilder(args); builder.AddAgentNet(net => net.AddAgent(chatClient.AsAIAgent()));")]
     public void A_mistake_is_found(string code) => FindErrors(code).ShouldNotBeEmpty();
+
+    [Theory]
+    [InlineData("README.md")]
+    [InlineData("docs/README.zh-CN.md")]
+    public void The_programs_of_the_README_need_only_the_usings_of_a_web_project(string page)
+    {
+        const string usings = "System System.Linq System.Threading.Tasks Microsoft.AspNetCore.Builder Microsoft.Extensions.DependencyInjection";
+        var programs = new Page(page).Blocks("csharp").Where(code => code.Contains("AddAgentNet(")).ToList();
+
+        programs.Count.ShouldBe(2);
+        programs.SelectMany(code => Compile("page", OutputKind.ConsoleApplication, Libraries, [Import(usings), code]).GetDiagnostics())
+            .Where(found => found.Severity == DiagnosticSeverity.Error).ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("builder.AddAgentNet(null);")]
+    [InlineData("((Microsoft.Extensions.Hosting.IHostApplicationBuilder)builder).AddAgentNet(default);")]
+    [InlineData("await AgentNetClient.JoinAsync(id, null, null);")]
+    [InlineData("await AgentNetClient.JoinAsync(id, null, key: id);")]
+    public void A_call_without_defaults_is_not_ambiguous(string code) => FindErrors(code).ShouldBeEmpty();
 
     private static IEnumerable<string> FindErrors(string code)
     {

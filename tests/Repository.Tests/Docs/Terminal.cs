@@ -12,6 +12,10 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
 {
     private const int Width = 80;
     private const int LogLinesToShow = 30;
+
+    // `dotnet run` takes this from the launch settings of a sample.
+    private const string LaunchEnvironment = "--environment=Development";
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly TemporaryFolder _folder = new();
@@ -135,7 +139,7 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
         var isSample = words[0] != "curl";
         string[] arguments = words[0] switch
         {
-            "dotnet" => [SampleOf(words[3]), .. words[5..], "--urls=http://127.0.0.1:0", "--Logging:LogLevel:Default=None"],
+            "dotnet" => [SampleOf(words[3]), .. words[5..], "--urls=http://127.0.0.1:0", "--Logging:LogLevel:Default=None", LaunchEnvironment],
             "python3" => [.. words[1..], NodeUrl],
             _ => ["-s", "--fail-with-body", .. words[1..]],
         };

@@ -31,6 +31,7 @@ internal static class DoctorCommand
             return;
         }
 
+        findings.AddRange(NodeChecks.CheckWithoutApi(context));
         try
         {
             await NodeChecks.RunAsync(context, findings);

@@ -2,6 +2,7 @@ using AgentNet.Cli.Client;
 using AgentNet.Diagnosis;
 using AgentNet.Gateway.Agents;
 using AgentNet.Gateway.Cluster;
+using AgentNet.Joining;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using NodeHealth = AgentNet.Cli.Client.NodeHealth;
 
@@ -37,6 +38,10 @@ internal static class NodeChecks
         findings.AddRange((await context.GetAsync<CapabilityPageResource>("/v1/capabilities?pageSize=1")).Unavailable?.Select(one => Finding.Ok("agents", $"none offers '{one.Name}'. {one.Needs}")) ?? []);
     }
 
+    /// <summary>Checks a program that runs on the data folder but does not map the API, by the file that it keeps there.</summary>
+    public static IEnumerable<Finding> CheckWithoutApi(CommandContext context) =>
+        !context.HasNode && LocalNode.FindDefaultsOn(context.Options.DataFolder) == "" ? [ToRow(DefaultsCheck.DescribeUnnamed([]))] : [];
+
     internal static Finding Judge(NodeHealth health) => health switch
     {
         { IsReady: false } => Finding.Wrong(
@@ -67,8 +72,7 @@ internal static class NodeChecks
     {
         try
         {
-            var found = (await context.GetAsync<AgentNet.Diagnosis.Finding[]>("/v1/findings")).Select(finding => new Finding(
-                finding.Level == FindingLevel.Hint ? "ok" : finding.Level.ToString().ToLowerInvariant(), finding.Check, $"{finding.Summary}. {finding.Detail}", finding.Command)).ToList();
+            var found = (await context.GetAsync<AgentNet.Diagnosis.Finding[]>("/v1/findings", ("settings", "true"))).Select(ToRow).ToList();
             var fine = new[] { Finding.Ok("cluster", Describe(nodes)), Finding.Ok("tasks", "none waits for an agent that is missing") };
             return fine.Where(one => found.TrueForAll(finding => finding.Check != one.Check)).Concat(found);
         }
@@ -77,6 +81,10 @@ internal static class NodeChecks
             return [Finding.Warning("network", "the node has an earlier version, which does not check its network", "Update it.")];
         }
     }
+
+    private static Finding ToRow(AgentNet.Diagnosis.Finding finding) => new(
+        finding.Level == FindingLevel.Hint ? "ok" : finding.Level.ToString().ToLowerInvariant(), finding.Check,
+        $"{finding.Summary}. {finding.Detail}", finding.Command);
 
     private static string Describe(int nodes) => nodes switch
     {

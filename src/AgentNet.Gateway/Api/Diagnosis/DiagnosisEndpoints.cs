@@ -13,7 +13,17 @@ internal static class DiagnosisEndpoints
     public static void MapDiagnosis(this IEndpointRouteBuilder routes)
     {
         var api = routes.MapTopic("cluster", Permission.Operate);
-        api.MapGet("/findings", (NetworkDiagnosis diagnosis, CancellationToken stop) => diagnosis.FindAsync(stop))
+        api.MapGet("/findings", FindAsync)
+            .WithQuery(ApiParameter.Flag("settings", "Whether to include unsafe settings of the node that answers."))
             .WithSummary("What is wrong with the network now, and what to do about it, the worst first. An empty list when nothing is wrong.");
+    }
+
+    // Settings are reported only on request, since monitors raise an alert for a list that is not empty.
+    private static async Task<IReadOnlyList<Finding>> FindAsync(
+        HttpContext http, NetworkDiagnosis diagnosis, DefaultsCheck defaults, KeylessAccess keyless)
+    {
+        Finding?[] settings = Query.OfAny(http).Flag("settings") ? [keyless.Find(), defaults.Find()] : [];
+        var network = await diagnosis.FindAsync(http.RequestAborted);
+        return [.. network.Concat(settings.OfType<Finding>()).OrderByDescending(finding => finding.Level)];
     }
 }

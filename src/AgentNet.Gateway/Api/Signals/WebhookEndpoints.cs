@@ -6,7 +6,6 @@ using AgentNet.Gateway.Tenants;
 using AgentNet.Signals;
 using AgentNet.Webhooks;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Gateway.Signals;
 
@@ -19,22 +18,17 @@ internal static class WebhookEndpoints
 
     private static ReadOnlySpan<byte> FormField => "payload="u8;
 
-    public static void MapWebhooks(this IEndpointRouteBuilder routes)
-    {
-        var api = routes.MapTopic("signals", Permission.Use).ForTenants();
-        api.MapPost("/hooks/{name}", ReceiveAsync)
-            .AuditOnlyRefusals()
+    public static void MapWebhooks(this IEndpointRouteBuilder routes) =>
+        routes.MapTopic("signals", Permission.Use).ForTenants().MapReceiver("/hooks/{name}")
             .WithSummary("Receives a signed event of another service, such as GitHub or Stripe, and sends it as a signal, as AgentNet:Webhooks:NAME says. "
                 + "An event that is ignored or becomes a dead letter is answered with 202.")
-            .Accepts<JsonElement>("application/json", "*/*").Produces<SentSignal>().Produces<UnusedEventResource>(StatusCodes.Status202Accepted)
-            .ProducesProblem(StatusCodes.Status401Unauthorized).AllowAnonymous();
+            .Produces<SentSignal>().Produces<UnusedEventResource>(StatusCodes.Status202Accepted)
+            .ProducesProblem(StatusCodes.Status401Unauthorized);
 
-        var log = routes.ServiceProvider.GetRequiredService<ILogger<WebhookReceiver>>();
-        foreach (var (name, webhook) in routes.ServiceProvider.GetRequiredService<AgentNetOptions>().Webhooks)
-        {
-            if (webhook is { Kind: WebhookOptions.Stripe, Events.Length: 0 })
-                log.LogWarning("Each event of Stripe becomes the signal '{Signal}', even a failed payment. Set AgentNet:Webhooks:{Name}:Events.", webhook.Signal, name);
-        }
+    public static RouteHandlerBuilder MapReceiver(this IEndpointRouteBuilder routes, string pattern)
+    {
+        routes.ServiceProvider.GetRequiredService<MappedRoutes>().HasWebhooks = true;
+        return routes.MapPost(pattern, ReceiveAsync).AuditOnlyRefusals().Accepts<JsonElement>("application/json", "*/*").AllowAnonymous();
     }
 
     private static async Task<IResult> ReceiveAsync(string name, HttpContext http, WebhookReceiver receiver, TimeProvider clock)

@@ -2,7 +2,7 @@ using AgentNet;
 using AgentNet.Dashboard;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.AddAgentNet(net => net
+builder.AddAgentNet(defaults: "0.4", net => net
     .AddAgent<Greeter>()
     .AddAgent<Shop>()
     .AddAgent<Mailer>()

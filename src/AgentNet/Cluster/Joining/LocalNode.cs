@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace AgentNet.Joining;
 
 /// <summary>A node that runs on this machine. Other programs find it by the files that it keeps open, one in its data folder and one in the user's folder.</summary>
@@ -12,6 +14,13 @@ public sealed record LocalNode(string Name, Uri Url, int ProcessId)
     // Earlier versions do not read these files.
     private const string WithoutApi = "no-api";
 
+    /// <summary>
+    /// The release whose defaults the program has named, or "" if it has named none. It is null for earlier versions, and
+    /// for a node of `agentnet dev` that has named none.
+    /// </summary>
+    [JsonInclude]
+    internal string? Defaults { get; init; }
+
     private static string UserFolder => Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify), "agentnet");
 
     /// <summary>Finds the running nodes that use a data folder, in the order of their names.</summary>
@@ -19,6 +28,10 @@ public sealed record LocalNode(string Name, Uri Url, int ProcessId)
 
     /// <summary>Finds the node that this user has started last, with any data folder.</summary>
     public static LocalNode? FindNewest() => FilesIn(UserFolder).OrderByDescending(File.GetCreationTimeUtc).Where(IsHeld).Select(Read).OfType<LocalNode>().FirstOrDefault();
+
+    /// <summary>Finds the <see cref="Defaults"/> of a running program on a data folder, also if it does not map the API.</summary>
+    internal static string? FindDefaultsOn(string dataFolder) => FilesIn(dataFolder).Concat(FilesIn(dataFolder, WithoutApi))
+        .Order().Where(IsHeld).Select(file => Read(file)?.Defaults).FirstOrDefault(defaults => defaults is not null);
 
     /// <summary>Explains that a program runs but cannot be reached. Returns null if there is no such program.</summary>
     /// <param name="dataFolder">Null for any folder.</param>

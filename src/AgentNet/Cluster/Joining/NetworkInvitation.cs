@@ -94,6 +94,14 @@ public sealed record NetworkInvitation(
         {
             throw new AgentNetException("join-failed", $"The node at {options.Join} requires one of its API keys. Set AgentNet:JoinKey to it.", refused);
         }
+        catch (HttpRequestException refused) when (refused.StatusCode is HttpStatusCode.Forbidden)
+        {
+            throw new AgentNetException(
+                "join-failed",
+                $"The node at {options.Join} refuses this program. Set AgentNet:JoinKey to one of its Gateway:ApiKeys. "
+                + "A node without keys admits only programs on its machine, in Development or with Gateway:AllowWithoutKeys=true.",
+                refused);
+        }
         catch (Exception other) when (other is HttpRequestException { StatusCode: HttpStatusCode.NotFound } or System.Text.Json.JsonException)
         {
             throw new AgentNetException(

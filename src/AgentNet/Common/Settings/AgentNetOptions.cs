@@ -32,8 +32,8 @@ public sealed class AgentNetOptions
     private const int DefaultManagementPort = 8558;
 
     /// <summary>
-    /// The release whose defaults the program uses: 0.2, or 0.3 for safer durable code. A setting that is given by itself wins.
-    /// See docs/reference/configuration.md.
+    /// The release whose defaults the program uses: 0.2, 0.3, or 0.4, which is the safest. This overrides the release
+    /// in the call of AddAgentNet. A setting that is given by itself wins. See docs/reference/configuration.md.
     /// </summary>
     public string Defaults { get; set; } = DefaultSettings.First;
 
@@ -213,6 +213,9 @@ public sealed class AgentNetOptions
     /// <summary>Whether a command such as `agentnet dev` has started the node, whatever its environment is.</summary>
     internal bool IsForDevelopment { get; set; }
 
+    /// <summary>Whether the code or the configuration has chosen <see cref="Defaults"/>.</summary>
+    internal bool NamesDefaults { get; private set; }
+
     internal Location Location => new(Region ?? "", Zone ?? "");
 
     /// <summary>Returns a valid service name for a project such as "My Shop".</summary>
@@ -238,6 +241,7 @@ public sealed class AgentNetOptions
     public static AgentNetOptions Read(IConfiguration configuration)
     {
         var options = Read<AgentNetOptions>(configuration, Section);
+        options.NamesDefaults = configuration[DefaultSettings.Key] is not null;
 
         // A short form to type: dotnet run -- --join http://localhost:8080
         if (configuration["join"] is { } address) options.Join = new Uri(address, UriKind.RelativeOrAbsolute);

@@ -7,14 +7,14 @@ namespace AgentNet.Diagnosis;
 /// <summary>Warns about settings that are valid, but probably do not do what they were meant to.</summary>
 internal sealed class SettingWarnings(
     IConfiguration configuration, AgentNetOptions options, AgentCatalog catalog, ModelPrices prices, IEnumerable<Scorer> scorers,
-    ILogger<SettingWarnings> logger)
+    NodeWait wait, ILogger<SettingWarnings> logger)
 {
     public void Log()
     {
         string[] warnings =
         [
             .. FindMisplacedSections(), .. FindMisspeltCapabilities(), .. FindMisspeltResources(), .. FindMisspeltTenants(), .. FindUnknownPools(),
-            .. FindFreeOutput(),
+            .. FindFreeOutput(), .. FindWebhooksWithoutServer(),
         ];
         foreach (var warning in warnings) logger.LogWarning("{Warning}", warning);
     }
@@ -81,6 +81,12 @@ internal sealed class SettingWarnings(
             where new NamedSettings<AgentDefinition>(own).Find(name) is null
             select $"'AgentNet:Pools:{name}' has no effect, since this program has no such agent{NearestName.Suggest(name, [.. own.Keys])}";
     }
+
+    private IEnumerable<string> FindWebhooksWithoutServer() =>
+        from name in options.Webhooks.Keys
+        where !wait.IsWebApplication
+        select $"No route serves the webhook '{name}', since this program is no web application. "
+            + $"Move 'AgentNet:Webhooks:{name}' to one that calls MapAgentWebhooks.";
 
     private IEnumerable<string> FindFreeOutput() =>
         from entry in configuration.GetSection(ModelPrices.Section).GetChildren()

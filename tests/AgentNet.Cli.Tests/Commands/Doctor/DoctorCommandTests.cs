@@ -20,6 +20,16 @@ public sealed class DoctorCommandTests(TestNode node)
         await node.RunAsync("task", task, "--cancel");
     }
 
+    [Fact]
+    public async Task Unsafe_settings_of_the_node_are_warnings_whatever_the_settings_of_the_command_are()
+    {
+        var examined = await node.RunAsync("doctor", "--set", "AgentNet:Defaults=0.4");
+
+        examined.ExitCode.ShouldBe(0, examined.Output);
+        examined.Output.ShouldMatch("warning +defaults +The program names no defaults");
+        examined.Output.ShouldMatch("warning +access +The API is open without a key");
+    }
+
     [Theory]
     [InlineData("/no/such/folder does not exist", "ReadyAgents:ReadRoots:0=/no/such/folder")]
     [InlineData("/no/such/folder does not exist", "ReadyAgents:ReadRoots:0=/no/such/folder/{tenant}")]

@@ -25,6 +25,8 @@ internal sealed class WebhookSender
 
     public WebhookOptions Options { get; }
 
+    public string Prefix { get; init; } = "/v1/hooks";
+
     /// <param name="id">The id of the event, for services that send it in a header.</param>
     /// <param name="type">The type of the event, for services that send it in a header.</param>
     public async Task<(int Status, JsonNode Body)> DeliverAsync(
@@ -45,7 +47,7 @@ internal sealed class WebhookSender
             _ => [("X-Event-Id", id), ("X-Topic", type), ("X-Signature", Convert.ToBase64String(Sign(body)))],
         };
 
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"/v1/hooks/{Name}");
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"{Prefix}/{Name}");
         request.Content = new StringContent(body, new MediaTypeHeaderValue(contentType));
         foreach (var (name, value) in headers) request.Headers.Add(name, value);
         using var answer = await _http.SendAsync(request);
