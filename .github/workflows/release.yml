@@ -1,4 +1,4 @@
-# Runs all tests, builds the packages and the image of a tag such as v0.3.0, and attaches them to a draft release.
+# Runs all tests, builds the packages and the image of a tag such as v0.4.0, and attaches them to a draft release.
 # It publishes to no registry.
 name: Release
 

@@ -13,8 +13,13 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
     private const int MistakesToShow = 10;
     private const int LogLinesToShow = 30;
     private static readonly bool NeedsAllStories = Environment.GetEnvironmentVariable("AGENTNET_ALL_TESTS") is { Length: > 0 };
-    private static readonly Dictionary<Setup, EarlierBuild> EarlierBuilds =
-        new() { [Setup.LastRelease] = EarlierBuild.Last, [Setup.Earlier] = EarlierBuild.Oldest, [Setup.WithoutHistory] = EarlierBuild.WithoutHistory };
+    private static readonly Dictionary<Setup, EarlierBuild> EarlierBuilds = new()
+    {
+        [Setup.LastRelease] = EarlierBuild.Last,
+        [Setup.PreviousRelease] = EarlierBuild.Previous,
+        [Setup.Earlier] = EarlierBuild.Oldest,
+        [Setup.WithoutHistory] = EarlierBuild.WithoutHistory,
+    };
 
     // Built before the first story, since a compiler would disturb the times that stories judge.
     private readonly Dictionary<Setup, Task<string?>> _earlierBuilds = EarlierBuilds.Where(earlier => stories.Any(story => story.Setup == earlier.Key))

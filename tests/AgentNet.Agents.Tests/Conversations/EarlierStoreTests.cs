@@ -1,9 +1,17 @@
+using System.Collections.Concurrent;
 using System.IO.Compression;
+using AgentNet.Agents;
+using AgentNet.People;
+using AgentNet.Signals;
 using AgentNet.Storage;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace AgentNet.ReadyAgents.Tests.Conversations;
 
-/// <summary>Continues the conversations that each release has stored with tests/Compatibility/WriteStore.cs.</summary>
+/// <summary>Continues the conversations and tasks that each release has stored with tests/Compatibility/WriteStore.cs.</summary>
 [Trait("Speed", "Slow")]
 [NotUnder(Profile.Tenant, "The stored conversations have no tenant.")]
 public sealed class EarlierStoreTests : IAsyncLifetime
@@ -11,6 +19,12 @@ public sealed class EarlierStoreTests : IAsyncLifetime
     private readonly LogNode _node = new() { UsesProfile = false };
 
     public static TheoryData<string> ReleaseCommits { get; } = [.. Formats.Releases.Select(release => release.Commit)];
+
+    public static TheoryData<string> ReleasesWithSleepingTasks { get; } = [.. SleepingCommits];
+
+    // WriteStore.cs stores sleeping tasks since 0.3.
+    private static IEnumerable<string> SleepingCommits =>
+        Formats.Releases.Where(release => release.DataFormat >= Feature.SleepingTrees).Select(release => release.Commit);
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -20,13 +34,11 @@ public sealed class EarlierStoreTests : IAsyncLifetime
     [MemberData(nameof(ReleaseCommits))]
     public async Task Conversations_continue_whole_and_keep_the_way_back_until_a_setting_ends_it(string release)
     {
-        await using (var packed = new GZipStream(File.OpenRead(RepositoryRoot.Find($"tests/Compatibility/{release}/store.db.gz")), CompressionMode.Decompress))
-        await using (var file = File.Create(Path.Combine(_node.DataFolder, "agentnet.db")))
-            await packed.CopyToAsync(file);
+        await UnpackAsync(release, _node);
         _node.Settings["AgentNet:Service"] = "shop";
         await _node.InitializeAsync();
         await ContinueAsync("short", turn: 4);
-        _node.Get<Database>().Format.ShouldBe(Database.FirstFormat);
+        _node.Get<Database>().Format.ShouldBe(SleepingCommits.Contains(release) ? Feature.ConversationLog : Database.FirstFormat);
 
         _node.Settings["AgentNet:Defaults"] = "0.3";
         await _node.RestartAsync();
@@ -41,6 +53,47 @@ public sealed class EarlierStoreTests : IAsyncLifetime
         await ContinueAsync("long", turn: 5);
     }
 
+    [Theory]
+    [MemberData(nameof(ReleasesWithSleepingTasks))]
+    public async Task Sleeping_tasks_continue_and_repeat_nothing(string release)
+    {
+        var shop = new ShopNode();
+        try
+        {
+            await UnpackAsync(release, shop);
+            await shop.InitializeAsync();
+            var signals = shop.Services.GetRequiredService<SignalClient>();
+            var inbox = shop.Services.GetRequiredService<InboxClient>();
+            shop.Model.Answer("Approved");
+
+            await signals.SendAsync("packed", "signalled", "yes");
+            await signals.SendAsync("packed", "parent", "yes");
+            await signals.SendAsync("packed", "undone", "no");
+            var questions = await inbox.GetAsync();
+            questions.Select(question => question.TaskId).ShouldBe(["asked", "approved"], ignoreOrder: true);
+            foreach (var question in questions) await inbox.AnswerAsync(question.Id, "yes");
+
+            foreach (var id in (string[])["signalled", "asked", "parent"])
+                (await shop.WaitAsync(id)).ShouldBe($"reserved earlier, charged {id} earlier, yes");
+            (await shop.WaitAsync("undone")).ShouldBe("not-shipped");
+            (await shop.WaitAsync("approved")).ShouldBe("Approved");
+            shop.Model.LastRequest.ShouldBe(["user: approved", "assistant: call look_up", "tool: look_up now"]);
+            shop.Effects.ShouldBe(["look_up", "release what was reserved earlier"], ignoreOrder: true);
+        }
+        finally
+        {
+            await shop.DisposeAsync();
+        }
+    }
+
+    private static async Task UnpackAsync(string release, NodeFixture node)
+    {
+        var stored = File.OpenRead(RepositoryRoot.Find($"tests/Compatibility/{release}/store.db.gz"));
+        await using var packed = new GZipStream(stored, CompressionMode.Decompress);
+        await using var file = File.Create(Path.Combine(node.DataFolder, "agentnet.db"));
+        await packed.CopyToAsync(file);
+    }
+
     private async Task ContinueAsync(string name, int turn)
     {
         await _node.SayAsync($"support@{name}", $"Grüße {turn}", $"Answer {turn}");
@@ -50,5 +103,49 @@ public sealed class EarlierStoreTests : IAsyncLifetime
             ? [$"user: Grüße {earlier}", $"assistant: Answer {earlier}"]
             : [$"user: Grüße {earlier}{padding}", "assistant: call look_up", "tool: In stock", $"assistant: Answer {earlier}"]);
         _node.Model.LastRequest.ShouldBe(expected.SkipLast(1));
+    }
+
+    /// <summary>Has the agents of the sleeping tasks, and records the work that they do now.</summary>
+    private sealed class ShopNode : NodeFixture
+    {
+        public StagedModel Model { get; } = new();
+
+        public ConcurrentQueue<string> Effects { get; } = [];
+
+        /// <summary>Returns the result of a task, or the code of its failure.</summary>
+        public async Task<string?> WaitAsync(string id)
+        {
+            using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+            var tasks = Services.GetRequiredService<TaskClient>();
+            var ended = await tasks.WaitAsync(id, limit.Token);
+            return ended.Problem?.Code ?? await tasks.ReadAsync<string>(ended.Result);
+        }
+
+        protected override IHost Build()
+        {
+            var builder = TestHost.CreateBuilder(DataFolder, ("AgentNet:Service", "shop"), ("AgentNet:Defaults", "0.3"));
+            var lookUp = AIFunctionFactory.Create(() => Do("look_up"), "look_up");
+            builder.AddAgentNet(net => net
+                .AddAgent(Model.AsAIAgent(name: "guarded", tools: [new ApprovalRequiredAIFunction(lookUp)]))
+                .AddAgent("charge", "charge", (string order) => Do($"charge {order}"))
+                .AddAgent("checkout", "checkout", (string order, TaskContext task) => task.CallAsync<string>("order", order))
+                .AddAgent("order", "order", (string order, TaskContext task) => OrderAsync(order, task)));
+            return builder.Build();
+        }
+
+        private async Task<string> OrderAsync(string order, TaskContext task)
+        {
+            var reserved = await task.Steps.OnceAsync(
+                "reserve", () => Task.FromResult(Do("reserve")), done => Task.FromResult(Do($"release what was {done}")));
+            var charged = await task.CallAsync<string>("charge", order);
+            var answer = order == "asked" ? (await task.AskPersonAsync("Ship it?")).Text : await task.WaitForAsync<string>("packed", order);
+            return answer == "no" ? throw new PermanentTaskException("not-shipped", reserved) : $"{reserved}, {charged}, {answer}";
+        }
+
+        private string Do(string effect)
+        {
+            Effects.Enqueue(effect);
+            return $"{effect} now";
+        }
     }
 }

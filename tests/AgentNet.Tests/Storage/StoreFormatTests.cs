@@ -57,7 +57,8 @@ public sealed class StoreFormatTests : IDisposable
     [InlineData(3, true, "df7b3496")]
     [InlineData(6, false, "df7b3496")]
     [InlineData(10, true, "6e5884f5")]
-    [InlineData(11, false, "")]
+    [InlineData(12, false, "6c5fbb7e")]
+    [InlineData(13, false, "")]
     [NotUnder(Profile.Postgres, "No release can use a store that shares its database with others.")]
     public async Task The_earliest_release_follows_what_any_node_has_stored(int format, bool isSealed, string release)
     {

@@ -15,7 +15,7 @@ internal sealed record EarlierBuild(string Commit, string Agents, string Change 
         """cp "$OURS/Nodes/Shop.cs" Nodes && sed -i 's/"press" =>/"shop" => Shop.Add(net, hasHistory: false), &/' Nodes/NodeProgram.cs""");
 
     /// <summary>Release 0.2c. Its nodes get the <see cref="RefundDesk"/>, and its programs that no node needs are not built.</summary>
-    public static EarlierBuild Last { get; } = new(
+    public static EarlierBuild Previous { get; } = new(
         "6e5884f577b68776d69bbe757cd9c24f9ffd0146",
         "echo,sleep,block,fail,remember,greeter,refunds",
         """
@@ -23,8 +23,12 @@ internal sealed record EarlierBuild(string Commit, string Agents, string Change 
         sed -i '/ReferenceOutputAssembly/d; /AgentNet.Gateway/{p;s/Gateway/Agents/g}' Cluster.csproj
         """);
 
-    /// <summary>The update from the last release also raises the version of the program, as that of `agentnet node` does. The others keep it.</summary>
-    public string[] Settings => this == Last ? ["--Agents", Agents] : ["--Agents", Agents, "--AgentNet:Version", "0.2.0"];
+    /// <summary>Release 0.3.</summary>
+    public static EarlierBuild Last { get; } = new(
+        "6c5fbb7ed1dfd27fbdcc5b68d41cc780db48fba5", "echo,sleep,block,fail,remember,greeter,refunds", "sed -i /ReferenceOutputAssembly/d Cluster.csproj");
+
+    /// <summary>One update also raises the version of the program, as that of `agentnet node` does. The others keep it.</summary>
+    public string[] Settings => this == Previous ? ["--Agents", Agents] : ["--Agents", Agents, "--AgentNet:Version", "0.2.0"];
 
     /// <summary>Returns the assembly that nodes run; null if this copy of the repository has no history.</summary>
     public async Task<string?> MakeAsync(string folder)

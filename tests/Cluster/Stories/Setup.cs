@@ -30,6 +30,9 @@ internal enum Setup
     /// <summary>The same with the last version whose tasks have no history.</summary>
     WithoutHistory,
 
+    /// <summary>The same with the release before the last one.</summary>
+    PreviousRelease,
+
     /// <summary>The same with the last release.</summary>
     LastRelease,
 }

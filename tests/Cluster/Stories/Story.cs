@@ -107,7 +107,8 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         ],
         ["upgrade"] =
         [
-            new("upgrade", UpgradeStory.RunWithApprovalsAsync, Setup.LastRelease),
+            new("upgrade", UpgradeStory.RunFromLastAsync, Setup.LastRelease),
+            new("upgrade-previous", UpgradeStory.RunFromPreviousAsync, Setup.PreviousRelease),
             new("upgrade-oldest", UpgradeStory.RunAsync, Setup.Earlier),
             new("sleepers", SleepersStory.RunAsync, Setup.WithoutHistory),
         ],

@@ -12,46 +12,36 @@ internal static class UpgradeStory
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Exchanges with a model wait for an approval throughout the update, after one finished function. They then repeat nothing. An agent of the new
-    /// release reads no untrusted source until the last earlier node is gone, since that would lose the mark.
+    /// Exchanges with a model wait for an approval throughout the update, after one finished function. One of them waits because it has read an
+    /// untrusted source. They then repeat nothing.
     /// </summary>
-    public static async Task RunWithApprovalsAsync(Stage stage)
+    public static async Task RunFromLastAsync(Stage stage)
     {
-        TestTask[] refunds = [Refund(stage.NextId(), agent: null), Refund(stage.NextId(), "refunds@ada")];
+        TestTask[] refunds = [Refund(stage, "refunds"), Refund(stage, "refunds", "refunds@ada"), Refund(stage, "guarded")];
         foreach (var refund in refunds) await stage.Client.SubmitAsync(refund);
-        await TestCluster.UntilAsync("the refunds wait for approvals", Limit, async () => (await ReadQuestionsAsync()).Length == refunds.Length);
-        var questions = await ReadQuestionsAsync();
-        ExpectEffects("lookup request1 request2");
+        var questions = await WaitForApprovalsAsync(stage, refunds);
 
-        var guarded = Refund(stage.NextId(), agent: null) with { Capability = "guarded" };
+        await RunAsync(stage, whileRolledBack: () => Task.CompletedTask);
+        await ApproveAsync(stage, refunds, questions);
+    }
+
+    /// <summary>The same, but an agent of this release reads no untrusted source until the last earlier node is gone, which would lose the mark.</summary>
+    public static async Task RunFromPreviousAsync(Stage stage)
+    {
+        TestTask[] refunds = [Refund(stage, "refunds"), Refund(stage, "refunds", "refunds@ada")];
+        foreach (var refund in refunds) await stage.Client.SubmitAsync(refund);
+        var questions = await WaitForApprovalsAsync(stage, refunds);
+
+        var guarded = Refund(stage, "guarded");
         await RunAsync(stage, whileRolledBack: async () =>
         {
             var updated = stage.Cluster.Nodes[1];
             await stage.Client.SubmitAsync(guarded, only: updated);
             await TestCluster.UntilAsync("the task waits for the update", Limit, async () =>
                 (await updated.Http.GetStringAsync($"/v1/tasks/{guarded.Id}")).Contains("Update all nodes"));
-            ExpectEffectsOf(guarded, "request1");
+            ExpectEffects(stage, [guarded], "request1");
         });
-
-        await TestCluster.UntilAsync("the rule asks a person", Limit, async () => (await ReadQuestionsAsync()).Length == refunds.Length + 1);
-        questions = [.. questions.Union(await ReadQuestionsAsync())];
-        refunds = [.. refunds, guarded];
-        ExpectEffects("lookup request1 request2");
-        foreach (var question in questions) await stage.Client.PostAsync($"/v1/inbox/{Uri.EscapeDataString(question.Id)}", new { answer = "yes" });
-        foreach (var refund in refunds) await stage.Client.WaitAsync(refund.Id);
-        ExpectEffects("lookup refund request1 request2 request3");
-
-        static TestTask Refund(string id, string? agent) => new(id, "refunds", id, "completed \"lookup refund\"", agent);
-
-        async Task<Question[]> ReadQuestionsAsync() => (await stage.Cluster.Nodes[0].Http.GetFromJsonAsync<Question[]>("/v1/inbox"))!;
-
-        void ExpectEffects(string expected) => Array.ForEach(refunds, refund => ExpectEffectsOf(refund, expected));
-
-        void ExpectEffectsOf(TestTask refund, string expected)
-        {
-            var effects = RefundDesk.ReadEffects(stage.Cluster.RunsFolder, refund.Id);
-            stage.Expect(effects == expected, $"{refund.Id} has the effects '{effects}' instead of '{expected}'.");
-        }
+        await ApproveAsync(stage, [.. refunds, guarded], questions);
     }
 
     public static Task RunAsync(Stage stage) => RunAsync(stage, whileRolledBack: () => Task.CompletedTask);
@@ -72,8 +62,11 @@ internal static class UpgradeStory
         await ReplaceAsync(stage, first, NodeProcess.ThisBuild);
         await ShareAsync(stage, first, "written by this one");
         await TestCluster.UntilAsync("the updated node tells the releases apart", Limit, async () =>
-            (await first.Http.GetFromJsonAsync<Network>("/v1/cluster"))!.Members
-                .All(member => member.Release is not null && (member.Release is "0.2a" or "0.2c") == (member.Name != first.Name)));
+        {
+            var members = await TestCluster.GetMembersAsync(first);
+            var own = members.Single(member => member.Name == first.Name).Release;
+            return members.All(member => member.Release is not null && (member.Release == own) == (member.Name == first.Name));
+        });
         foreach (var node in nodes.Skip(1)) await ReplaceAsync(stage, node, NodeProcess.ThisBuild);
         await ShareAsync(stage, first, "written when all were updated");
         stage.Tell($"all updated during {traffic.Tasks} tasks");
@@ -86,6 +79,39 @@ internal static class UpgradeStory
         await ReplaceAsync(stage, first, NodeProcess.ThisBuild);
     }
 
+    private static TestTask Refund(Stage stage, string capability, string? agent = null)
+    {
+        var id = stage.NextId();
+        return new(id, capability, id, "completed \"lookup refund\"", agent);
+    }
+
+    private static async Task<Question[]> WaitForApprovalsAsync(Stage stage, TestTask[] refunds)
+    {
+        Question[] questions = [];
+        await TestCluster.UntilAsync("the refunds wait for approvals", Limit, async () =>
+            (questions = (await stage.Cluster.Nodes[0].Http.GetFromJsonAsync<Question[]>("/v1/inbox"))!).Length == refunds.Length);
+        ExpectEffects(stage, refunds, "lookup request1 request2");
+        return questions;
+    }
+
+    /// <param name="earlier">The questions from before the update, which must still be open.</param>
+    private static async Task ApproveAsync(Stage stage, TestTask[] refunds, Question[] earlier)
+    {
+        foreach (var question in earlier.Union(await WaitForApprovalsAsync(stage, refunds)))
+            await stage.Client.PostAsync($"/v1/inbox/{Uri.EscapeDataString(question.Id)}", new { answer = "yes" });
+        foreach (var refund in refunds) await stage.Client.WaitAsync(refund.Id);
+        ExpectEffects(stage, refunds, "lookup refund request1 request2 request3");
+    }
+
+    private static void ExpectEffects(Stage stage, TestTask[] refunds, string expected)
+    {
+        foreach (var refund in refunds)
+        {
+            var effects = RefundDesk.ReadEffects(stage.Cluster.RunsFolder, refund.Id);
+            stage.Expect(effects == expected, $"{refund.Id} has the effects '{effects}' instead of '{expected}'.");
+        }
+    }
+
     /// <summary>Checks that all nodes read a value that one of them has written.</summary>
     private static async Task ShareAsync(Stage stage, NodeProcess writer, string text)
     {
@@ -95,6 +121,4 @@ internal static class UpgradeStory
     }
 
     private sealed record Question(string Id);
-
-    private sealed record Network(ClusterMember[] Members);
 }
