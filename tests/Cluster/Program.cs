@@ -18,10 +18,11 @@ var name = new Option<string[]>("--story") { Description = "Runs these only.", A
 name.AcceptOnlyFromAmong([.. Story.All.Select(story => story.Name).Distinct()]);
 var seed = new Option<int?>("--seed") { Description = "Repeats the choices of a run, though not its timing." };
 var keep = new Option<bool>("--keep") { Description = "Keeps logs and databases even if no story fails." };
+var builds = new Option<DirectoryInfo>("--builds") { Description = "Keeps the builds of earlier releases in this folder, for the next run." };
 var replicated = new Option<bool>("--replicated") { Description = "Runs the stories on nodes that store everything themselves. Those that need PostgreSQL or a fourth node fail." };
 var command = new RootCommand("Kills, freezes and cuts off nodes while clients use them, and judges what the clients saw.")
 {
-    part, name, large, faults, seed, keep, replicated,
+    part, name, large, faults, seed, keep, builds, replicated,
 };
 command.SetAction(async (options, stop) =>
 {
@@ -47,7 +48,8 @@ command.SetAction(async (options, stop) =>
     // Other users need access to the folder, since PostgreSQL runs as another user.
     var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"agentnet-cluster-{Path.GetRandomFileName()}"));
     Console.WriteLine($"seed {chosenSeed}, files in {folder}");
-    var exitCode = await new Run(stories, chosenSeed, options.GetValue(faults), folder.FullName).RunAsync(stop);
+    var buildsFolder = (options.GetValue(builds) ?? folder).FullName;
+    var exitCode = await new Run(stories, chosenSeed, options.GetValue(faults), folder.FullName, buildsFolder).RunAsync(stop);
     if (exitCode == 0 && !options.GetValue(keep)) folder.Delete(recursive: true);
     return exitCode;
 });

@@ -8,7 +8,7 @@ using Support;
 namespace ClusterTests;
 
 /// <summary>Runs stories, each with the nodes that its setup requires. Those that share nodes run one after the other.</summary>
-internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, string folder)
+internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, string folder, string buildsFolder)
 {
     private const int MistakesToShow = 10;
     private const int LogLinesToShow = 30;
@@ -19,12 +19,11 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
         [Setup.PreviousRelease] = EarlierBuild.Previous,
         [Setup.Earlier] = EarlierBuild.Oldest,
         [Setup.WithoutHistory] = EarlierBuild.WithoutHistory,
+        [Setup.OldSqlite] = EarlierBuild.WithoutHistory,
+        [Setup.OldReplicas] = EarlierBuild.WithoutHistory,
     };
 
-    // Built before the first story, since a compiler would disturb the times that stories judge.
-    private readonly Dictionary<Setup, Task<string?>> _earlierBuilds = EarlierBuilds.Where(earlier => stories.Any(story => story.Setup == earlier.Key))
-        .ToDictionary(earlier => earlier.Key, earlier => earlier.Value.MakeAsync(Path.Combine(folder, $"build-{earlier.Value.Commit[..8]}")));
-
+    private readonly Dictionary<EarlierBuild, Task<string?>> _builds = [];
     private readonly Lock _reporting = new();
     private readonly List<Story> _late = [];
     private readonly Tally _tally = new();
@@ -33,7 +32,10 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
     public async Task<int> RunAsync(CancellationToken stop)
     {
         OracleProof.Run();
-        await Task.WhenAny(Task.WhenAll(_earlierBuilds.Values)).WaitAsync(stop);
+
+        // Built before the first story, since a compiler would disturb the times that stories judge.
+        var needed = stories.Select(story => EarlierBuilds.GetValueOrDefault(story.Setup)).OfType<EarlierBuild>();
+        await Task.WhenAny(Task.WhenAll(needed.Select(GetBuildAsync))).WaitAsync(stop);
         await RunAsync(Setup.Sqlite, postgres: null, stop);
         await RunAsync(Setup.Replicated, postgres: null, stop);
         await RunAsync(Setup.FiveReplicas, postgres: null, stop);
@@ -75,8 +77,10 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
     {
         if (postgres is { IsRunning: false }) await postgres.StartAsync();
 
-        var isReplicated = setup is Setup.Replicated or Setup.FiveReplicas or Setup.LargeReplicas;
-        var database = isReplicated ? TestCluster.Replicated : postgres is null ? null : await postgres.CreateDatabaseAsync($"{name}_nodes");
+        var isReplicated = setup is Setup.Replicated or Setup.FiveReplicas or Setup.LargeReplicas or Setup.OldReplicas;
+        var database = isReplicated ? TestCluster.Replicated
+            : postgres is null || setup == Setup.OldSqlite ? null
+            : await postgres.CreateDatabaseAsync($"{name}_nodes");
         using var cluster = new TestCluster(Path.Combine(folder, name), database, hasCertificate: isReplicated || setup == Setup.Postgres, size: setup == Setup.FiveReplicas ? 5 : 3);
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var history = new History { Streams = [new EventStream("The first reader"), new EventStream("The second reader")] };
@@ -89,7 +93,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
             using var client = new Client(cluster, history);
 
             // A story makes the same choices alone as among others.
-            var stage = new Stage(story, cluster, client, new Random(seed + story.Name.Sum(letter => letter)), postgres, faults);
+            var stage = new Stage(story, cluster, client, new Random(seed + story.Name.Sum(letter => letter)), postgres, faults, GetBuildAsync);
             if (story.IsInBackground)
             {
                 background.Add(RunInBackgroundAsync(story, name, stage, stop));
@@ -147,9 +151,16 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
 
     private async Task UseEarlierBuildAsync(TestCluster cluster, Setup setup)
     {
-        var build = await _earlierBuilds[setup]
-            ?? throw new StoryLeftOutException($"this copy of the repository has no commit {EarlierBuilds[setup].Commit}. Get it with: git fetch --unshallow");
+        var build = await GetBuildAsync(EarlierBuilds[setup]);
         foreach (var node in cluster.Nodes) (node.Build, node.Program) = (build, EarlierBuilds[setup].Settings);
+    }
+
+    private async Task<string> GetBuildAsync(EarlierBuild release)
+    {
+        if (!_builds.TryGetValue(release, out var build))
+            _builds[release] = build = release.MakeAsync(Path.Combine(buildsFolder, $"build-{release.Commit[..8]}"));
+        return await build
+            ?? throw new StoryLeftOutException($"this copy of the repository has no commit {release.Commit}. Get it with: git fetch --unshallow");
     }
 
     /// <summary>Asks every node for every task, and waits until the clients that follow the events have caught up.</summary>

@@ -54,7 +54,7 @@ internal static class DashboardServices
         // A session of one node is valid on the others.
         services.AddDataProtection().SetApplicationName("agentnet");
         services.AddOptions<KeyManagementOptions>()
-            .Configure<Database>((keys, database) => keys.XmlRepository = new SharedKeys(new DashboardStore(database), node.GetRequiredService<StoreFormat>()));
+            .Configure<Database>((keys, database) => keys.XmlRepository = new SharedKeys(new DashboardStore(database)));
 
         // A host with its own Blazor pages has services of Blazor too. Those must stay apart.
         var ours = FindInjected().Where(type => type == typeof(ActorSystem) || type.Namespace!.StartsWith(nameof(AgentNet), StringComparison.Ordinal));

@@ -1,11 +1,10 @@
 using AgentNet.Messages;
-using AgentNet.Storage;
 using AgentNet.Tasks;
 
 namespace AgentNet.Agents;
 
 /// <summary>Asks the coordinator for room for more agents, if AgentNet:MaxAgents is set. Throws "too-many-agents" if there is none.</summary>
-internal sealed class AgentAdmission(TaskClient tasks, AgentNetOptions options, StoreFormat format)
+internal sealed class AgentAdmission(TaskClient tasks, AgentNetOptions options)
 {
     public Task AdmitWorkerAsync(string id, CancellationToken cancellationToken) => AdmitAsync(id, 1, 1, cancellationToken);
 
@@ -15,7 +14,7 @@ internal sealed class AgentAdmission(TaskClient tasks, AgentNetOptions options, 
 
     private async Task<int> AdmitAsync(string id, int size, int minSize, CancellationToken cancellationToken)
     {
-        if (options.MaxAgents is not { } max || !format.TryUse(Feature.PoolRequests)) return size;
+        if (options.MaxAgents is not { } max) return size;
 
         var request = new AdmitAgents { AgentId = id, Size = size, MinSize = minSize, MaxAgents = max };
         return (await tasks.AskAsync<AgentsAdmitted>(request, cancellationToken)).Size;

@@ -9,7 +9,9 @@ using Akka.DependencyInjection;
 namespace AgentNet.Agents;
 
 /// <summary>Pauses, restarts, moves and scales agents, from any node. An agent is "greeter-1", or "greeter" for all of them.</summary>
+#pragma warning disable CS9113 // The constructor is released, so it keeps the parameter "format".
 public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, AgentCatalog catalog, DescriptorStore descriptors, StoreFormat format, SharedState state)
+#pragma warning restore CS9113
 {
     // Sharding places agents one at a time, in no particular order. With more at once, some would time out while they wait for their turn.
     private const int BatchSize = 25;
@@ -102,7 +104,6 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
         if (size > AgentDefinition.MaxPoolSize)
             throw new AgentNetException("invalid-request", $"A pool has at most {AgentDefinition.MaxPoolSize} agents, each of which can do many tasks at a time.");
 
-        format.Require(Feature.PoolSizes);
         if (size > registry.View.SizeOf(pool)) await Resolve<AgentAdmission>().AdmitPoolAsync(pool, size, minSize: size, cancellationToken);
         await SetStatusOfNewAsync(pool, size, cancellationToken);
         if (await regions.CommandAsync<IMessage>(new ScalePool { AgentId = $"{pool}-1", Size = size }, cancellationToken) is Problem refusal)
@@ -148,14 +149,13 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
         return agents.Count > 0 ? agents : throw new AgentNetException("unknown-agent", $"There is no agent '{agent}'{NearestName.Suggest(agent, [.. registry.View.Agents.Select(one => one.Name).Distinct()])}");
     }
 
-    /// <summary>Finds agents for a request that only updated nodes understand, and that makes no sense for workers.</summary>
+    /// <summary>Finds agents for a request that makes no sense for workers.</summary>
     private IReadOnlyList<RegisteredAgent> FindOnNodes(string agent)
     {
         var agents = Find(agent);
         if (agents[0].IsWorker)
             throw new AgentNetException("invalid-request", $"{agents[0].Id} is a worker, which runs outside of the nodes. Stop or start its program; its tasks go to other agents after 20 s.");
 
-        format.Require(Feature.SingleAgents);
         return agents;
     }
 

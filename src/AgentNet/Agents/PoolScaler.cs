@@ -1,7 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Pools;
 using AgentNet.Registry;
-using AgentNet.Storage;
 using AgentNet.Tasks;
 
 namespace AgentNet.Agents;
@@ -17,7 +16,6 @@ internal sealed class PoolScaler(
     AgentClient agents,
     AgentAdmission admission,
     TaskClient tasks,
-    StoreFormat format,
     TimeProvider clock,
     ILogger<PoolScaler> logger) : BackgroundService
 {
@@ -36,7 +34,7 @@ internal sealed class PoolScaler(
         {
             try
             {
-                if (registry.View.Find(pool.FirstId)?.Node != self || !format.TryUse(Feature.PoolRequests)) sizer = null;
+                if (registry.View.Find(pool.FirstId)?.Node != self) sizer = null;
                 else await ResizeAsync(pool.Name, sizer ??= new PoolSizer(range, clock), stoppingToken);
             }
             catch (Exception failure) when (failure is not OperationCanceledException || !stoppingToken.IsCancellationRequested)

@@ -2,7 +2,7 @@ namespace AgentNet.Storage;
 
 /// <summary>
 /// The first store format of each feature that earlier builds would lose or misread. A feature can be used as soon as all nodes know its format,
-/// see <see cref="StoreFormat.Require"/>.
+/// see <see cref="StoreFormat.Require"/>. The public ones are released, and need no check: all nodes that run beside this one know them.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Feature
@@ -20,23 +20,12 @@ public static class Feature
     public const int Tenants = 5;
     public const int Sleep = 6;          // tasks that wait for a time or a signal
     public const int Resources = 6;
-    public const int Schedules = 7;      // earlier versions would not run them
+    public const int Schedules = 7;
     public const int ManySubmissions = 8;   // in one message
     public const int ManyAttempts = 8;      // and their results, in one message
-    public const int AwayWorkers = 8;    // earlier coordinators would give their tasks to others
-    internal const int Bidding = 9;      // calls for bids, and the state of groups
-    internal const int Costs = 9;        // reservations of tasks without a budget
-    internal const int DashboardKeys = 9;  // under an owner that no task can have
-    internal const int DataBesideResults = 9;   // {"$from":"ada@example.com"} in an input that also refers to a result
-    internal const int DurableMessages = 9;   // earlier coordinators would neither deliver them nor keep their order
-    internal const int Exchanges = 9;    // inputs that consist of messages
+    public const int AwayWorkers = 8;
     public const int History = 9;        // tasks that are held, retried, start over, or sleep until a person answers
-    public const int People = 9;         // earlier versions would neither pass the person on to sub-tasks, nor store it for searches
-    internal const int PoolRequests = 9; // earlier coordinators would not answer them
-    internal const int ProcessLocks = 9; // by which other nodes see that a process has ended
-    internal const int Relays = 9;       // nodes that send others the events which they wait for
-    internal const int Versions = 9;     // attempts that run on another node than their agent, and rollouts
-    internal const int Regions = 10;     // earlier versions would run a bound task anywhere, so they must not open the store
+    public const int People = 9;
     internal const int Admission = 11;   // earlier coordinators would not answer whether an exchange is admitted
     internal const int DeclaredTools = 11;   // earlier versions would not show them to the model
     internal const int ExecutorSteps = 11;   // earlier versions would find no checkpoint, and run the whole workflow again
@@ -67,9 +56,15 @@ internal static class Formats
     /// <summary>The last format that changes data. It is a constant for the same reason.</summary>
     public const int NewestOfData = 12;
 
+    /// <summary>
+    /// The format of the oldest release whose nodes run beside this one. A network raises its store to it when it starts, so older releases refuse
+    /// the store, and features up to this format need no check. It must be a format that changes data.
+    /// </summary>
+    public const int Oldest = 10;
+
     public static IReadOnlyList<Format> All { get; } =
     [
-        new(3, ChangesData: true, new Release("0.2a", "f8bfa30", ReadsSealed: false)),
+        new(3, ChangesData: true, new Release("0.2a", "f8bfa30")),
         new(4, ChangesData: false),
         new(5, ChangesData: false),
         new(6, ChangesData: true),
@@ -85,14 +80,14 @@ internal static class Formats
     public static int[] OfData { get; } = [.. All.Where(format => format.ChangesData).Select(format => format.Number)];
 
     /// <summary>Each release with the newest format of data that it opens, the oldest first.</summary>
-    public static IEnumerable<(string Name, string Commit, int DataFormat, bool ReadsSealed)> Releases =>
+    public static IEnumerable<(string Name, string Commit, int DataFormat)> Releases =>
         from format in All
         from release in format.Releases
-        select (release.Name, release.Commit, OfData.Last(number => number <= format.Number), release.ReadsSealed);
+        select (release.Name, release.Commit, OfData.Last(number => number <= format.Number));
 
     /// <param name="ChangesData">False if the format concerns only running nodes, so that earlier builds can still open the store.</param>
     /// <param name="Releases">The releases whose newest format this is.</param>
     public sealed record Format(int Number, bool ChangesData, params Release[] Releases);
 
-    public sealed record Release(string Name, string Commit, bool ReadsSealed = true);
+    public sealed record Release(string Name, string Commit);
 }

@@ -44,7 +44,7 @@ public sealed partial class ConversationStore
             $"SELECT id, CASE WHEN {IsInJournal} THEN last_at ELSE 0 END AS last_at FROM conversations WHERE id > {after} ORDER BY id LIMIT {limit}",
             cancellationToken));
         foreach (var ids in rows.Where(row => row.LastAt == 0).Select(row => row.Id).Chunk(BatchSize))
-            await DeleteAsync([$"DELETE FROM conversations WHERE id IN ({ids}) AND NOT ({IsInJournal})"], cancellationToken);
+            await database.WriteAsync([$"DELETE FROM conversations WHERE id IN ({ids}) AND NOT ({IsInJournal})"], cancellationToken);
         return rows.Count < limit ? null : rows[^1].Id;
     }
 

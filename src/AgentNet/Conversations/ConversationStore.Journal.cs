@@ -93,7 +93,7 @@ public sealed partial class ConversationStore
                     """);
             }
 
-            if (updates.Count > 0 && await DeleteAsync([.. updates], cancellationToken) < updates.Count) return false;
+            if (updates.Count > 0 && await database.WriteAsync([.. updates], cancellationToken) < updates.Count) return false;
         }
 
         return true;

@@ -37,14 +37,14 @@ public sealed partial class ConversationStore
         var all = await database.ReadAsync(db => db.GetTable<DeadLetterRow>().Select(row => row.Content).ToListAsync(cancellationToken));
         var own = all.Select(DeadLetter.Parser.ParseFrom).Where(letter => letter.Message.Tenant == tenant && letter.Message.Origin?.Person == person);
         foreach (var ids in own.Select(letter => letter.Id).Chunk(BatchSize))
-            await DeleteAsync([$"DELETE FROM dead_letters WHERE id IN ({ids})"], cancellationToken);
+            await database.WriteAsync([$"DELETE FROM dead_letters WHERE id IN ({ids})"], cancellationToken);
     }
 
     internal Task DeleteNotesAsync(string tenant, string person, CancellationToken cancellationToken) =>
-        DeleteAsync([$"DELETE FROM payloads WHERE owner = {NoteStore.OwnerOf(tenant, person)}"], cancellationToken);
+        database.WriteAsync([$"DELETE FROM payloads WHERE owner = {NoteStore.OwnerOf(tenant, person)}"], cancellationToken);
 
     internal Task DeleteAccountsAsync(string tenant, string person, CancellationToken cancellationToken) =>
-        DeleteAsync([AccountStore.DeleteAll(tenant, person)], cancellationToken);
+        database.WriteAsync([AccountStore.DeleteAll(tenant, person)], cancellationToken);
 
     // The second condition lets the database use the index, which has the same one.
     private static IQueryable<TaskRow> RowsOf(DataConnection db, string person) =>

@@ -47,7 +47,7 @@ public sealed partial class ConversationStore(Database database)
     });
 
     /// <summary>Deletes what the agent remembers of a conversation.</summary>
-    public Task DeleteMemoryAsync(string agentId) => DeleteAsync(
+    public Task DeleteMemoryAsync(string agentId) => database.WriteAsync(
     [
         $"DELETE FROM journal WHERE persistence_id = {Prefix + agentId}",
         $"DELETE FROM snapshot WHERE persistence_id = {Prefix + agentId}",
@@ -74,7 +74,7 @@ public sealed partial class ConversationStore(Database database)
     internal async Task DeletePayloadsAsync(string agentId, IReadOnlyCollection<string> names)
     {
         foreach (var some in names.Chunk(BatchSize))
-            await DeleteAsync([$"DELETE FROM payloads WHERE owner = {PayloadStore.OwnerOf(agentId)} AND hash IN ({some})"]);
+            await database.WriteAsync([$"DELETE FROM payloads WHERE owner = {PayloadStore.OwnerOf(agentId)} AND hash IN ({some})"]);
     }
 
     /// <summary>Returns the given agents that have any memory in the store.</summary>
@@ -124,7 +124,7 @@ public sealed partial class ConversationStore(Database database)
         await _audit.ForgetTasksAsync(taskIds, cancellationToken);
         foreach (var some in taskIds.Chunk(BatchSize))
         {
-            await DeleteAsync(
+            await database.WriteAsync(
                 [
                     .. TaskCountStore.Subtract(some),
                     $"DELETE FROM payload_owners WHERE owner IN ({some})",
@@ -194,8 +194,4 @@ public sealed partial class ConversationStore(Database database)
 
         return false;
     });
-
-    /// <summary>Deletes content. Replicas of earlier versions overwrite it only when they are asked to.</summary>
-    private Task<int> DeleteAsync(Statement[] statements, CancellationToken cancellationToken = default) =>
-        database.WriteAsync(database.IsPostgres ? statements : [$"PRAGMA secure_delete = ON", .. statements], cancellationToken);
 }

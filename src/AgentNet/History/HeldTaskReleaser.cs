@@ -1,7 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Registry;
-using AgentNet.Storage;
 using AgentNet.Tasks;
 
 namespace AgentNet.History;
@@ -14,7 +13,6 @@ internal sealed class HeldTaskReleaser(
     TaskClient tasks,
     AgentCatalog catalog,
     AgentRegistry registry,
-    StoreFormat format,
     AgentNetOptions options,
     ActorSystem system,
     TimeProvider clock,
@@ -37,7 +35,7 @@ internal sealed class HeldTaskReleaser(
             if (released.SetEquals(nodes.Select(node => node.UniqueAddress))) continue;
 
             var oldest = nodes.Where(node => node.Status == MemberStatus.Up).Order(Member.AgeOrdering).FirstOrDefault();
-            if (oldest?.UniqueAddress != cluster.SelfUniqueAddress || !AreAgentsRunning() || !format.TryUse(Feature.History)) continue;
+            if (oldest?.UniqueAddress != cluster.SelfUniqueAddress || !AreAgentsRunning()) continue;
 
             try
             {

@@ -5,8 +5,8 @@ using AgentNet.Storage;
 namespace AgentNet.History;
 
 /// <summary>
-/// Stores the history of a task as named payloads, beside the results of its steps. So it is sealed and deleted with them, and earlier versions,
-/// which know only the steps, can still continue the task. Ids include their tenant.
+/// Stores the history of a task as named payloads, beside the results of its steps. So it is sealed and deleted with them.
+/// Ids include their tenant.
 /// </summary>
 internal sealed class HistoryStore(Database database, PayloadStore payloads)
 {

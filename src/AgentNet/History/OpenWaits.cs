@@ -143,7 +143,7 @@ internal sealed class OpenWaits(TaskHistory history)
         // A signal that has arrived in the last moment saves the sleep.
         var stale = signalWaits.FindAll(wait => !wait.HasLookedBeforeSleep);
         signalWaits.ForEach(wait => wait.HasLookedBeforeSleep = true);
-        if (TryLook(stale) || !history.CanSleep || TryWithdrawQuestions()) return null;
+        if (TryLook(stale) || TryWithdrawQuestions()) return null;
 
         var questions = history.Open.OfType<CallOperation>().ToList();
         var until = _waits.Count == 0

@@ -44,7 +44,6 @@ internal sealed partial class TaskHistory
         if (_hasCrashed) await WaitForRequestsAsync();
         if (mustWrite && End.Error is null) await WriteAsync();
         Dispose();
-        if (Pause is { Result.Sleeps: true }) await RaiseFormatAsync();
         await Warnings.Reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         if (End.Error is { } broken) ExceptionDispatchInfo.Throw(broken);
@@ -89,9 +88,6 @@ internal sealed partial class TaskHistory
         HasTaskEnded = true;
         CancelAttempt();
     }
-
-    /// <summary>The first task that sleeps changes the format of the store. That blocks, so it must not happen under the lock.</summary>
-    private Task RaiseFormatAsync() => Retry.WhileUnavailableAsync(() => Task.FromResult(Services.Format.TryUse(Feature.Sleep)), CancellationToken);
 
     private AttemptPause Postpone(string reason) => new(Clock.GetUtcNow(), new AttemptResult { Problem = new Problem(TaskPostponedException.Code, reason) });
 

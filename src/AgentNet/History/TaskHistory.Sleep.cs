@@ -15,11 +15,6 @@ internal sealed partial class TaskHistory
     /// <summary>Whether the task also sleeps while a question is open or a sub-task has paused, so that its conversation can go on.</summary>
     public bool SleepsWhilePaused { get; set; }
 
-    public bool CanSleep => Services.Format.CanUse(Feature.Sleep);
-
-    /// <summary>Whether the program lets tasks sleep while they only wait for sub-tasks that sleep, and every coordinator would wake them.</summary>
-    public bool SleepsOnCalls => Services.Options.SleepOnCalls && Services.Format.CanUse(Feature.History);
-
     /// <summary>Reports that a call's sub-task had not ended before this attempt.</summary>
     /// <param name="isNew">Whether it did not even exist. The code has then passed the point that earlier attempts have reached.</param>
     public void EndLooking(CallOperation call, bool isNew)
@@ -55,12 +50,12 @@ internal sealed partial class TaskHistory
         var left = until - Clock.GetUtcNow();
         if (left <= TimeSpan.Zero) return;
 
-        if ((left > Times.LongestWaitInPlace || topics.Count > 0) && CanSleep)
+        if (left > Times.LongestWaitInPlace || topics.Count > 0)
         {
             lock (Lock) End.PauseTask(new AttemptPause(until, new AttemptResult { Sleeps = true, AwaitedSignals = { topics } }), throws: false);
             throw new TaskSleepsException();
         }
 
-        await Task.Delay(TimeSpan.FromTicks(Math.Min(left.Ticks, Times.LongestWaitInPlace.Ticks)) + TimeSpan.FromMilliseconds(1), Clock, CancellationToken);
+        await Task.Delay(left + TimeSpan.FromMilliseconds(1), Clock, CancellationToken);
     }
 }

@@ -40,8 +40,7 @@ internal sealed class WarningReporter(TaskHistory history)
         Report(warning);
         history.Recorder.Append(new HistoryEntry { Held = $"{warning.Code} {warning.Subject}" });
 
-        // Earlier versions cannot release a task, so it tries again by itself while they run.
-        var until = Services.Clock.GetUtcNow() + (Services.Format.CanUse(Feature.History) ? SignalRules.LongestWait : TimeSpan.FromMinutes(1));
-        history.End.PauseAfterSteps(new AttemptPause(until, new AttemptResult { Sleeps = history.CanSleep, Problem = CodeWarnings.ExplainHold(warning) }));
+        var until = Services.Clock.GetUtcNow() + SignalRules.LongestWait;
+        history.End.PauseAfterSteps(new AttemptPause(until, new AttemptResult { Sleeps = true, Problem = CodeWarnings.ExplainHold(warning) }));
     }
 }

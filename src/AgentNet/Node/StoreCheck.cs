@@ -10,9 +10,8 @@ internal sealed class StoreCheck(ActorSystem system, TaskClient tasks, Database 
 
     protected override async Task ExecuteAsync(CancellationToken stop)
     {
-        // Coordinators of earlier versions do not report their store.
         var network = (await Retry.WhileAsync(() => tasks.GetStatisticsAsync(stop), IsTemporary, RetryDelay, stop)).StoreId;
-        if (network == "" || network == database.StoreId) return;
+        if (network == database.StoreId) return;
 
         logger.LogCritical("This node uses another store than its network, and stops. Set AgentNet:Database, or on one machine AgentNet:DataFolder, to that of the network. (store-mismatch)");
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterJoinUnsuccessfulReason.Instance);

@@ -7,7 +7,7 @@ namespace AgentNet.Storage;
 /// <summary>Stores what the dashboards of all nodes share: the keys that protect cookies, and the sign-in links that were used.</summary>
 internal sealed class DashboardStore(Database database)
 {
-    // Earlier versions store their keys under this owner, which is also a valid task id. Such a task can store any content, but only under
+    // Releases before 0.2c stored their keys under this owner, which is also a valid task id. Such a task can store any content, but only under
     // a hash or a name with a space. So the rows with the name of a key are genuine, and all others are never read.
     private const string EarlierOwner = "dashboard";
     private const string KeyPrefix = "key-";
@@ -27,12 +27,7 @@ internal sealed class DashboardStore(Database database)
         return [.. own.Concat(earlier).Select(row => Encoding.UTF8.GetString(row.Content))];
     }
 
-    /// <param name="isUpdating">Whether nodes of an earlier version run. They need the key too, or they would refuse the cookies of this node.</param>
-    public void AddKey(string name, string key, bool isUpdating)
-    {
-        string[] owners = isUpdating ? [SystemNames.DashboardOwner, EarlierOwner] : [SystemNames.DashboardOwner];
-        database.Write([.. owners.Select(owner => Insert(owner, name, Encoding.UTF8.GetBytes(key)))]);
-    }
+    public void AddKey(string name, string key) => database.Write([Insert(SystemNames.DashboardOwner, name, Encoding.UTF8.GetBytes(key))]);
 
     /// <summary>Marks a sign-in link as used. Returns false if it was used before, on any node.</summary>
     /// <param name="expiry">The time until which the link is valid, in seconds since 1970.</param>

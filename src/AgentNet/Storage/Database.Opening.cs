@@ -68,9 +68,11 @@ public sealed partial class Database
 
     internal void RaiseFormat(int format)
     {
+        if (Format >= format) return;
+
         // Another node may have raised it further since this one read it.
         Write([$"UPDATE settings SET value = {format.ToString()} WHERE name = 'format' AND CAST(value AS INTEGER) < {format}"]);
-        Format = format;
+        Format = Math.Max(Format, format);
     }
 
     /// <summary>Returns why the database does not answer. Null if it does, or if waiting would not help, as with a wrong password.</summary>
@@ -93,7 +95,7 @@ public sealed partial class Database
 
         if (IsPostgres) UpdateSchema();
         else Tables.Update(this);
-        Format = int.Parse(FindOrAddSetting("format", $"{FirstFormat}"), CultureInfo.InvariantCulture);
+        Format = int.Parse(FindOrAddSetting("format", $"{Formats.Oldest}"), CultureInfo.InvariantCulture);
         if (Format > NewestFormat)
             throw new AgentNetException("store-format", $"The store has format {Format}, and this build reads {NewestFormat}. Use the build that wrote it.");
         return FindOrAddSetting("id", Guid.NewGuid().ToString("n"));

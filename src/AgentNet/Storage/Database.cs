@@ -19,9 +19,6 @@ public sealed partial class Database : IDisposable
     /// <summary>The newest format of stored data that this build reads.</summary>
     public const int NewestFormat = Formats.NewestOfData;
 
-    /// <summary>The format of new stores. Earlier builds read it, so a new network can go back to them until it uses a newer feature.</summary>
-    internal const int FirstFormat = 3;
-
     // By default the provider sleeps for 150 ms whenever another connection is writing.
     internal const string WaitForLock = "PRAGMA busy_timeout = 30000";
 

@@ -4,6 +4,8 @@ using AgentNet;
     "Pass a reference to the data instead.")]
 [assembly: ErrorCode("update-unfinished", 409, "Some nodes run an earlier version that could not read this",
     "Update all nodes first. `agentnet cluster` shows their versions.")]
+[assembly: ErrorCode("release-too-old", 500, "Another node runs a release that cannot run beside this one",
+    "Update all nodes to one of the two releases before this one first, or stop all of them for the update.")]
 [assembly: ErrorCode("payload-missing", 200, "A stored input or result is gone",
     "It was deleted with the task it belonged to. Raise AgentNet:Tasks:Retention.")]
 [assembly: ErrorCode("store-in-use", 500, "Another network uses this store",

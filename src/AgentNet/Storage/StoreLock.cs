@@ -43,7 +43,11 @@ public sealed class StoreLock(Database database) : IDisposable
 
         try
         {
-            if (formsNetwork) _nodes.Clear();
+            if (formsNetwork)
+            {
+                _nodes.Clear();
+                database.RaiseFormat(Formats.Oldest);
+            }
         }
         catch
         {

@@ -16,7 +16,7 @@ public sealed partial class WorkerClient
     public async Task SleepAsync(WorkToken work, WorkerSleep sleep, CancellationToken cancellationToken = default)
     {
         WorkerRules.Check(sleep);
-        format.Require(Feature.Sleep);
+        registry.Wait.ThrowIfWaiting();
         var now = Clock.GetUtcNow();
         var until = sleep.Until ?? now + SignalRules.LongestWait;
         var result = SleepUntil(until, sleep.Signals);

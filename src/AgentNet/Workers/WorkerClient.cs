@@ -74,11 +74,11 @@ public sealed partial class WorkerClient(
             throw new AgentNetException("invalid-request", $"'{demanding.Name}' needs resources of a node, and no node has started {id}. Leave out needs, and limit its tasks by maxConcurrency.");
 
         RequireOwn(id);
-        format.Require(descriptor.AwayFor > 0 ? Feature.AwayWorkers : Feature.Workers);
+        registry.Wait.ThrowIfWaiting();
         var untrusted = descriptor.Capabilities.Where(capability => capability.IsUntrusted).Select(capability => capability.Name).ToList();
         if (untrusted.Count > 0) format.Require(Feature.Untrusted);
         if (registry.View.Find(id) is null or { Status: AgentStatus.Removed })
-            await new AgentAdmission(tasks, options, format).AdmitWorkerAsync(id, cancellationToken);
+            await new AgentAdmission(tasks, options).AdmitWorkerAsync(id, cancellationToken);
         await descriptors.SaveAsync(descriptor, cancellationToken);
         var worker = new RegisteredAgent
         {

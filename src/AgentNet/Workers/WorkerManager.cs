@@ -13,7 +13,7 @@ namespace AgentNet.Workers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorkerManager : ReceiveActor, IWithTimers
 {
-    // Nodes of earlier versions do not report hosted workers. All others do so within this time after the manager has started.
+    // All nodes report their hosted workers within this time after the manager has started.
     private static readonly TimeSpan TimeForReports = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<string, Worker> _workers = [];

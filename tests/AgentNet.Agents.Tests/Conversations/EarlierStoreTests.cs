@@ -38,7 +38,7 @@ public sealed class EarlierStoreTests : IAsyncLifetime
         _node.Settings["AgentNet:Service"] = "shop";
         await _node.InitializeAsync();
         await ContinueAsync("short", turn: 4);
-        _node.Get<Database>().Format.ShouldBe(SleepingCommits.Contains(release) ? Feature.ConversationLog : Database.FirstFormat);
+        _node.Get<Database>().Format.ShouldBe(SleepingCommits.Contains(release) ? Feature.ConversationLog : Formats.Oldest);
 
         _node.Settings["AgentNet:Defaults"] = "0.3";
         await _node.RestartAsync();

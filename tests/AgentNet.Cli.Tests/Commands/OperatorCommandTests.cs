@@ -104,7 +104,7 @@ public sealed class OperatorCommandTests(TestNode node)
         var output = "";
         for (var tries = 0; tries < 100 && !output.Contains("The store"); tries++) output = (await node.RunAsync("cluster")).Output;
 
-        output.ShouldMatch("The store can go back to release 0.2[ab];");
+        output.ShouldMatch("The store can go back to release 0.(2c|3);");
     }
 
     [Fact]

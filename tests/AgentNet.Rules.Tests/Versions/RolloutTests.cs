@@ -119,16 +119,6 @@ public sealed class RolloutTests
     }
 
     [Fact]
-    public void Nothing_is_routed_while_a_node_of_an_earlier_release_hides_the_versions()
-    {
-        var network = Start(share: 50);
-
-        network.Loop.Tasks.Versions.See([]);
-
-        network.Submit("a", "order").ShouldBeNull();
-    }
-
-    [Fact]
     public void Changes_that_cannot_work_are_refused()
     {
         var network = new VersionRig();

@@ -64,25 +64,6 @@ public sealed class HoldTests(HoldingNode node) : IClassFixture<HoldingNode>
     }
 
     [Fact]
-    public async Task Tasks_are_held_on_a_store_in_which_no_task_has_slept_yet()
-    {
-        var fresh = new HoldingNode();
-        await fresh.InitializeAsync();
-        try
-        {
-            var tasks = await Task.WhenAll(Enumerable.Range(0, 30).Select(_ => fresh.StartAsync(async (context, task) =>
-                await context.Steps.OnceAsync("mail", () => task.DoAsync("ann")) + await context.Steps.OnceAsync("mail", () => task.DoAsync("ben")))));
-
-            foreach (var task in tasks) await task.UntilHeldAsync();
-            fresh.Network.Get<Database>().Format.ShouldBe(Feature.Sleep);
-        }
-        finally
-        {
-            await fresh.DisposeAsync();
-        }
-    }
-
-    [Fact]
     public async Task A_task_is_held_only_when_its_running_steps_are_stored()
     {
         var task = await node.StartAsync(async (context, task) =>

@@ -16,16 +16,17 @@ public sealed class StoreFormatTests : IDisposable
         var numbers = Formats.All.Select(format => format.Number).ToList();
         var features = typeof(Feature).GetFields(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static);
 
-        numbers.ShouldBe(Enumerable.Range(Database.FirstFormat, numbers.Count));
-        features.Select(feature => (int)feature.GetRawConstantValue()!).Distinct().Order().ShouldBe(numbers);
+        numbers.ShouldBe(Enumerable.Range(numbers[0], numbers.Count));
+        features.Select(feature => (int)feature.GetRawConstantValue()!).Distinct().Order().ShouldBe(numbers.Except([Formats.Oldest]));
         numbers[^1].ShouldBe(StoreFormat.Understood);
         Formats.OfData[^1].ShouldBe(Database.NewestFormat);
+        Formats.OfData.ShouldContain(Formats.Oldest);
     }
 
     [Fact]
     public void A_store_keeps_its_format_until_a_newer_one_is_needed()
     {
-        Open().Format.ShouldBe(Database.FirstFormat);
+        Open().Format.ShouldBe(Formats.Oldest);
         SetFormat(1);
         var store = Open();
         store.Format.ShouldBe(1);
@@ -37,11 +38,25 @@ public sealed class StoreFormatTests : IDisposable
     [Fact]
     public void A_node_never_lowers_the_format_that_another_has_raised()
     {
+        Open();
+        SetFormat(Feature.Budgets);
         var store = Open();
-        SetFormat(Feature.Regions);
-        store.RaiseFormat(Feature.Sleep);
+        SetFormat(Feature.Undo);
+        store.RaiseFormat(Formats.Oldest);
 
-        Open().Format.ShouldBe(Feature.Regions);
+        Open().Format.ShouldBe(Feature.Undo);
+    }
+
+    [Fact]
+    public void Only_a_node_that_forms_the_network_closes_the_store_to_old_releases_at_once()
+    {
+        Open();
+        SetFormat(Feature.Sleep);
+        using (var joining = new StoreLock(Open())) joining.Take(formsNetwork: false);
+        Open().Format.ShouldBe(Feature.Sleep);
+
+        using (var forming = new StoreLock(Open())) forming.Take(formsNetwork: true);
+        Open().Format.ShouldBe(Formats.Oldest);
     }
 
     [Fact]
@@ -53,18 +68,13 @@ public sealed class StoreFormatTests : IDisposable
     }
 
     [Theory]
-    [InlineData(3, false, "f8bfa30")]
-    [InlineData(3, true, "df7b3496")]
-    [InlineData(6, false, "df7b3496")]
-    [InlineData(10, true, "6e5884f5")]
-    [InlineData(12, false, "6c5fbb7e")]
-    [InlineData(13, false, "")]
-    [NotUnder(Profile.Postgres, "No release can use a store that shares its database with others.")]
-    public async Task The_earliest_release_follows_what_any_node_has_stored(int format, bool isSealed, string release)
+    [InlineData(10, "6e5884f5")]
+    [InlineData(12, "6c5fbb7e")]
+    [InlineData(13, "")]
+    public async Task The_earliest_release_follows_what_any_node_has_stored(int format, string release)
     {
         var store = Open();
         SetFormat(format);
-        if (isSealed) store.Write([StoredSettings.Save(SealKeyStore.Setting, "key")]);
 
         (await Releases.FindEarliestAsync(store, default)).ShouldBe(release);
     }

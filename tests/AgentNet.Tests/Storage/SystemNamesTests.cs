@@ -37,7 +37,7 @@ public sealed class SystemNamesTests : IDisposable
     [Fact]
     public async Task A_task_named_dashboard_neither_adds_nor_deletes_keys()
     {
-        _dashboard.AddKey(KeyName, "<key />", isUpdating: false);
+        _dashboard.AddKey(KeyName, "<key />");
 
         await _payloads.SaveAsync("dashboard", new byte[PayloadStore.MaxInlineSize + 1]);
         _dashboard.GetKeys().ShouldBe(["<key />"]);
@@ -55,16 +55,5 @@ public sealed class SystemNamesTests : IDisposable
         _dashboard.GetKeys().ShouldBe(["<key />"]);
         _dashboard.GetKeys().ShouldBe(["<key />"]);
         (await _payloads.FindAsync(SystemNames.DashboardOwner, KeyName)).ShouldNotBeNull();
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Earlier_versions_get_a_new_key_only_during_an_update(bool isUpdating)
-    {
-        _dashboard.AddKey(KeyName, "<key />", isUpdating);
-
-        (await _payloads.FindAsync("dashboard", KeyName) is not null).ShouldBe(isUpdating);
-        _dashboard.GetKeys().ShouldBe(["<key />"]);
     }
 }

@@ -5,10 +5,10 @@ namespace ClusterTests.Nodes;
 /// <param name="Change">A shell command that changes the folder tests/Cluster of that version. $OURS is the same folder of this one.</param>
 internal sealed record EarlierBuild(string Commit, string Agents, string Change = "true")
 {
-    /// <summary>The oldest version whose nodes can run beside those of this one, see docs/upgrading.md.</summary>
+    /// <summary>Release 0.2a, the oldest one whose store this one opens.</summary>
     public static EarlierBuild Oldest { get; } = new("f8bfa302a2e7bf9aca0fd7ce37fb441ac3df7899", "echo,sleep,block,fail,remember,greeter");
 
-    /// <summary>The last version whose tasks have no history. Its nodes get the agents of the <see cref="Shop"/>.</summary>
+    /// <summary>Release 0.2b, the last one whose tasks have no history. Its nodes get the agents of the <see cref="Shop"/>.</summary>
     public static EarlierBuild WithoutHistory { get; } = new(
         "df7b34964500df9b1a8874402d745f899db84364",
         "echo,shop",

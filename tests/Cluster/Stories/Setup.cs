@@ -30,7 +30,13 @@ internal enum Setup
     /// <summary>The same with the last version whose tasks have no history.</summary>
     WithoutHistory,
 
-    /// <summary>The same with the release before the last one.</summary>
+    /// <summary>That version with a folder with SQLite.</summary>
+    OldSqlite,
+
+    /// <summary>That version with a replicated store.</summary>
+    OldReplicas,
+
+    /// <summary>A PostgreSQL database, and the release before the last one.</summary>
     PreviousRelease,
 
     /// <summary>The same with the last release.</summary>

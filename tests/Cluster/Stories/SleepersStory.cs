@@ -4,15 +4,15 @@ using ClusterTests.Nodes;
 namespace ClusterTests.Stories;
 
 /// <summary>
-/// The last release without histories puts tasks to sleep. Its nodes are updated one by one, and then all go back. Tasks wake during the update, after
-/// it and after going back, and none repeats a call or a step.
+/// Release 0.2b, whose tasks have no history, puts tasks to sleep. It refuses a rolling update, so all nodes stop and start with this release. The
+/// tasks wake afterwards, and none repeats a call or a step.
 /// </summary>
 internal static class SleepersStory
 {
     private const int TasksOfEachKind = 10;
-    private const string During = "during";
+    private const string Before = "before";
     private const string Updated = "updated";
-    private const string Back = "back";
+    private const string Last = "last";
 
     public static async Task RunAsync(Stage stage)
     {
@@ -20,7 +20,7 @@ internal static class SleepersStory
         if (earlier == NodeProcess.ThisBuild) throw new StoryLeftOutException("the nodes run no earlier release");
 
         // The earlier release changes the winner of a race when a task wakes, so only this one continues such tasks.
-        List<Sleeper> sleepers = [.. await SubmitAsync(stage, races: true, Updated), .. await SubmitAsync(stage, races: false, During, Updated, Back)];
+        List<Sleeper> sleepers = [.. await SubmitAsync(stage, races: true, Updated), .. await SubmitAsync(stage, races: false, Before, Updated, Last)];
 
         // Only its last step shows reliably that a race is over: on a slow machine, the delay may have woken the task again.
         await TestCluster.UntilAsync("all races are over", TimeSpan.FromSeconds(60), () => Task.FromResult(
@@ -28,16 +28,17 @@ internal static class SleepersStory
         foreach (var (task, signals, _) in sleepers.Where(sleeper => !sleeper.Effects.Contains("reserve"))) await UntilAsleepAsync(stage, task.Id, signals[0]);
         var delaysEnd = Task.Delay(Shop.TimeToReserve);
 
-        await UpgradeStory.ReplaceAsync(stage, nodes[0], NodeProcess.ThisBuild);
-        await UpgradeStory.ReplaceAsync(stage, nodes[1], NodeProcess.ThisBuild);
-        await WakeAsync(stage, sleepers, During);
-        await UpgradeStory.ReplaceAsync(stage, nodes[2], NodeProcess.ThisBuild);
+        await OldReleaseStory.ExpectThisBuildRefusedAsync(stage, nodes[0]);
+        await WakeAsync(stage, sleepers, Before);
+
+        foreach (var node in nodes) node.Stop();
+        await TestCluster.UntilAsync("all nodes have ended", TimeSpan.FromMinutes(2), () => Task.FromResult(!nodes.Any(node => node.IsRunning)));
+        await OldReleaseStory.StartAllAsync(stage.Cluster);
         await delaysEnd;
-        sleepers.AddRange(await SubmitAsync(stage, races: false, Updated, Back));
         await WakeAsync(stage, sleepers, Updated);
 
-        foreach (var node in nodes) await UpgradeStory.ReplaceAsync(stage, node, earlier);
-        await WakeAsync(stage, sleepers, Back);
+        await OldReleaseStory.ExpectOldBuildRefusedAsync(stage, nodes[^1], earlier);
+        await WakeAsync(stage, sleepers, Last);
 
         var effects = Shop.ReadEffects(stage.Cluster.RunsFolder);
         foreach (var (task, _, expected) in sleepers)

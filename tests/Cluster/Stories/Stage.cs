@@ -4,7 +4,8 @@ using ClusterTests.Nodes;
 namespace ClusterTests.Stories;
 
 /// <summary>The cluster, client and other tools of a story, which also reports here what happened.</summary>
-internal sealed class Stage(Story story, TestCluster cluster, Client client, Random random, PostgresServer? postgres, int? faults)
+internal sealed class Stage(
+    Story story, TestCluster cluster, Client client, Random random, PostgresServer? postgres, int? faults, Func<EarlierBuild, Task<string>> getBuild)
 {
     private int _lastTask;
 
@@ -28,6 +29,9 @@ internal sealed class Stage(Story story, TestCluster cluster, Client client, Ran
 
     /// <summary>How many of the mistakes only say that something took too long.</summary>
     public int MissedTimes { get; private set; }
+
+    /// <summary>Returns the assembly that the nodes of an earlier release run.</summary>
+    public Task<string> GetBuildAsync(EarlierBuild release) => getBuild(release);
 
     public string NextId() => $"{story.Name}-{Interlocked.Increment(ref _lastTask)}";
 

@@ -109,8 +109,10 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         [
             new("upgrade", UpgradeStory.RunFromLastAsync, Setup.LastRelease),
             new("upgrade-previous", UpgradeStory.RunFromPreviousAsync, Setup.PreviousRelease),
-            new("upgrade-oldest", UpgradeStory.RunAsync, Setup.Earlier),
+            new("upgrade-oldest", OldReleaseStory.RunAsync, Setup.Earlier),
             new("sleepers", SleepersStory.RunAsync, Setup.WithoutHistory),
+            new("sleepers", SleepersStory.RunAsync, Setup.OldSqlite),
+            new("sleepers", SleepersStory.RunAsync, Setup.OldReplicas),
         ],
         ["gate"] =
         [

@@ -25,7 +25,10 @@ internal static class UpgradeStory
         await ApproveAsync(stage, refunds, questions);
     }
 
-    /// <summary>The same, but an agent of this release reads no untrusted source until the last earlier node is gone, which would lose the mark.</summary>
+    /// <summary>
+    /// The same, but an agent of this release reads no untrusted source until the last earlier node is gone, which would lose the mark. The network
+    /// of both releases refuses a node of 0.2b.
+    /// </summary>
     public static async Task RunFromPreviousAsync(Stage stage)
     {
         TestTask[] refunds = [Refund(stage, "refunds"), Refund(stage, "refunds", "refunds@ada")];
@@ -35,6 +38,9 @@ internal static class UpgradeStory
         var guarded = Refund(stage, "guarded");
         await RunAsync(stage, whileRolledBack: async () =>
         {
+            var old = await stage.GetBuildAsync(EarlierBuild.WithoutHistory);
+            await OldReleaseStory.ExpectOldBuildRefusedAsync(stage, stage.Cluster.Nodes[^1], old);
+
             var updated = stage.Cluster.Nodes[1];
             await stage.Client.SubmitAsync(guarded, only: updated);
             await TestCluster.UntilAsync("the task waits for the update", Limit, async () =>
@@ -44,9 +50,19 @@ internal static class UpgradeStory
         await ApproveAsync(stage, [.. refunds, guarded], questions);
     }
 
-    public static Task RunAsync(Stage stage) => RunAsync(stage, whileRolledBack: () => Task.CompletedTask);
+    /// <summary>Checks that all nodes read a value that one of them has written.</summary>
+    public static async Task ShareAsync(Stage stage, NodeProcess writer, string text)
+    {
+        (await writer.Http.PutAsJsonAsync("/v1/state/note?durable=true", text)).EnsureSuccessStatusCode();
+        await ExpectSharedAsync(stage, text);
+    }
 
-    public static async Task ReplaceAsync(Stage stage, NodeProcess node, string build)
+    public static Task ExpectSharedAsync(Stage stage, string text) =>
+        TestCluster.UntilAsync($"all nodes read what was {text}", TimeSpan.FromSeconds(10), async () =>
+            (await Task.WhenAll(stage.Cluster.Nodes.Select(node => node.Http.GetStringAsync("/v1/state/note?consistency=local"))))
+            .All(answer => answer.Contains(text)));
+
+    private static async Task ReplaceAsync(Stage stage, NodeProcess node, string build)
     {
         node.Stop();
         await stage.ExpectEndAsync(node, exitCode: 0);
@@ -110,14 +126,6 @@ internal static class UpgradeStory
             var effects = RefundDesk.ReadEffects(stage.Cluster.RunsFolder, refund.Id);
             stage.Expect(effects == expected, $"{refund.Id} has the effects '{effects}' instead of '{expected}'.");
         }
-    }
-
-    /// <summary>Checks that all nodes read a value that one of them has written.</summary>
-    private static async Task ShareAsync(Stage stage, NodeProcess writer, string text)
-    {
-        (await writer.Http.PutAsJsonAsync("/v1/state/note?durable=true", text)).EnsureSuccessStatusCode();
-        await TestCluster.UntilAsync($"all nodes read what was {text}", TimeSpan.FromSeconds(10), async () =>
-            (await Task.WhenAll(stage.Cluster.Nodes.Select(node => node.Http.GetStringAsync("/v1/state/note?consistency=local")))).All(answer => answer.Contains(text)));
     }
 
     private sealed record Question(string Id);

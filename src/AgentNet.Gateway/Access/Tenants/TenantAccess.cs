@@ -29,23 +29,16 @@ internal static class TenantAccess
 
     private static async Task AnswerAsync(HttpContext http, string tenant, bool isOpen, RequestDelegate next)
     {
-        if (Refuse(http, tenant, isOpen) is { } problem)
+        if (!isOpen)
         {
+            var problem = new Problem(
+                "not-allowed",
+                $"This concerns the whole network, and this client belongs to the tenant '{tenant}'. Use the key of a client without a tenant.");
             await ProblemFilter.Answer(problem).ExecuteAsync(http);
             return;
         }
 
         using (Tenant.Use(tenant)) await next(http);
-    }
-
-    private static Problem? Refuse(HttpContext http, string tenant, bool isOpen)
-    {
-        if (!isOpen) return new Problem("not-allowed", $"This concerns the whole network, and this client belongs to the tenant '{tenant}'. Use the key of a client without a tenant.");
-
-        // Earlier versions would show the tenant's messages to others.
-        return http.RequestServices.GetRequiredService<StoreFormat>().TryUse(Feature.Tenants)
-            ? null
-            : new Problem("update-unfinished", "Some nodes run an earlier version, which knows no tenants. Update all nodes first.");
     }
 
     private sealed record Audience(bool HasTenants);

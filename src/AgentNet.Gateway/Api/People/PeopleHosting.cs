@@ -10,7 +10,6 @@ internal static class PeopleHosting
         .AddSingleton(provider => new PersonTokens(
             provider.GetRequiredService<ShortTokens>(),
             provider.GetRequiredService<AgentClient>(),
-            provider.GetRequiredService<StoreFormat>(),
             provider.GetRequiredService<GatewayOptions>(),
             provider.GetRequiredService<TimeProvider>()));
 }

@@ -29,7 +29,6 @@ internal static class PersonAccess
     {
         if (!isOpen) throw new AgentNetException(AccessHandler.ClosedToPeople);
 
-        http.RequestServices.GetRequiredService<StoreFormat>().Require(Feature.People);
         using (CurrentPerson.Use(person.Person, person.Roles))
             await http.RequestServices.GetRequiredService<RequestLimit>().InvokeForPersonAsync(http, person.Person, next);
     }

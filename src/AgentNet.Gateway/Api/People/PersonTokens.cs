@@ -15,15 +15,13 @@ public sealed class PersonTokens
 
     private readonly ShortTokens _tokens;
     private readonly AgentClient _agents;
-    private readonly StoreFormat _format;
     private readonly GatewayOptions _gateway;
     private readonly TimeProvider _clock;
 
-    internal PersonTokens(ShortTokens tokens, AgentClient agents, StoreFormat format, GatewayOptions gateway, TimeProvider clock)
+    internal PersonTokens(ShortTokens tokens, AgentClient agents, GatewayOptions gateway, TimeProvider clock)
     {
         _tokens = tokens;
         _agents = agents;
-        _format = format;
         _gateway = gateway;
         _clock = clock;
     }
@@ -52,7 +50,6 @@ public sealed class PersonTokens
         new TaskCallOptions { Id = "token", Only = options.Only, Budget = options.Budget }.ApplyTo(task);
         if (TaskRequestRules.Check(task) is { } wrong) throw new AgentNetException(wrong);
 
-        _format.Require(Feature.People);
         string[] may = [.. client?.FindAll(ClientClaims.CapabilityType).Select(claim => claim.Value) ?? []];
         var grant = new ShortTokens.Grant(
             person!, Tenant.Current.Name, agent, [.. options.Roles ?? []], may, client?.Identity?.Name, task.Only?.Names.ToArray(), task.Budget?.ToByteArray());

@@ -76,11 +76,9 @@ public sealed partial class TaskBudget
     /// <summary>Returns a name for a request to a model that is not a step of its own.</summary>
     internal string NameRequest() => $"request {Interlocked.Increment(ref _requests)}";
 
-    /// <summary>Announces a request to a model, also without a budget, so that it is known if this node dies. Null if the coordinator cannot take it.</summary>
-    internal async Task<BudgetReserved?> ReserveAsync(ReserveBudget request, CancellationToken cancellationToken)
+    /// <summary>Announces a request to a model, also without a budget, so that it is known if this node dies.</summary>
+    internal async Task<BudgetReserved> ReserveAsync(ReserveBudget request, CancellationToken cancellationToken)
     {
-        if (!_run.HasBudget && !_tasks.CountsCosts) return null;
-
         request.Attempt = _run.Attempt;
         request.AnyLength = request.Step.Usage.OutputTokens == 0;
         request.Step = new TaskStep(request.Step) { Version = _context.Version };

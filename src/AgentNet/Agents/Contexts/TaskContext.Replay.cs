@@ -69,7 +69,6 @@ public sealed partial class TaskContext
     /// <exception cref="PermanentTaskException">The method does not accept the input, or a call or step has not ended.</exception>
     public async Task StartOverAsync(object? input)
     {
-        TaskHistory.Services.Format.Require(Feature.History);
         var content = JsonSerializer.SerializeToUtf8Bytes(input, AgentJson.Options);
         if (content.Length > PayloadStore.MaxSize)
             throw new PermanentTaskException("payload-too-large", $"The new input has {content.Length} bytes, and at most {PayloadStore.MaxSize} are allowed. Pass a reference to the data instead.");

@@ -69,7 +69,7 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         // Teams give each member a session, but workers have no conversations.
         if (session is not null && Services?.IsWorker(target.Agent) == true) session = null;
         var (conversation, isNew) = (RunSession.ConversationOf(session), RunSession.IsNew(session, caller));
-        var request = target.CreateRequest(input, conversation, Services?.CanSend(target.Capability) == true).Request;
+        var request = target.CreateRequest(input, conversation, Services is not null && target.Capability.TakesMessages).Request;
         JsonElement? arguments = null;
         if (TaskContext.Current is { } context && !Tenant.Current.IsDetached)
         {

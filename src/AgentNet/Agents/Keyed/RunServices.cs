@@ -15,8 +15,6 @@ internal sealed class RunServices(string name, ExchangeClient exchanges, AgentLo
 
     public bool IsWorker(AgentDescriptor agent) => agents.IsWorker(agent);
 
-    public bool CanSend(Capability capability) => capability.TakesMessages && format.TryUse(Feature.Exchanges);
-
     /// <summary>Adds the options that can go to another node, and logs a warning about the others.</summary>
     public ChatInput AddOptions(ChatInput input, AgentRunOptions run, Capability capability)
     {
@@ -27,7 +25,7 @@ internal sealed class RunServices(string name, ExchangeClient exchanges, AgentLo
             .Select(tool => new ChatInput.Tool(tool.Name, tool.Description, tool.JsonSchema))];
         if (hasFactory || options?.Tools?.Count > tools.Count || options?.RawRepresentationFactory is not null)
             logger.LogWarning("The functions and factories in the options of a run cannot reach {Agent}. Give them to that agent where it is added.", name);
-        if (!CanSend(capability))
+        if (!capability.TakesMessages)
         {
             if (options is not null) logger.LogWarning("{Agent} gets only text, so the chat options of its run have no effect, and it cannot hand off.", name);
             return input;

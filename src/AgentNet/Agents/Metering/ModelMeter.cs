@@ -175,7 +175,7 @@ internal sealed partial class ModelMeter : IAsyncDisposable
             var request = new ReserveBudget { Step = step, OutputPrice = _price.OfOutputToken, Longest = longest, EstimatesInput = true };
             request.Model = _candidate?.Route;
             var reserved = await _context.Budget.ReserveAsync(request, cancellationToken);
-            _countedTokens = reserved?.CountedTokens ?? 0;
+            _countedTokens = reserved.CountedTokens;
             _probe = reserved is { IsProbe: true } ? request : null;
             return reserved;
         }

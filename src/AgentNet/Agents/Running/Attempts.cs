@@ -23,7 +23,6 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly AgentRunner _runner;
     private readonly IActorRef _coordinator;
-    private readonly StoreFormat _format;
     private readonly PayloadStore _payloads;
     private readonly int _maxExchanges = DependencyResolver.For(Context.System).Resolver.GetService<AgentNetOptions>().Tasks.ExchangeLimit;
     private readonly Gatherer<Ended> _ended;
@@ -33,9 +32,11 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     private readonly LeaseClock _leases = new(TimeProvider.System);
     private readonly List<AttemptId> _unconfirmed = [];
 
+    // The constructor is released, so it keeps the parameter "format".
     public Attempts(AgentRunner runner, PayloadStore payloads, IRequiredActor<Coordinator> coordinator, StoreFormat format)
     {
-        (_runner, _coordinator, _format) = (runner, coordinator.ActorRef, format);
+        _runner = runner;
+        _coordinator = coordinator.ActorRef;
         _payloads = payloads;
         var self = Self;
         _ended = new(ended => self.Tell(ended));
@@ -276,7 +277,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
 
     private void SendResults()
     {
-        if (_results.Count > 1 && _format.TryUse(Feature.ManyAttempts))
+        if (_results.Count > 1)
             foreach (var part in Frame.Divide(_results)) _coordinator.Tell(new AttemptResults { Results = { part } });
         else
             _results.ForEach(result => _coordinator.Tell(result));

@@ -72,9 +72,9 @@ internal sealed class CrashWatcher : ReceiveActor
         Task.Run(() => TryRemoveAsync(node)).PipeTo(Self, success: isRemoved => new Checked(node, isRemoved), failure: _ => new Checked(node, false));
     }
 
-    // Members that are still joining, and those of earlier versions, have no lock.
+    // Members that are still joining have no lock.
     private Member? FindMember(Address address) => _cluster.State.Members.FirstOrDefault(member =>
-        member.Address.Equals(address) && member.Status == MemberStatus.Up && NodeId.FormatOf(member) >= Feature.ProcessLocks);
+        member.Address.Equals(address) && member.Status == MemberStatus.Up);
 
     private async Task<bool> TryRemoveAsync(UniqueAddress node)
     {

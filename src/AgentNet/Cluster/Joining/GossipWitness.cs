@@ -2,7 +2,7 @@ namespace AgentNet.Joining;
 
 /// <summary>
 /// Confirms to another node that an unreachable node still receives gossip. Akka.NET may tell that only to those that exchange gossip with it.
-/// The question is the <see cref="NodeId"/>, and so is the confirmation. Earlier versions have no witness, and confirm nothing.
+/// The question is the <see cref="NodeId"/>, and so is the confirmation.
 /// </summary>
 internal sealed class GossipWitness : ReceiveActor
 {

@@ -8,6 +8,7 @@ internal static class JoiningHosting
     public static IServiceCollection AddMembership(this IServiceCollection services) => services
         .AddSingleton<DiscoveryStatus>()
         .AddStartCheck(provider => DiscoveryHosting.Check(provider.GetRequiredService<AgentNetOptions>()))
+        .AddSingleton<ReleaseProbe>()
         .AddSingleton<NetworkJoiner>()
         .AddSingleton<StoreWaiter>()
         .AddSingleton<SidecarDetector>()
@@ -17,6 +18,7 @@ internal static class JoiningHosting
         .AddHostedService<Membership>()
         .AddHostedService<CertificateKeeper>()
         .AddLeaderJob<NodeCleaner>()
+        .AddActor<ReleaseGuard>("release-guard")
         .AddActor<MemberLog>("member-log");
 
     // Nodes on one machine have no certificate.

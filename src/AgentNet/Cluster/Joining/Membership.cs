@@ -11,7 +11,8 @@ namespace AgentNet.Joining;
 /// </summary>
 internal sealed class Membership(
     ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, ProcessLock processLock, NetworkJoiner joiner,
-    StoreWaiter waiter, SidecarDetector sidecar, DiscoveryStatus discovery, IHostApplicationLifetime host, ILogger<Membership> logger) : BackgroundService
+    StoreWaiter waiter, SidecarDetector sidecar, DiscoveryStatus discovery, ReleaseProbe releases, IHostApplicationLifetime host,
+    ILogger<Membership> logger) : BackgroundService
 {
     public const int DownedExitCode = 75;
 
@@ -34,6 +35,13 @@ internal sealed class Membership(
     private bool _hasSidecar;
 
     private TimeSpan Interval => !_isAdded ? JoinInterval : _cluster.State.Unreachable.IsEmpty ? CheckInterval : CheckIntervalWhileUnreachable;
+
+    /// <summary>Ends a node that must not belong to the network that it has found.</summary>
+    public static Task ExitAsync(ActorSystem system, ILogger logger, string reason)
+    {
+        logger.LogCritical("This node cannot join its network, and exits with code {Code}. {Reason}", DownedExitCode, reason);
+        return CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterJoinUnsuccessfulReason.Instance);
+    }
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -60,6 +68,8 @@ internal sealed class Membership(
             {
                 // The database health check reports this. The next round tries again.
             }
+
+            if (releases.Refusal is { } refusal && !storeLock.IsTaken && !waiter.MayWait) await ExitAsync(system, logger, refusal);
 
             if (status is MemberStatus.Removed or MemberStatus.Joining or MemberStatus.WeaklyUp && _sinceStatus.Elapsed > JoinTimeout && !waiter.IsWaiting)
             {

@@ -4,7 +4,8 @@ using AgentNet.Storage;
 namespace AgentNet.Joining;
 
 /// <summary>Decides which nodes a new one tries to join, and when it may form the network instead.</summary>
-internal sealed class NetworkJoiner(ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, CertificateList certificates)
+internal sealed class NetworkJoiner(
+    ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, CertificateList certificates, ReleaseProbe releases)
 {
     // The seeds need time to answer: a node that uses the wrong store by mistake sees no network there, and must not form a second one.
     private static readonly TimeSpan FirstSeedFormsAfter = TimeSpan.FromSeconds(3);
@@ -13,10 +14,11 @@ internal sealed class NetworkJoiner(ActorSystem system, AgentNetOptions options,
     private readonly Cluster _cluster = Cluster.Get(system);
     private readonly Stopwatch _sinceStart = Stopwatch.StartNew();
     private List<Address> _contacts = [];
+    private List<Address> _dialed = [];
     private string? _obstacle;
 
     /// <summary>Why the node has not joined yet, and what to do.</summary>
-    public string Advice => options.UsesStoreDiscovery ? _obstacle ?? AdviceForStore : AdviceForSeeds;
+    public string Advice => releases.Refusal ?? (options.UsesStoreDiscovery ? _obstacle ?? AdviceForStore : AdviceForSeeds);
 
     private string Places => string.Join(", ", _contacts.Select(contact => $"{contact.Host}:{contact.Port}"));
 
@@ -24,7 +26,7 @@ internal sealed class NetworkJoiner(ActorSystem system, AgentNetOptions options,
         $"If this happens again, compare AgentNet:Seeds and AgentNet:Certificate with those of the other nodes{(_contacts.Count == 0 ? "" : $" at {Places}")}.";
 
     private string AdviceForStore => _contacts.Count == 0
-        ? "Another node uses the store. It is starting or stopping, or runs a release before 0.2c."
+        ? "Another node uses the store. It is starting or stopping, or runs a release before 0.2c, which must stop first."
         : $"The nodes at {Places} use the store, and have not admitted this one at {_cluster.SelfAddress.Host}:{_cluster.SelfAddress.Port}. "
             + "Allow connections between these addresses in both directions. If an address is wrong, set AgentNet:Host.";
 
@@ -40,11 +42,12 @@ internal sealed class NetworkJoiner(ActorSystem system, AgentNetOptions options,
         var places = options.UsesStoreDiscovery
             ? await FindRunningAsync(cancellationToken)
             : options.Seeds.Concat(await nodes.FindAddressesAsync(cancellationToken));
-        var contacts = places.Select(ToAddress).Distinct().Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
-        if (contacts.SequenceEqual(_contacts)) return;
+        _contacts = places.Select(ToAddress).Distinct().Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
+        var joinable = await releases.FindJoinableAsync(system, _contacts);
+        if (joinable.SequenceEqual(_dialed)) return;
 
-        _contacts = contacts;
-        _cluster.JoinSeedNodes(contacts);
+        _dialed = joinable;
+        _cluster.JoinSeedNodes(joinable);
     }
 
     /// <summary>Locks the store for a new network, if no other node uses it. The node must then join itself.</summary>

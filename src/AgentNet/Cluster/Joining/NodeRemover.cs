@@ -97,15 +97,6 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
     {
         var voters = members.FindAll(member => member.Status is MemberStatus.Up or MemberStatus.Leaving);
         var reachable = voters.Except(lost).Count();
-        if (members.Exists(member => NodeId.FormatOf(member) < Feature.ResultsAsInput))
-        {
-            // Nodes of the earliest version always let the majority continue. Until all are updated, every node must follow the same rule.
-            var isMajority = reachable * 2 > voters.Count || (reachable * 2 == voters.Count && !lost.Contains(voters[0]));
-            if (isMajority) await DownAfterMarginAsync(lost);
-            else Down(members.Except(lost));
-            return;
-        }
-
         try
         {
             // If the other side was faster, it has removed this node, which then ends by itself.

@@ -15,6 +15,9 @@ internal sealed class StoreWaiter(
 
     public bool IsWaiting => wait.IsWaiting;
 
+    /// <summary>Whether this node waits for nodes that it cannot join, instead of failing.</summary>
+    public bool MayWait => wait.IsAllowed && options.JoinsByStore;
+
     // Until then, calls wait for the node to join. A node with seeds may need 15 s to form the network.
     private TimeSpan JoinTime => TimeSpan.FromSeconds(options.Seeds.Length == 0 ? 10 : 20);
 
@@ -22,7 +25,7 @@ internal sealed class StoreWaiter(
     public void Continue()
     {
         wait.Cluster = Cluster.Get(system);
-        if (wait.IsAllowed && options.JoinsByStore && _sinceStart.Elapsed > JoinTime) wait.Begin(joiner.Advice);
+        if (MayWait && _sinceStart.Elapsed > JoinTime) wait.Begin(joiner.Advice);
         if (wait.Reason is not { } reason || (reason == _logged && _sinceLog.Elapsed < LogInterval)) return;
 
         logger.LogWarning("This node waits until another instance has stopped, and then takes over. {Reason}", reason);

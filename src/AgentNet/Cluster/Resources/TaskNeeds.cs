@@ -6,14 +6,14 @@ namespace AgentNet.Resources;
 
 /// <summary>Finds out which resources a new task needs, and refuses it if no node has them.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
+#pragma warning disable CS9113 // The constructor is released, so it keeps the parameter "format".
 public sealed class TaskNeeds(DeclaredResources declared, DescriptorStore descriptors, StoreFormat format)
+#pragma warning restore CS9113
 {
     /// <summary>Adds the needs of the capability to those of the task. If both name a resource, the larger amount counts.</summary>
     /// <param name="agents">One agent of each version that offers the capability.</param>
     internal async ValueTask CompleteAsync(TaskRequest task, RegisteredAgent[] agents, CancellationToken cancellationToken)
     {
-        if (task.Needs.Count > 0) format.Require(Feature.Resources);
-
         List<ResourceAmount>? needs = task.Needs.Count == 0 ? null : [.. task.Needs.Select(Read)];
         foreach (var agent in agents)
         {
@@ -21,8 +21,7 @@ public sealed class TaskNeeds(DeclaredResources declared, DescriptorStore descri
             if (await descriptors.GetNeedsAsync(agent, task.Capability, cancellationToken) is { Count: > 0 } more) (needs ??= []).AddRange(more);
         }
 
-        // Until all nodes are updated, a capability runs as it did before the update.
-        if (needs is null || !format.TryUse(Feature.Resources)) return;
+        if (needs is null) return;
 
         var all = ResourceAmount.Largest(needs);
         task.Needs.Clear();

@@ -26,7 +26,6 @@ public sealed partial class SharedState
         var id = CheckWritable(key);
         var place = BucketKey<StateBucket>.For(id);
         var known = await ReadAsync(place, StateConsistency.Majority, cancellationToken);
-        format.Require(Feature.SharedState);
         try
         {
             while (true)

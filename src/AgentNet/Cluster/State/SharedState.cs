@@ -15,7 +15,9 @@ namespace AgentNet.State;
 /// Values, counters, sets and maps that every node keeps in memory. Writes at the same time do not lose each other. All keys are
 /// lost when all nodes stop, except durable ones. A key stays durable once it was written with "durable".
 /// </summary>
+#pragma warning disable CS9113 // The constructor is released, so it keeps the parameter "format".
 public sealed partial class SharedState(ActorSystem system, StateStore store, StoreFormat format, TimeProvider clock)
+#pragma warning restore CS9113
 {
     private const int MaxValueSize = 16 << 10;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -154,7 +156,6 @@ public sealed partial class SharedState(ActorSystem system, StateStore store, St
         CancellationToken cancellationToken)
     {
         await WaitUntilCompleteAsync(cancellationToken);
-        format.Require(Feature.SharedState);
         var (id, written) = (CheckWritable(key), StateBucket.Empty);
         var level = consistency switch
         {

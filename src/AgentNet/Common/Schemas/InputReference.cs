@@ -54,15 +54,4 @@ internal sealed record InputReference(string Place, string TaskId, string Path)
         var end = text.IndexOf('/') is >= 0 and var slash ? slash : text.Length;
         return TaskRequestRules.IsValidId(text[..end]) && JsonPointer.TryParse(text[end..], out _) ? new InputReference(place, text[..end], text[end..]) : null;
     }
-
-    /// <summary>Whether an input has data such as {"$from":"ada@example.com"}, which earlier versions take for a reference.</summary>
-    public static bool HasSimilarData(JsonElement json) => json.ValueKind switch
-    {
-        JsonValueKind.Object
-            when json.GetPropertyCount() == 1 && json.TryGetProperty(ResultOf.Member, out var source) && source.ValueKind == JsonValueKind.String =>
-            Read(json) is null,
-        JsonValueKind.Object => json.EnumerateObject().Any(member => HasSimilarData(member.Value)),
-        JsonValueKind.Array => json.EnumerateArray().Any(HasSimilarData),
-        _ => false,
-    };
 }

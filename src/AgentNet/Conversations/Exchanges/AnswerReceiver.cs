@@ -53,8 +53,7 @@ internal sealed class AnswerReceiver : ReceiveActor, IWithTimers
     public static IEnumerable<ActorSelection> FindSenders(ActorSystem system)
     {
         var cluster = Cluster.Get(system).State;
-        return cluster.Members.Except(cluster.Unreachable).Where(member => NodeId.FormatOf(member) >= Feature.Exchanges)
-            .Select(member => system.ActorOn(member, AnswerSender.Name));
+        return cluster.Members.Except(cluster.Unreachable).Select(member => system.ActorOn(member, AnswerSender.Name));
     }
 
     protected override void PreStart() => Timers.StartPeriodicTimer("follow", new FollowAll(), FollowInterval);

@@ -17,9 +17,9 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
     public async Task<NewExchange> CreateRequestAsync(
         string agent, string? thread, IReadOnlyList<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken)
     {
-        // Workers and earlier versions would take the messages for their input.
+        // Workers would take the messages for their input.
         var target = ChatTarget.Of(agent, await agents.FindAsync(agent, cancellationToken));
-        var exchange = target.CreateRequest(new ChatInput(messages, options), thread, !agents.IsWorker(target.Agent) && format.TryUse(Feature.Exchanges));
+        var exchange = target.CreateRequest(new ChatInput(messages, options), thread, !agents.IsWorker(target.Agent));
 
         // Otherwise a person could type {"$from":"ID"}.
         exchange.Request.UsesResults = false;

@@ -153,7 +153,7 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
         var state = ExchangeServices.StateOf(_task);
         var answer = state == ExchangeState.Completed ? ChatInput.TextOf(await exchanges.Payloads.ReadAsync(_task.Result, cancellationToken)) : "";
 
-        // A worker, or a node of an earlier version, writes no transcript.
+        // Workers write no transcript, and tasks from before 0.2c have none.
         var updates = state == ExchangeState.Completed && _answer.Next == 1
             ? _answer.Add(new TranscriptEntry([new ChatMessage(ChatRole.Assistant, answer)]))
             : _answer.End(keepsDraft: state == ExchangeState.Stopped);

@@ -138,7 +138,7 @@ internal sealed partial class CallOperation : Operation
 
         // An id that the code has chosen may belong to the sub-task of another task, whose end would not wake this one.
         var isOwn = existing is null || Tenant.Current.Enter(existing.Request.ParentId) == Tenant.Current.Enter(History.TaskId);
-        var maySleep = isChosen && isOwn && Services.Format.TryUse(Feature.History);
+        var maySleep = isChosen && isOwn;
         var isPaused = isQuestion || existing is { PausedSince: > 0 };
         if (!maySleep || !isPaused) History.EndLooking(this, isNew: existing is null);
         if (maySleep)

@@ -11,11 +11,6 @@ namespace AgentNet.Groups;
 /// <summary>Creates groups of agents and sends them messages. Refused requests throw an <see cref="AgentNetException"/>. All requests can be repeated safely.</summary>
 public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegistry registry, MessageClient messages)
 {
-    internal GroupClient(IRequiredActor<GroupManager> manager, AgentRegistry registry, MessageClient messages, StoreFormat format)
-        : this(manager, registry, messages) => Format = format;
-
-    private StoreFormat? Format { get; }
-
     /// <summary>Creates a group. With capabilities it is a collaboration: an agent is invited for each of them (<see cref="GroupInvitation"/>), and replaced if it is lost.</summary>
     public Task<Group> CreateAsync(string id, string purpose = "", IEnumerable<string>? capabilities = null, CancellationToken cancellationToken = default)
     {
@@ -144,7 +139,6 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
 
     internal async Task<Group> ChangeAsync(GroupEvent change, CancellationToken cancellationToken)
     {
-        if (change.Change >= GroupChange.Called) Format?.Require(Feature.Bidding);
         var tenant = Tenant.Current;
         (change.GroupId, change.AgentId) = (tenant.Enter(change.GroupId), tenant.EnterAgent(change.AgentId));
         return tenant.Leave(await AskAsync<Group>(change, cancellationToken));

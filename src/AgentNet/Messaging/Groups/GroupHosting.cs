@@ -5,7 +5,7 @@ namespace AgentNet.Groups;
 internal static class GroupHosting
 {
     public static IServiceCollection AddGroups(this IServiceCollection services) => services
-        .AddWithInternalConstructor<GroupClient>()
+        .AddSingleton<GroupClient>()
         .AddSingleton<BiddingClient>()
         .AddSingleton<CallRunner>()
         .AddSingleton<GroupJournal>()

@@ -169,8 +169,8 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
         if (comparesContent && stored.Fingerprint != signal.Fingerprint)
             throw new AgentNetException("duplicate-id", $"The signal '{tenant.Leave(id)}' was sent before, with another name, key or content. Choose another id.");
 
-        // A signal that no sleeping task gets may be for one that is awake. Nodes of earlier versions do not expect that news.
-        var isForAwake = (stored.Wakes == 0 || forAll) && tasks.Format.CanUse(Feature.History);
+        // A signal that no sleeping task gets may be for one that is awake.
+        var isForAwake = stored.Wakes == 0 || forAll;
         if (isForAwake || stored.Wakes > 0) coordinator.ActorRef.Tell(new SignalSent { Topic = isForAwake ? stored.Topic : "", WakesNone = stored.Wakes == 0 });
         Sent?.Invoke();
         return Describe(stored, name, existing: !isNew);

@@ -76,7 +76,7 @@ internal static class DiagnosisRules
 
     private static IEnumerable<Finding> CheckReplicas(NetworkHealth network)
     {
-        foreach (var replica in network.Replicas.Where(replica => replica is { IsReachable: true, CanFetch: true }))
+        foreach (var replica in network.Replicas.Where(replica => replica.IsReachable == true))
         {
             var needed = replica.StoreBytes + (2 * ReplicaFile.MaxLog);
             if (replica.Copy is { Problem: { } problem })

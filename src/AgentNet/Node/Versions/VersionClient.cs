@@ -1,25 +1,20 @@
 using AgentNet.Messages;
 using AgentNet.Registry;
-using AgentNet.Storage;
 using AgentNet.Tasks;
 using Semver;
 
 namespace AgentNet.Versions;
 
 /// <summary>Reads the versions of programs from the coordinator, and changes which of them get work.</summary>
-internal sealed class VersionClient(TaskClient tasks, StoreFormat format, AgentRegistry registry, ActorSystem system)
+internal sealed class VersionClient(TaskClient tasks, AgentRegistry registry, ActorSystem system)
 {
     private const int MaxVersionLength = 100;
 
-    public Task<VersionReport> ReadAsync(CancellationToken cancellationToken = default)
-    {
-        format.Require(Feature.Versions);
-        return tasks.AskAsync<VersionReport>(new GetVersions(), cancellationToken);
-    }
+    public Task<VersionReport> ReadAsync(CancellationToken cancellationToken = default) =>
+        tasks.AskAsync<VersionReport>(new GetVersions(), cancellationToken);
 
     public async Task<VersionReport> ChangeAsync(ChangeRollout change, CancellationToken cancellationToken = default)
     {
-        format.Require(Feature.Versions);
         var members = Cluster.Get(system).State.Members;
         var services = members.Select(NodeId.ServiceOf).Union(registry.View.Agents.Where(agent => !agent.IsWorker).Select(agent => agent.Service)).ToList();
         if (!services.Contains(change.Service))

@@ -21,16 +21,14 @@ public sealed partial class RetryClient
     private readonly PayloadStore _payloads;
     private readonly HistoryStore _histories;
     private readonly RetryPlanner _planner;
-    private readonly StoreFormat _format;
     private readonly TimeProvider _clock;
 
-    internal RetryClient(TaskClient tasks, PayloadStore payloads, HistoryStore histories, RetryPlanner planner, StoreFormat format, TimeProvider clock)
+    internal RetryClient(TaskClient tasks, PayloadStore payloads, HistoryStore histories, RetryPlanner planner, TimeProvider clock)
     {
         _tasks = tasks;
         _payloads = payloads;
         _histories = histories;
         _planner = planner;
-        _format = format;
         _clock = clock;
     }
 
@@ -138,7 +136,6 @@ public sealed partial class RetryClient
         if (options.Reuse && options.Again)
             throw new AgentNetException("invalid-request", "A call either gets its earlier result or runs again. Choose 'reuse' or 'again'.");
 
-        _format.Require(Feature.History);
         var task = await _tasks.GetAsync(taskId, cancellationToken);
         var leavesUndo = options.SkipUndo || options.GiveUp;
         if (leavesUndo) CheckUndoOptions(task, options);

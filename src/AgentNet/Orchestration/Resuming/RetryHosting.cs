@@ -13,6 +13,5 @@ internal static class RetryHosting
             provider.GetRequiredService<PayloadStore>(),
             provider.GetRequiredService<HistoryStore>(),
             provider.GetRequiredService<RetryPlanner>(),
-            provider.GetRequiredService<StoreFormat>(),
             provider.GetRequiredService<TimeProvider>()));
 }

@@ -7,7 +7,9 @@ namespace AgentNet.Schedules;
 
 /// <summary>Creates, lists and changes the schedules of the network, on any node. Refused requests throw an <see cref="AgentNetException"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
+#pragma warning disable CS9113 // The constructor is released, so it keeps the parameter "format".
 public sealed class ScheduleClient(ScheduleStore store, TaskClient tasks, TaskAdmission admission, PayloadStore payloads, StoreFormat format, ActorSystem system, TimeProvider clock)
+#pragma warning restore CS9113
 {
     /// <summary>The maximum number of schedules of each tenant, and of those without a tenant.</summary>
     public const int MaxCount = 1000;
@@ -20,7 +22,7 @@ public sealed class ScheduleClient(ScheduleStore store, TaskClient tasks, TaskAd
     public async Task<ScheduleInfo> SaveAsync(string name, Schedule schedule, Action<TaskRequest>? authorize = null, CancellationToken cancellationToken = default)
     {
         Tenant.Current.RefusePerson("use schedules");
-        format.Require(Feature.Schedules);
+        NodeWait.Of(system).ThrowIfWaiting();
         var id = Tenant.Current.Enter(name);
         schedule = Normalize(name, schedule);
         schedule.Origin = Tenant.Current.PassOn(Way.Schedule);

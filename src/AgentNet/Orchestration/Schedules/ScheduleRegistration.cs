@@ -10,7 +10,7 @@ namespace AgentNet.Schedules;
 /// of the program: the oldest one with the newest version. So schedules of a newer version disappear when it is rolled back.
 /// </summary>
 internal sealed class ScheduleRegistration(
-    AgentCatalog catalog, AgentNetOptions options, ScheduleClient schedules, ScheduleStore store, StoreFormat format, ActorSystem system, AgentRegistry registry, TimeProvider clock,
+    AgentCatalog catalog, AgentNetOptions options, ScheduleClient schedules, ScheduleStore store, ActorSystem system, AgentRegistry registry, TimeProvider clock,
     ILogger<ScheduleRegistration> log) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
@@ -46,9 +46,6 @@ internal sealed class ScheduleRegistration(
     {
         var known = await store.FindDeclaredAsync(options.Service, cancellationToken);
         foreach (var old in known.Where(row => !_declared.ContainsKey(row.Id))) await store.DeleteAsync(old.Id, cancellationToken);
-
-        // Earlier versions would not run them.
-        if (_declared.Count == 0 || !format.TryUse(Feature.Schedules)) return;
 
         foreach (var (name, schedule) in _declared)
         {

@@ -39,7 +39,8 @@ internal sealed class WorkflowRun(
     private int _partSize = StageRun.BatchSize;
     private long _lastTurn;
 
-    private bool MaySleepOnTasks => context.TaskHistory.SleepsOnCalls && _stages.Values.Sum(stage => stage.Total) <= MaxTasksToSleep;
+    private bool MaySleepOnTasks =>
+        context.TaskHistory.Services.Options.SleepOnCalls && _stages.Values.Sum(stage => stage.Total) <= MaxTasksToSleep;
 
     private bool CanSleepOnTasks => _asleep.Count == _open.Count && _unsent.Count == 0 && MaySleepOnTasks;
 

@@ -1,8 +1,6 @@
-using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Security.Cryptography;
 using AgentNet.Messages;
-using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Win32.SafeHandles;
 
@@ -65,29 +63,18 @@ internal sealed class CopyReceiver(string folder, DataDisk disk, Func<string, Ca
         bool Fits((string Network, long Entry)? copy) => copy?.Network == offer.Network && copy?.Entry >= index;
     }
 
-    /// <summary>Receives the file in one piece, followed by its length and the term of the snapshot, as earlier versions send it.</summary>
-    /// <returns>The term.</returns>
-    public async Task<long> ReceiveWholeAsync(IRaftLogEntry snapshot, int copies, CancellationToken cancellationToken)
+    /// <summary>Reads the offer in the snapshot of a leader.</summary>
+    /// <exception cref="IOException">The snapshot is the whole file, as releases before 0.2c send it.</exception>
+    public async Task<CopyOffer> ReadOfferAsync(IRaftLogEntry snapshot, CancellationToken cancellationToken)
     {
-        await RefuseWithoutRoomAsync(cancellationToken);
-        await DiscardAsync();
-        _mayHaveFile = true;
-        await using var file = new WatchedFile(Path, length =>
-        {
-            Advance(length, size: 0, entry: 0);
-            RequireRoom(copies * length);
-        });
-        await snapshot.WriteToAsync(file, token: cancellationToken);
+        if (snapshot.Length is not null) return CopyOffer.Parser.ParseFrom((await ReplicaLog.ReceiveAsync(snapshot, cancellationToken)).Span);
 
-        var end = new byte[2 * sizeof(long)];
-        var size = file.Length - end.Length;
-        file.Position = Math.Max(0, size);
-        if (file.ReadAtLeast(end, end.Length, throwOnEndOfStream: false) < end.Length || BinaryPrimitives.ReadInt64LittleEndian(end) != size)
-            throw new IOException("The copy of the store is incomplete.");
+        var problem = Releases.ExplainTooOld("Another replica");
+        Report(LogLevel.Error, problem);
 
-        file.SetLength(size);
-        file.Flush(flushToDisk: true);
-        return BinaryPrimitives.ReadInt64LittleEndian(end.AsSpan(sizeof(long)));
+        // The leader tries again at once.
+        await Task.Delay(OfferTimeout, cancellationToken);
+        throw new IOException(problem);
     }
 
     /// <summary>Checks that the disk has this space for the copy, counting what the copy already takes, and that the log can grow afterwards.</summary>
@@ -233,10 +220,9 @@ internal sealed class CopyReceiver(string folder, DataDisk disk, Func<string, Ca
         return (row.GetString(0), entry);
     }
 
-    /// <param name="size">0 if it is not known.</param>
     private void Advance(long received, long size, long entry)
     {
-        var progress = _progress = new(size > 0 ? Math.Min(received, size) : received, size) { Entry = entry };
+        var progress = _progress = new(Math.Min(received, size), size) { Entry = entry };
         if (Stopwatch.GetElapsedTime(_loggedAt) < LogInterval) return;
 
         _loggedAt = Stopwatch.GetTimestamp();
@@ -249,18 +235,5 @@ internal sealed class CopyReceiver(string folder, DataDisk disk, Func<string, Ca
         _progress = (_progress ?? new(0, 0)) with { Entry = 0, Problem = problem };
         if (problem != _loggedProblem) log.Log(level, "{Problem}", problem);
         _loggedProblem = problem;
-    }
-
-    /// <summary>A new file that reports its length after each megabyte.</summary>
-    private sealed class WatchedFile(string path, Action<long> grown) : FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.None, bufferSize: 0)
-    {
-        private long _reported;
-
-        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
-        {
-            if (Position - _reported >= 1 << 20) grown(_reported = Position);
-            Write(buffer.Span);
-            return default;
-        }
     }
 }

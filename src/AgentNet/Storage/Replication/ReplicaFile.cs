@@ -263,13 +263,11 @@ internal sealed class ReplicaFile : IStateMachine, IDisposable
     /// <summary>Gets the entries up to the snapshot. A copy may have more, which this replica then skips in its log.</summary>
     private async Task RestoreAsync(LogEntry snapshot, CancellationToken cancellationToken)
     {
-        var offer = snapshot.Length is null ? null : CopyOffer.Parser.ParseFrom((await ReplicaLog.ReceiveAsync(snapshot, cancellationToken)).Span);
-        var copies = IsInUse ? 2 : 1;
-        var term = offer?.Term ?? await _copy.ReceiveWholeAsync(snapshot, copies, cancellationToken);
-        var needsCopy = offer is null || offer.Network != Network || LastEntry < snapshot.Index;
-        if (offer is not null && needsCopy) await _copy.FetchAsync(offer, snapshot.Index, copies, cancellationToken);
+        var offer = await _copy.ReadOfferAsync(snapshot, cancellationToken);
+        var needsCopy = offer.Network != Network || LastEntry < snapshot.Index;
+        if (needsCopy) await _copy.FetchAsync(offer, snapshot.Index, copies: IsInUse ? 2 : 1, cancellationToken);
 
-        Statement beginLog = $"UPDATE replica SET snapshot_entry = {snapshot.Index}, snapshot_term = {term}";
+        Statement beginLog = $"UPDATE replica SET snapshot_entry = {snapshot.Index}, snapshot_term = {offer.Term}";
         try
         {
             if (needsCopy) await InstallAsync(beginLog);

@@ -44,7 +44,7 @@ internal sealed class ReplicaJoiner(
     /// <summary>Finds out whether to join the other replicas, or to form a network with them.</summary>
     private async Task<bool> TryFindStoreAsync(CancellationToken cancellationToken)
     {
-        var others = await peers.AskAllAsync(cancellationToken);
+        var others = await AskOthersAsync(cancellationToken);
         if (others.FirstOrDefault(other => other.Reply is { } reply && !reply.Members.SequenceEqual(settings.Members)) is { Address: { } different })
         {
             throw new AgentNetException(
@@ -101,7 +101,7 @@ internal sealed class ReplicaJoiner(
 
     private async Task AskToJoinAsync(RaftCluster raft, CancellationToken cancellationToken)
     {
-        var others = await peers.AskAllAsync(cancellationToken);
+        var others = await AskOthersAsync(cancellationToken);
         var strangers = others.Where(other => other.Reply is { IsMember: true } reply && file.Network is { } network && reply.Network != network);
         if (strangers.FirstOrDefault() is { Address: { } stranger })
         {
@@ -132,6 +132,15 @@ internal sealed class ReplicaJoiner(
             var request = new ReplicaRequest { Join = $"{transport.Disk}" };
             if (await peers.AskAsync(other.Address, request, AdmissionTimeout, cancellationToken) is { IsDone: true }) return;
         }
+    }
+
+    private async Task<(string Address, ReplicaReply? Reply)[]> AskOthersAsync(CancellationToken cancellationToken)
+    {
+        // An old replica that is only starting is no obstacle: it will refuse the store once this release has raised its format.
+        var others = await peers.AskAllAsync(cancellationToken);
+        return others.FirstOrDefault(other => other.Reply is { CanFetch: false, IsInNetwork: true }) is { Address: { } old }
+            ? throw new AgentNetException("release-too-old", Releases.ExplainTooOld($"The replica at {old}"))
+            : others;
     }
 
     private void LogWait(string reason)

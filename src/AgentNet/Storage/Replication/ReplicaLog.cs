@@ -76,7 +76,7 @@ internal sealed class ReplicaLog(WriteAheadLog.Options options, IStateMachine fi
             if (reader[0] is { IsSnapshot: true } snapshot)
             {
                 snapshotIndex = snapshot.Index;
-                entries.Add(copies!.CreateSnapshot(snapshot.Index, snapshot.Term));
+                entries.Add(copies!.CreateSnapshot(snapshot.Term));
             }
 
             // A request must end in time, although the log may have been kept far beyond its usual size.

@@ -6,7 +6,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 namespace AgentNet.Storage.Replication;
 
 /// <summary>The other replicas: sends them requests, and watches which of them answer.</summary>
-internal sealed class ReplicaPeers(ReplicaSettings settings, ReplicaTransport transport)
+internal sealed class ReplicaPeers(ReplicaSettings settings, ReplicaTransport transport, ILogger log)
 {
     public static readonly TimeSpan TimeToAnswer = TimeSpan.FromSeconds(2);
 
@@ -69,6 +69,7 @@ internal sealed class ReplicaPeers(ReplicaSettings settings, ReplicaTransport tr
                     limit.CancelAfter(Patience);
                     var reply = await connection.AskAsync(new ReplicaRequest(), limit.Token);
                     _seen[address] = ReplicaMember.From(address, reply);
+                    if (!hasAnswered && !reply.CanFetch) log.LogError("{Problem}", Releases.ExplainTooOld($"The replica at {address}"));
                     hasAnswered = true;
                     await Task.Delay(AskAgainAfter, cancellationToken);
                 }

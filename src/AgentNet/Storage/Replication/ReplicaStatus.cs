@@ -26,9 +26,6 @@ public sealed record ReplicaMember(string Address, bool? IsReachable, long? Appl
     /// <summary>The copy of the store that it is getting, or null.</summary>
     internal CopyProgress? Copy { get; init; }
 
-    /// <summary>Whether it fetches a copy by itself, and reports its disk. Earlier versions do neither.</summary>
-    internal bool CanFetch { get; init; }
-
     internal long StoreBytes { get; init; }
 
     internal long FreeBytes { get; init; }
@@ -36,7 +33,6 @@ public sealed record ReplicaMember(string Address, bool? IsReachable, long? Appl
     internal static ReplicaMember From(string address, ReplicaReply reply) => new(address, IsReachable: true, reply.Entry)
     {
         IsFull = reply.IsFull,
-        CanFetch = reply.CanFetch,
         StoreBytes = reply.StoreBytes,
         FreeBytes = reply.FreeBytes,
         Copy = reply.HasCopyReceivedBytes

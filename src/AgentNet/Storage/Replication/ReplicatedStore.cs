@@ -16,7 +16,7 @@ internal sealed class ReplicatedStore(ReplicaSettings settings, ILogger log) : I
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan TimeoutWithoutMajority = TimeSpan.FromSeconds(2);
 
-    /// <summary>A request may carry much of the log, or the whole store for an earlier version.</summary>
+    /// <summary>A request may carry much of the log.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan DiskPollInterval = TimeSpan.FromMilliseconds(300);
@@ -95,8 +95,8 @@ internal sealed class ReplicatedStore(ReplicaSettings settings, ILogger log) : I
         }
 
         _transport = new ReplicaTransport(disk, settings.ListenPort, settings.Certificate, (connection, stop) => _server!.ServeAsync(connection, stop), log);
-        _peers = new ReplicaPeers(settings, _transport);
-        _copies = new CopySender(settings.Self, _file, Disk, () => _peers.All, log);
+        _peers = new ReplicaPeers(settings, _transport, log);
+        _copies = new CopySender(settings.Self, _file, Disk);
         _server = new ReplicaServer(settings, Disk, _members, _file, _copy, _copies, _transport, _peers, () => IsInNetwork, log);
         await _transport.ListenAsync();
 

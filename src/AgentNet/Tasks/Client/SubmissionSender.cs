@@ -1,5 +1,4 @@
 using AgentNet.Messages;
-using AgentNet.Storage;
 using AgentNet.Wire;
 
 namespace AgentNet.Tasks;
@@ -8,10 +7,13 @@ namespace AgentNet.Tasks;
 internal sealed class SubmissionSender
 {
     private readonly IRequiredActor<Coordinator> _coordinator;
-    private readonly StoreFormat _format;
     private readonly Gatherer<Submission> _waiting;
 
-    public SubmissionSender(IRequiredActor<Coordinator> coordinator, StoreFormat format) => (_coordinator, _format, _waiting) = (coordinator, format, new(SendAll));
+    public SubmissionSender(IRequiredActor<Coordinator> coordinator)
+    {
+        _coordinator = coordinator;
+        _waiting = new(SendAll);
+    }
 
     /// <returns>The answer, which can be a <see cref="Problem"/>.</returns>
     public Task<object> SendAsync(SubmitTasks tasks, int size)
@@ -28,12 +30,6 @@ internal sealed class SubmissionSender
 
     private async Task SendAsync(List<Submission> together)
     {
-        if (together.Count > 1 && !_format.TryUse(Feature.ManySubmissions))
-        {
-            foreach (var submission in together) _ = SendAsync([submission]);
-            return;
-        }
-
         try
         {
             var answer = await _coordinator.ActorRef.SendToSingletonAsync(

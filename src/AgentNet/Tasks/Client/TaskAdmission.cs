@@ -39,20 +39,15 @@ public sealed class TaskAdmission(
     /// <summary>Refuses a task that no agent offers, or whose input does not fit the schema. A task whose input contains results of others will depend on them.</summary>
     internal async ValueTask CheckAsync(TaskRequest task, CancellationToken cancellationToken)
     {
+        registry.Wait.ThrowIfWaiting();
         var references = FindReferences(task);
         if (task.Agent.Length > journal.MaxAgentIdLength)
             throw new AgentNetException("invalid-request", $"The name of the conversation is too long. With that of its agent, it may have up to {journal.MaxAgentIdLength} characters.");
 
-        if (TenantId.TenantOf(task.Id) != "") format.Require(Feature.Tenants);
-        if (task.Person != "" || task.Addressee != "") format.Require(Feature.People);
-        if (task.RetryOf.Count > 0) format.Require(Feature.History);
-        if (task.Budget is not null) format.Require(Feature.Budgets);
-        if (task.Only is not null || task.May is not null) format.Require(Feature.Only);
-        if (task.StartAt > 0 || RunWorkflow.HasWaits(task)) format.Require(Feature.Sleep);
         BindToRegion(task);
         if (task.Capability == Question.Capability)
         {
-            format.Require(task.AnswerSchema == "" ? Feature.Questions : Feature.TypedQuestions);
+            if (task.AnswerSchema != "") format.Require(Feature.TypedQuestions);
             if (task.AnswerSchema != "" && AgentJson.TryParse(task.AnswerSchema) is not JsonObject)
                 throw new AgentNetException("invalid-request", "The schema of the answer is not a JSON object. Ask with context.AskPersonAsync<T>.");
             if (task.Input?.ContentType == EditableQuestionType) return;
@@ -64,7 +59,6 @@ public sealed class TaskAdmission(
         if (DurableMessage.Is(task))
         {
             Tenant.Current.RefusePerson("send messages to agents");
-            format.Require(Feature.DurableMessages);
             if (task.Capability == DurableMessage.Capability) return;
         }
 
@@ -99,7 +93,6 @@ public sealed class TaskAdmission(
         var agent = await new AgentLookup(registry, catalog, descriptors).FindAsync(task.Capability, cancellationToken);
         if (agent?.Capabilities.FirstOrDefault(one => one.Name == task.Capability) is not { TakesMessages: true }) return;
 
-        format.Require(Feature.Exchanges);
         var input = ChatInput.Of(ChatInput.TextOf(task.Input.Inline.Memory)) with { ResultSchema = PayloadSchema.Of(resultType).Text };
         task.Input = input.ToPayload();
     }
@@ -123,7 +116,6 @@ public sealed class TaskAdmission(
     {
         var ofTenant = RegionBinding.OfTenant(task, Options.Tenants);
         if (task.ParentId == "" && RegionBinding.Inherit(task, ofTenant) is { } conflict) throw new AgentNetException(conflict);
-        if (ofTenant != "" || Location.IsValidName(task.Region)) format.Require(Feature.Regions);
     }
 
     /// <summary>Finds agents that this node does not know yet. A program may submit tasks right after its start, before its own agents are registered.</summary>
@@ -143,7 +135,7 @@ public sealed class TaskAdmission(
     }
 
     /// <summary>Makes a task depend on the tasks whose results its input refers to. The inputs of sub-tasks are taken as they are, since agents may pass on text from anyone.</summary>
-    private IReadOnlyList<InputReference> FindReferences(TaskRequest task)
+    private static IReadOnlyList<InputReference> FindReferences(TaskRequest task)
     {
         if (task.HasUsesResults ? !task.UsesResults : task.ParentId != "") return [];
 
@@ -153,7 +145,6 @@ public sealed class TaskAdmission(
         var references = InputReference.FindAll(task.Input);
         if (references.Count == 0) return [];
 
-        format.Require(InputReference.HasSimilarData(JsonElement.Parse(task.Input.Inline.Span)) ? Feature.DataBesideResults : Feature.ResultsAsInput);
         task.UsesResults = true;
         task.Dependencies.Add(references.Select(reference => task.FindStoredId(reference.TaskId)).Except(task.Dependencies).ToList());
         return references;

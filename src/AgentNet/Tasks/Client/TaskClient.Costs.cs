@@ -6,13 +6,10 @@ namespace AgentNet.Tasks;
 /// <summary>What the costs of models need from the coordinator.</summary>
 public sealed partial class TaskClient
 {
-    /// <summary>Whether the coordinator takes reservations of tasks without a budget.</summary>
-    internal bool CountsCosts => format.CanUse(Feature.Costs);
-
     /// <summary>Removes a person and their labels from the sums.</summary>
     internal async Task ForgetCostsAsync(string tenant, string person, CancellationToken cancellationToken)
     {
-        if (CountsCosts) await AskAsync<CostsForgotten>(new ForgetCosts { Tenant = tenant, Person = person }, cancellationToken);
+        await AskAsync<CostsForgotten>(new ForgetCosts { Tenant = tenant, Person = person }, cancellationToken);
         await store.Costs.ForgetAsync(tenant, person, cancellationToken);
     }
 }

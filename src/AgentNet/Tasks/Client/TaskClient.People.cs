@@ -22,7 +22,6 @@ public sealed partial class TaskClient
     {
         if (taskIds.Count == 0) return [];
 
-        format.Require(Feature.People);
         var tenant = Tenant.Current;
         var names = taskIds.Select(id => (Own: tenant.EnterNew(id), Given: TenantId.Add(tenant.Name, id))).ToList();
         var query = tenant.Enter(new FindTasks { Ids = { names.SelectMany(name => (string[])[name.Own, name.Given]).Distinct() }, Limit = int.MaxValue });
@@ -37,8 +36,6 @@ public sealed partial class TaskClient
     {
         var tenant = Tenant.Current;
 
-        // The coordinator of an earlier version would answer with the tasks of all people.
-        if (tenant.IsRestricted || query.Person != "") format.Require(Feature.People);
         var own = tenant.Enter(query);
         if (!tenant.IsRestricted) return own;
 

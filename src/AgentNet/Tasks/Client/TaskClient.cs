@@ -29,7 +29,7 @@ public sealed partial class TaskClient(
     private const int EraseBatchSize = 10_000;
     private const int MaxCounts = 10;
 
-    private readonly SubmissionSender _submissions = new(coordinator, format);
+    private readonly SubmissionSender _submissions = new(coordinator);
     private readonly EndedTaskReader _ended = new(store);
 
     /// <summary>Reads the inputs of tasks for their agents.</summary>
@@ -247,16 +247,13 @@ public sealed partial class TaskClient(
         while (true)
         {
             var answer = await AskAsync<TasksFound>(next, cancellationToken);
-            if (query.BelowIds.Count > 0 && !answer.KnowsBelow)
-                return [.. query.KeepBelow(await FindOpenAsync(new FindTasks { Limit = int.MaxValue }, cancellationToken)).Where(query.Fits)];
             if ((query.OldestFirst || query.AfterNumber > 0) && !answer.KnowsOrder)
             {
                 var all = new FindTasks(query) { OldestFirst = false, AfterNumber = 0, Limit = int.MaxValue };
                 return [.. (await FindOpenAsync(all, cancellationToken, outdated)).Where(query.Fits)];
             }
 
-            // Coordinators of earlier versions ignore that only held tasks are wanted.
-            found.AddRange(answer.Tasks.Where(task => !query.Held || task.IsHeld));
+            found.AddRange(answer.Tasks);
             outdated?.UnionWith(answer.OutdatedNumbers);
             if (!answer.IsCut) return found;
 
@@ -273,9 +270,6 @@ public sealed partial class TaskClient(
     internal async Task<int> CountAsync(FindTasks query, int max, CancellationToken cancellationToken)
     {
         var all = new FindTasks(await EnterAsync(query, cancellationToken)) { BeforeNumber = 0, Limit = 0 };
-
-        // The coordinator of an earlier version would count all its tasks as held.
-        if (all.Held && !format.TryUse(Feature.History)) return await store.CountAsync(all, max, cancellationToken);
 
         for (var tries = 1; ; tries++)
         {
@@ -315,7 +309,6 @@ public sealed partial class TaskClient(
     public Task ChangePriorityAsync(string taskId, int priority, CancellationToken cancellationToken = default)
     {
         Tenant.Current.RefusePerson("change priorities");
-        format.Require(Feature.ChangedPriorities);
         return AskAsync<PriorityChanged>(new ChangePriority { TaskId = Tenant.Current.Enter(taskId), Priority = priority }, cancellationToken);
     }
 
@@ -330,7 +323,7 @@ public sealed partial class TaskClient(
     internal async Task RecordAsync(AttemptId attempt, TaskStep step, CancellationToken cancellationToken, bool canWait = false)
     {
         var record = new RecordStep { Attempt = attempt, Step = step, CanWait = canWait };
-        if (format.TryUse(Feature.Steps)) await Retry.WhileUnavailableAsync(() => AskAsync<StepRecorded>(record, cancellationToken), cancellationToken);
+        await Retry.WhileUnavailableAsync(() => AskAsync<StepRecorded>(record, cancellationToken), cancellationToken);
     }
 
     /// <summary>Adds sources to the mark of an open task, and returns when that is stored.</summary>

@@ -1,12 +1,11 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
-using AgentNet.Storage;
 using AgentNet.Wire;
 
 namespace AgentNet.Tasks;
 
 /// <summary>Sends attempts to agents. Those that an agent gets at the same moment share one message.</summary>
-internal sealed class AttemptSender(AgentRegions regions, StoreFormat format)
+internal sealed class AttemptSender(AgentRegions regions)
 {
     private readonly Dictionary<string, List<RunAttempt>> _waiting = [];
 
@@ -21,7 +20,7 @@ internal sealed class AttemptSender(AgentRegions regions, StoreFormat format)
         foreach (var (agentId, runs) in _waiting)
         {
             var region = regions.RegionOf(agentId);
-            if (runs.Count > 1 && format.TryUse(Feature.ManyAttempts))
+            if (runs.Count > 1)
                 foreach (var part in Frame.Divide(runs)) region.Tell(new RunAttempts { AgentId = agentId, Attempts = { part } });
             else
                 runs.ForEach(run => region.Tell(run));

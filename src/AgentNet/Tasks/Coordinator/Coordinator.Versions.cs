@@ -18,7 +18,7 @@ public sealed partial class Coordinator
 
         _seenMembers = members;
         Loop.Tasks.Agents.Locations.SeeNodes(members.ToDictionary(member => NodeId.Of(member.UniqueAddress), NodeId.LocationOf));
-        router.See(members.Any(member => NodeId.FormatOf(member) < Feature.Versions) ? [] :
+        router.See(
             from member in members
             orderby member.AppVersion descending
             group member by (Service: NodeId.ServiceOf(member), member.AppVersion.Version) into same

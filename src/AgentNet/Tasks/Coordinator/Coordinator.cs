@@ -50,6 +50,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
     private long _writtenTurn;
     private long _lastSnapshot;
 
+    // The constructor is released, so it keeps the parameter "format".
     public Coordinator(
         AgentRegistry registry,
         AgentRegions regions,
@@ -64,7 +65,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
     {
         JournalPluginId = "akka.persistence.journal.coordinator";
         SnapshotPluginId = "akka.persistence.snapshot-store.coordinator";
-        (_attempts, _journal, _store, _metrics, _lastClock) = (new AttemptSender(regions, format), journal, store, metrics, lastClock);
+        (_attempts, _journal, _store, _metrics, _lastClock) = (new AttemptSender(regions), journal, store, metrics, lastClock);
         _startedAt = clock.GetUtcNow().ToUnixTimeMilliseconds();
         _cleanupInterval = TimeSpan.FromTicks(Math.Clamp(options.Tasks.Retention.Ticks / 2, ShortestCleanupInterval.Ticks, LongestCleanupInterval.Ticks));
         _retention = options.Tasks.EventRetention;

@@ -64,7 +64,7 @@ internal sealed class RelayChooser : ReceiveActor, IWithTimers
         if (oldest.Count < _relayCount || oldest.Exists(IsSelf)) return [];
 
         // The oldest node has the coordinator, so it is the last choice.
-        var usable = oldest.FindAll(member => !state.Unreachable.Contains(member) && NodeId.FormatOf(member) >= Feature.Relays);
+        var usable = oldest.FindAll(member => !state.Unreachable.Contains(member));
         if (usable.Count > 1) usable.Remove(oldest[0]);
         return usable;
     }

@@ -15,7 +15,6 @@ internal sealed partial class WorkerOperations
     {
         if (numbers.Count == 0) throw new AgentNetException("invalid-request", "Nothing would wake the task. List the numbers of its open operations.");
 
-        services.Format.Require(Feature.Sleep);
         var sleep = new AttemptResult { Sleeps = true };
         await ChangeLastAsync(workers, work, PlanAsync, cancellationToken);
         if (sleep.AwaitedQuestions.Count > 0 && services.Options.SleepOnCalls) await services.Tasks.AllowSleepingTreesAsync(cancellationToken);

@@ -40,7 +40,6 @@ internal sealed partial class WorkerOperations
     /// <summary>Ends the attempt, and returns the error for its worker.</summary>
     private async Task<AgentNetException> HoldAsync(WorkerClient workers, WorkerHistory history, CodeWarning warning, CancellationToken cancellationToken)
     {
-        services.Format.Require(Feature.Sleep);
         await WarnAsync(history, warning, cancellationToken);
         var reason = CodeWarnings.ExplainHold(warning);
         var held = new AttemptResult { Sleeps = true, RetryAfter = (long)SignalRules.LongestWait.TotalMilliseconds, Problem = reason };

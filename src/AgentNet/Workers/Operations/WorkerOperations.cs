@@ -50,8 +50,6 @@ internal sealed partial class WorkerOperations(TaskHistories services, AuditLog 
 
     private async Task<WorkerHistory> OpenAsync(WorkerClient workers, WorkToken work, CancellationToken cancellationToken)
     {
-        // Nodes of earlier versions would refuse the worker's next request, and cannot release or retry its task.
-        services.Format.Require(Feature.History);
         await workers.RenewAsync(work, cancellationToken);
         if (_histories.TryGetValue(work, out var known)) return known;
 

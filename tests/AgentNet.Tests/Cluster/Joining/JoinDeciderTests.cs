@@ -39,7 +39,8 @@ public sealed class JoinDeciderTests : IAsyncLifetime
             """).WithFallback(ClusterBootstrap.DefaultConfiguration());
         _system = ActorSystem.Create("agentnet", ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(config),
-            DependencyResolverSetup.Create(new ServiceCollection().AddSingleton(_store).AddSingleton(_status).BuildServiceProvider())));
+            DependencyResolverSetup.Create(new ServiceCollection().AddSingleton(_store).AddSingleton(_status)
+                .AddSingleton(new ReleaseProbe(_database)).BuildServiceProvider())));
         _decider = new JoinDecider(_system, ClusterBootstrapSettings.Create(config, _system.Log));
         _self = Answer("10.0.0.5", Cluster.Get(_system).SelfAddress);
     }

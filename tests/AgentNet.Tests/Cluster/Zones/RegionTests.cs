@@ -58,9 +58,6 @@ public sealed class RegionTests
         var waiting = await tasks.SubmitAsync(new TaskRequest { Capability = "travel", Region = "eu" });
         await Wait.UntilAsync(() => tasks.GetAsync(waiting.Id), task => task.WaitsFor.EndsWith("Nodes run in us.", StringComparison.Ordinal));
 
-        // No release before 0.2c knows regions, and none at all can use a second store in a PostgreSQL database.
-        (await Releases.FindEarliestAsync(network.Get<Database>(), default)).ShouldBeOneOf("6e5884f5", "");
-
         // This is what a node gets from an agent that has moved to it after the coordinator's choice.
         var stray = new RunAttempt
         {

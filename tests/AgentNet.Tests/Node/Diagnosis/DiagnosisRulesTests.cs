@@ -44,7 +44,8 @@ public sealed class DiagnosisRulesTests
     public void A_zone_with_a_majority_of_the_replicas_is_a_warning(string zones, string? subject)
     {
         var nodes = zones.Split(',').Select((zone, index) => Node($"n{index}") with { Location = new("eu", zone), ReplicaAddress = $"n{index}:1" }).ToList();
-        _network = _network with { Nodes = nodes, Replicas = nodes.ConvertAll(node => new ReplicaMember(node.ReplicaAddress, true, 1)) };
+        var replicas = nodes.ConvertAll(node => new ReplicaMember(node.ReplicaAddress, true, 1) { FreeBytes = 1 << 30 });
+        _network = _network with { Nodes = nodes, Replicas = replicas };
 
         Find().Select(finding => finding.Subject).SingleOrDefault().ShouldBe(subject);
     }
@@ -81,9 +82,8 @@ public sealed class DiagnosisRulesTests
     [Fact]
     public void Replicas_show_their_copies_and_warn_before_a_copy_no_longer_fits()
     {
-        var replica = new ReplicaMember("a:1", IsReachable: true, AppliedEntry: 1) { CanFetch = true, StoreBytes = 500 << 20, FreeBytes = 700 << 20 };
-        var earlierVersion = new ReplicaMember("b:1", IsReachable: true, AppliedEntry: 1);
-        _network = _network with { Replicas = [replica, earlierVersion] };
+        var replica = new ReplicaMember("a:1", IsReachable: true, AppliedEntry: 1) { StoreBytes = 500 << 20, FreeBytes = 700 << 20 };
+        _network = _network with { Replicas = [replica] };
         Find().ShouldBeEmpty();
 
         _network = _network with { Replicas = [replica with { FreeBytes = 600 << 20 }] };

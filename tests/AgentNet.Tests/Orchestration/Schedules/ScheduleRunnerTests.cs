@@ -273,7 +273,7 @@ public sealed class ScheduleRunnerTests(ScheduleRunnerTests.Node node) : IClassF
     {
         var options = new AgentNetOptions { Service = "shop", Schedules = declared.ToDictionary(_ => _name) };
         using var registration = new ScheduleRegistration(
-            new AgentCatalog(), options, Schedules, Store, node.Get<StoreFormat>(), node.Get<ActorSystem>(), node.Get<AgentRegistry>(), _clock, NullLogger<ScheduleRegistration>.Instance);
+            new AgentCatalog(), options, Schedules, Store, node.Get<ActorSystem>(), node.Get<AgentRegistry>(), _clock, NullLogger<ScheduleRegistration>.Instance);
         await registration.RegisterAsync(default);
     }
 

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using AgentNet.Messages;
 using AgentNet.Storage.Replication;
+using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging;
 
@@ -84,19 +85,24 @@ public sealed class ReplicaCopyTests : IAsyncLifetime
         _receiver.Receiver.Progress.ShouldBeNull();
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_receiver_without_room_says_so_once_and_continues_when_it_has_room(bool isEarlierVersion)
+    [Fact]
+    public async Task The_whole_file_from_an_old_leader_is_refused_with_the_step_to_take()
     {
-        _sender.Others = [new("receiver:1", IsReachable: true, AppliedEntry: 0) { CanFetch = !isEarlierVersion }];
+        await Should.ThrowAsync<IOException>(() => _receiver.Receiver.ReadOfferAsync(new WholeFile(), _patience));
+
+        _receiver.Lines.ShouldHaveSingleItem().Text.ShouldEndWith("(release-too-old)");
+    }
+
+    [Fact]
+    public async Task A_receiver_without_room_says_so_once_and_continues_when_it_has_room()
+    {
         _receiver.Disk.Reserve = long.MaxValue / 2;
 
         while (!_receiver.Receiver.LacksRoom) await TryCopyAsync();
         (await TryCopyAsync()).ShouldBeFalse();
 
         _receiver.Lines.Where(line => line.Level >= LogLevel.Warning).ShouldHaveSingleItem().Text.ShouldContain("has no room for a copy");
-        _serving.Count.ShouldBe(isEarlierVersion ? 0 : 1);
+        _serving.Count.ShouldBe(1);
 
         _receiver.Disk.Reserve = 0;
         await CopyAsync();
@@ -171,7 +177,7 @@ public sealed class ReplicaCopyTests : IAsyncLifetime
         index ??= _sender.File.LastEntry;
         try
         {
-            await _receiver.Log.AppendAsync<IRaftLogEntry>(_sender.Sender.CreateSnapshot(index.Value, term: 1), index.Value, _patience);
+            await _receiver.Log.AppendAsync<IRaftLogEntry>(_sender.Sender.CreateSnapshot(term: 1), index.Value, _patience);
             return true;
         }
         catch (IOException)
@@ -196,6 +202,18 @@ public sealed class ReplicaCopyTests : IAsyncLifetime
         await connection.ReceiveAsync(ReplicaRequest.Parser, _patience);
         await connection.SendAsync(new ReplicaReply { IsDone = true }, _patience);
         await _sender.Sender.ServeAsync(connection, _patience);
+    }
+
+    private sealed class WholeFile : IRaftLogEntry
+    {
+        public long Term => 1;
+
+        public long? Length => null;
+
+        public bool IsReusable => true;
+
+        public ValueTask WriteToAsync<TWriter>(TWriter writer, CancellationToken token)
+            where TWriter : IAsyncBinaryWriter => throw new InvalidOperationException("The file must not be read.");
     }
 
     private sealed class Link(Socket socket, ReplicaCopyTests test) : NetworkStream(socket, ownsSocket: true)

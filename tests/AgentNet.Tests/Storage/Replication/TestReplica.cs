@@ -21,7 +21,7 @@ internal sealed class TestReplica : IAsyncDisposable, ILogger
         Disk = new DataDisk(folder);
         Receiver = new CopyReceiver(own, Disk, connect!, this);
         File = new ReplicaFile(folder, Disk, Receiver, new ReplicaMembers(own), this) { FindOtherEntries = () => OtherEntries };
-        Sender = new CopySender("sender:1", File, Disk, () => Others, this);
+        Sender = new CopySender("sender:1", File, Disk);
     }
 
     public DataDisk Disk { get; }
@@ -35,8 +35,6 @@ internal sealed class TestReplica : IAsyncDisposable, ILogger
     public ReplicaLog Log => field ??= new(new WriteAheadLog.Options { Location = Path.Combine(_folder, "replica", "log"), ChunkSize = 1 << 20 }, File, Disk);
 
     public long[] OtherEntries { get; set; } = [];
-
-    public ReplicaMember[] Others { get; set; } = [];
 
     public ConcurrentQueue<(LogLevel Level, string Text)> Lines { get; } = [];
 
