@@ -44,7 +44,7 @@ public sealed partial class TestNetwork : IAsyncDisposable
 
     /// <summary>
     /// Starts a network with the defaults that the tested program names, in appsettings.json or in its call of AddAgentNet.
-    /// With any defaults, a mistake in durable code holds its task, and tasks sleep while they wait for a person.
+    /// With any defaults, a changed call holds its task, and tasks sleep while they wait for a person.
     /// </summary>
     /// <param name="configure">Adds agents and services, as in AddAgentNet.</param>
     public static async Task<TestNetwork> StartAsync(Action<AgentNetBuilder> configure, TestNetworkOptions? options = null)

@@ -26,12 +26,13 @@ public sealed partial class DocsTests
         "docs/README.zh-CN.md", "docs/reference/commands.md", "docs/reference/errors.md", "docs/reference/settings.md", "src/samples/documents/README.md",
     ];
 
-    // These commands run until they are stopped, break what the others need, or need a failed task or a standby. Each has its own tests.
+    // These commands run until they are stopped, break what the others need, or need a failed task, a standby or the team of the README.
+    // Each has its own tests.
     private static readonly string[] Apart =
     [
         "agentnet node", "agentnet dev --join", "agentnet logs n1 --follow", "agentnet mcp", "agentnet kill", "agentnet restore",
         "agentnet audit verify --head", "agentnet connect learn", "agentnet connect --url", "agentnet clients block", "agentnet clients unblock",
-        "agentnet retry ID", "agentnet standby", "agentnet dashboard",
+        "agentnet retry ID", "agentnet standby", "agentnet dashboard", "agentnet chat support",
     ];
 
     /// <summary>One network serves all pages, with the options of every `agentnet dev` that they show. The last page kills a node.</summary>
