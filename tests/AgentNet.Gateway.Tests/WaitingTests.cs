@@ -59,7 +59,7 @@ public sealed class WaitingTests : IAsyncLifetime
         var old = await StartAsync(_ => { });
         await old.WaitUntilReadyAsync();
         await old.Services.GetRequiredService<SharedState>().SetAsync("price", 1, durable: true);
-        var app = await StartAsync(app => app.MapHealthChecks("/healthz"));
+        var app = await StartAsync(app => app.MapHealthChecks("/healthz"), ("AgentNet:Defaults", "0.3"));
 
         (await GetAsync(app, "/healthz")).StatusCode.ShouldBe(HttpStatusCode.OK);
         await Wait.UntilAsync(() => _warnings.Text, text => text.Contains($"Another instance uses {_folder.Path}."));
@@ -75,6 +75,22 @@ public sealed class WaitingTests : IAsyncLifetime
         (await app.Services.GetRequiredService<SignalClient>().ListAsync()).ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData("AgentNet:Defaults", "0.2", HttpStatusCode.ServiceUnavailable)]
+    [InlineData("AgentNet:WaitForStore", "true", HttpStatusCode.OK)]
+    public async Task With_the_first_defaults_a_waiting_application_passes_its_probe_only_if_it_has_asked_to_wait(
+        string setting, string value, HttpStatusCode whileWaiting)
+    {
+        await StartOtherContainerAsync();
+        var app = await StartAsync(app => app.MapHealthChecks("/healthz"), (setting, value));
+
+        (await GetAsync(app, "/healthz")).StatusCode.ShouldBe(whileWaiting);
+
+        StopOther();
+        await app.WaitUntilReadyAsync();
+        await Wait.UntilAsync(() => GetAsync(app, "/healthz"), probe => probe.StatusCode == HttpStatusCode.OK);
+    }
+
     [Fact]
     [NotUnder(Profile.Tenant, "Its client has no tenant.")]
     public async Task Routes_answer_503_and_the_outbox_keeps_its_entries_until_the_other_container_has_stopped()
@@ -82,7 +98,8 @@ public sealed class WaitingTests : IAsyncLifetime
         await StartOtherContainerAsync();
         var app = await StartAsync(
             app => app.MapAgentNet().MapAgentChat("/chat", "greeter"),
-            ("Gateway:Clients:web:KeyHash", KeyHash), ("Gateway:Clients:web:SpeaksForPeople", "true"));
+            ("Gateway:Clients:web:KeyHash", KeyHash), ("Gateway:Clients:web:SpeaksForPeople", "true"),
+            ("AgentNet:Defaults", "0.3"));
         await using var scope = app.Services.CreateAsyncScope();
         var shop = scope.ServiceProvider.GetRequiredService<Shop>();
         var taskId = shop.SubmitTask("greet", "Ada");

@@ -28,8 +28,10 @@ internal static class NodeChecks
         {
             var create = check.Factory;
             StartupCheck? limited = null;
-            check.Factory = services =>
-                LazyInitializer.EnsureInitialized(ref limited, () => new StartupCheck(create(services), services.GetRequiredService<NodeWait>()));
+            check.Factory = services => LazyInitializer.EnsureInitialized(ref limited, () => new StartupCheck(
+                create(services),
+                services.GetRequiredService<NodeWait>(),
+                services.GetRequiredService<AgentNetOptions>()));
         }
     }
 
@@ -44,12 +46,18 @@ internal static class NodeChecks
 
     private static TCheck Create<TCheck>(IServiceProvider services) => ActivatorUtilities.GetServiceOrCreateInstance<TCheck>(services);
 
-    private sealed class StartupCheck(IHealthCheck inner, NodeWait wait) : IHealthCheck
+    private sealed class StartupCheck(IHealthCheck inner, NodeWait wait, AgentNetOptions options) : IHealthCheck
     {
         private volatile bool _hasPassed;
 
+        // A program for 0.2 relies on a second instance getting no traffic, unless its settings ask for the wait.
+        private bool PassesWhileWaiting =>
+            options.HasDefaultsOf("0.3") || options.WaitForStore == true || options.UsesStoreDiscovery;
+
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
         {
+            if (wait.IsWaiting && !PassesWhileWaiting) return HealthCheckResult.Unhealthy(NodeWait.Status);
+
             // A hosting platform stops the old instance only once the new one passes its probe.
             if (wait.IsWaiting) _hasPassed = true;
             if (_hasPassed) return HealthCheckResult.Healthy(wait.IsWaiting ? NodeWait.Status : null);

@@ -12,8 +12,12 @@ public sealed class DeletedIdTests : IAsyncLifetime
 
     private TaskClient Tasks => _network.Get<TaskClient>();
 
-    public async Task InitializeAsync() =>
-        _network = await LocalCluster.StartAsync(1, net => net.AddAgent("counter", "count", () => Interlocked.Increment(ref _runs)));
+    public async Task InitializeAsync()
+    {
+        _network = new LocalCluster(net => net.AddAgent("counter", "count", () => Interlocked.Increment(ref _runs)));
+        await _network.StartNodeAsync("", ("AgentNet:Defaults", "0.3"));
+        await _network.Nodes[0].UntilReadyAsync();
+    }
 
     public async Task DisposeAsync() => await _network.DisposeAsync();
 
@@ -27,6 +31,20 @@ public sealed class DeletedIdTests : IAsyncLifetime
         refusal.Code.ShouldBe("task-deleted");
         refusal.Message.ShouldStartWith("Task 'old' has ended and was deleted");
         (await Tasks.FindAsync(new FindTasks { Limit = 10 })).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task With_the_first_defaults_an_expired_task_counts_as_existing()
+    {
+        await _network.RestartAsync(("AgentNet:Defaults", "0.2"));
+        await _network.Nodes[0].UntilReadyAsync();
+        await RunAndExpireAsync("old");
+
+        var submitted = await Tasks.SubmitAsync([Request("new"), Request("old")]);
+
+        submitted.Select(task => task.Existing).ShouldBe([false, true]);
+        await Tasks.WaitAsync("new");
+        _runs.ShouldBe(2);
     }
 
     [Fact]

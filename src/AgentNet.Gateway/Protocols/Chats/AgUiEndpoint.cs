@@ -51,7 +51,7 @@ internal static class AgUiEndpoint
         else if (mayRepeat && known is not null)
         {
             // A client regenerates an answer by removing its messages. With the id of the first run or an idempotency key, it only repeats that request.
-            var isRemoved = (known.State == ExchangeState.Stopped && resume.Count == 0)
+            var isRemoved = (known.State == ExchangeState.Stopped && resume.Count == 0 && thread.ExpectsRegeneration)
                 || (request.Get<GatewayOptions>().ReplaceByHistory && AgUiMessages.AnswerOf(thread.Show(known)).Any());
             var isNewRun = runId != known.RequestId && IdempotencyKey.Of(request.Http.Request) == "";
             run = await thread.RepeatAsync(known, last.AllText(), regenerates: isFinal && isRemoved && isNewRun, ReadLast);

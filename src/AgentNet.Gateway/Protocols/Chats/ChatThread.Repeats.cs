@@ -12,6 +12,13 @@ internal sealed partial class ChatThread
     /// <summary>The id that the client has given to this request, if its protocol has one.</summary>
     public string? RequestId { get; init; }
 
+    /// <summary>
+    /// Whether a page that sends a message again wants another answer. Pages for 0.2 resume a stopped or earlier answer
+    /// with the same request.
+    /// </summary>
+    public bool ExpectsRegeneration =>
+        _request.Get<AgentNetOptions>().HasDefaultsOf("0.3") || _request.Get<GatewayOptions>().ReplaceByHistory;
+
     /// <summary>Finds the newest exchange of a message that was sent before.</summary>
     public async Task<Exchange?> FindSentAsync(string? messageId)
     {
@@ -41,7 +48,8 @@ internal sealed partial class ChatThread
         if (!(regenerates || (mayChange && known.State == ExchangeState.Failed)) || known.State == ExchangeState.Running) return null;
         if (!await CanReplaceAsync(known)) return null;
         if (known.IsNewest) return await SendInsteadAsync(known, () => known.Input[0]);
-        if (!HasNoAnswer(known) || known.ReplacedBy is not null) throw NotLast();
+        if (!HasNoAnswer(known) || known.ReplacedBy is not null)
+            return ExpectsRegeneration ? throw NotLast() : null;
 
         // Later answers have built on this one, so it stays, and the retry is a further message.
         return await SendAsync(new ChatMessage(ChatRole.User, known.Input[0].Contents) { MessageId = KeyAfter(known) });

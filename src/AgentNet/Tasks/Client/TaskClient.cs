@@ -35,13 +35,16 @@ public sealed partial class TaskClient(
     /// <summary>Reads the inputs of tasks for their agents.</summary>
     internal InputResolver Inputs => field ??= new(this, payloads.Patient);
 
+    /// <summary>Programs for 0.2 may repeat an id at each start, and expect its task to exist even after it has expired.</summary>
+    private bool RefusesDeletedIds => admission.Options.HasDefaultsOf("0.3");
+
     /// <summary>Submits a task. When this returns, the task is in the journal and will be done. A task without an id gets one.</summary>
     public async Task<SubmittedTask> SubmitAsync(TaskRequest task, CancellationToken cancellationToken = default) =>
         (await SubmitAsync([task], cancellationToken))[0];
 
     /// <summary>Submits a batch, of which all tasks are accepted or none. They may depend on each other.</summary>
     public Task<IReadOnlyList<SubmittedTask>> SubmitAsync(IReadOnlyCollection<TaskRequest> tasks, CancellationToken cancellationToken = default) =>
-        SubmitAsync(tasks, canWait: false, refusesDeleted: true, cancellationToken);
+        SubmitAsync(tasks, canWait: false, RefusesDeletedIds, cancellationToken);
 
     /// <summary>Submits tasks for a sender that needs no result, and may repeat itself. A task that has run and was deleted since counts as existing.</summary>
     internal Task SubmitOnceAsync(WorkOrigin? origin, IReadOnlyCollection<TaskRequest> tasks, CancellationToken cancellationToken) =>

@@ -56,6 +56,7 @@ public sealed class ChatApplication : NodeFixture
         var app = builder.Build();
         app.MapAgentChat("/chat", "support").RequireAuthorization();
         app.MapAgentChat("/open", "support");
+        app.MapGet("/open/component/{name}", (string name) => $"The application's {name}");
         app.MapAgentChat("/steered", "steered");
         app.MapAgentChat("/team", "team");
         app.MapAgentChat("/outer", "outer");

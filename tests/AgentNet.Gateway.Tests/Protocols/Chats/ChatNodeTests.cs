@@ -65,6 +65,45 @@ public sealed class ChatNodeTests : IDisposable
         await app.StopAsync();
     }
 
+    [Theory]
+    [InlineData("0.2", 200, "Message 1: ")]
+    [InlineData("0.3", 409, "Only the last message")]
+    public async Task Regenerating_an_earlier_answer_replays_it_unless_the_new_defaults_refuse_that(
+        string defaults, int status, string text)
+    {
+        await using var app = await StartAsync(("AgentNet:Defaults", defaults));
+        var page = PageOf(app);
+        await page.SayAsync("Hello");
+        await page.SayAsync("Bye", "m2");
+        var body = page.BodyOf("Hello");
+        body["trigger"] = "regenerate-message";
+
+        var repeated = await page.PostAsync(AiSdk, body);
+
+        repeated.Status.ShouldBe(status);
+        repeated.Body.ShouldContain(text);
+        (await page.GetExchangesAsync()).Count.ShouldBe(2);
+        await app.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("0.2", 1)]
+    [InlineData("0.3", 2)]
+    public async Task A_new_run_answers_a_stopped_message_again_only_with_the_new_defaults(string defaults, int exchanges)
+    {
+        await using var app = await StartAsync(("AgentNet:Defaults", defaults));
+        var page = PageOf(app);
+        var first = await page.SayUntilAsync("hold release", "begins");
+        await page.PostAsync($"threads/{page.Thread}/exchanges/{first}/stop", new { });
+        await Wait.UntilAsync(page.GetExchangesAsync, all => $"{all[0]!["state"]}" == "stopped");
+        await File.WriteAllTextAsync(_folder["release"], "");
+
+        await page.SayAsync("hold release", protocol: AgUi);
+
+        (await page.GetExchangesAsync()).Count.ShouldBe(exchanges);
+        await app.StopAsync();
+    }
+
     [Fact]
     public async Task A_worker_is_refused_since_it_has_no_conversations()
     {
