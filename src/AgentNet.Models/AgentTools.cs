@@ -32,20 +32,21 @@ internal sealed class AgentTools(AgentClient agents, AgentNetOptions options)
         if (found.Count != known.Count || found.Any(tool => known.GetValueOrDefault(tool.Key) != tool.Value)) await context.Memory.SetAsync(MemoryKey, found, context.CancellationToken);
         return [.. names.Distinct().Select(name => found.TryGetValue(name, out var tool)
             ? new NetworkFunction(new Capability { Name = name, Description = tool.Description, InputSchema = tool.InputSchema }, context, () => WaitAsync(name, context))
-            : new NetworkFunction(Question.Offer, context, () => Task.CompletedTask))];
+            : new NetworkFunction(Question.Offer, context, () => Task.FromResult<Capability?>(null)))];
     }
 
     private async ValueTask<Capability?> FindAsync(string name, CancellationToken cancellationToken) =>
         (await agents.DescribeAsync(name, cancellationToken))?.Capabilities.FirstOrDefault(one => one.Name == name);
 
-    private async Task WaitAsync(string name, TaskContext context)
+    private async Task<Capability?> WaitAsync(string name, TaskContext context)
     {
-        if (await FindAsync(name, context.CancellationToken) is not null) return;
+        if (await FindAsync(name, context.CancellationToken) is { } offered) return offered;
 
         // An agent that has been away for this long is forgotten. The next turn fails with 'unknown-capability'.
         context.Progress(0, $"Waiting for an agent that offers '{name}'");
         if (!await agents.WaitForCapabilityAsync(name, options.Health.ForgetAfter, context.CancellationToken))
             await context.Memory.RemoveAsync(MemoryKey, context.CancellationToken);
+        return await FindAsync(name, context.CancellationToken);
     }
 
     private sealed record Tool(string Description, string InputSchema);

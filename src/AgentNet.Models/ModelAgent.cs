@@ -22,7 +22,7 @@ internal sealed class ModelAgent(
         if (context.Exchange?.JoinedTo is { } joined) return await GetAnswerOfAsync(joined, context);
 
         var instruction = context.Exchange?.Instruction;
-        var input = instruction is null ? context.Exchange?.Input ?? ChatInput.Of(message) : ChatInput.Of(Opening.ToPrompt(instruction));
+        var input = instruction is null ? context.Exchange?.Input ?? context.Turn.Sent ?? ChatInput.Of(message) : ChatInput.Of(Opening.ToPrompt(instruction));
         input = input with { Messages = await KeyedMembers.RemoveOwnCallsAsync(input.Messages, context) };
         var (unfinished, later) = await EnterConversationAsync(context);
         var members = TeamMembers.Of(agent);
@@ -43,11 +43,13 @@ internal sealed class ModelAgent(
         chat.Tools = [.. await new AgentTools(agents, node).FindAsync(settings.Tools, context), .. declared.Tools];
         chat.ResponseFormat = typed?.Format ?? chat.ResponseFormat;
         chat.AllowBackgroundResponses ??= agent.GetService<ChatOptions>()?.AllowBackgroundResponses;
-        var notes = settings.Memory == MemoryScope.Person ? await PersonMemory.AddToAsync(chat, agent, context, services) : null;
+        var hasNotes = settings.Memory == MemoryScope.Person || (input.UsesNotes == true && PersonMemory.FindObstacle(agent, "") is null);
+        var notes = hasNotes ? await PersonMemory.OpenAsync(agent, context, services) : null;
+        notes?.AddTo(chat);
 
         var collector = new AnswerCollector(agent, members, context, files);
-        var view = new ConversationView(context, unfinished.Paused, later, notes);
-        var host = new ModelHost(context, members, view, collector) { OwnFit = fit, Services = services };
+        var view = new ConversationView(context, input, unfinished.Paused, later, notes?.Index);
+        var host = new ModelHost(context, members, view, collector) { OwnFit = fit, Notes = notes, Services = services };
         context.Models.Host = host;
         var options = new ChatClientAgentRunOptions(chat) { ResponseFormat = chat.ResponseFormat, ChatClientFactory = host.BeginRun };
         var updates = new AgentStream(agent, host, context).RunAsync(messages, session.Session, options);
@@ -74,7 +76,14 @@ internal sealed class ModelAgent(
     /// <summary>Returns the exchanges that the session lacks, and the later messages if they steer this one.</summary>
     private async Task<(UnfinishedExchanges Unfinished, LaterMessages? Later)> EnterConversationAsync(TaskContext context)
     {
-        if (context.Exchange is not { } exchange || !AgentId.IsConversation(context.AgentId)) return (new UnfinishedExchanges([], []), null);
+        if (!AgentId.IsConversation(context.AgentId)) return (new UnfinishedExchanges([], []), null);
+
+        // A turn that is taken back is only replayed with its session.
+        if (context.Exchange is not { } exchange)
+        {
+            await OpenLogAsync(context, context.AgentId);
+            return (new UnfinishedExchanges([], []), null);
+        }
 
         // A conversation takes one turn at a time, so one that waits for days must make room.
         context.TaskHistory.SleepsWhilePaused = true;
@@ -83,31 +92,29 @@ internal sealed class ModelAgent(
         if (behavior == NewMessageBehavior.Replace) _ = ReplaceAsync(later, exchange);
 
         var unfinished = await ReadUnfinishedAsync();
-        var repeatsLastTurn = context.History is [.., var last] && context.Request.RetryOf.Select(Tenant.Current.Enter).Contains(last.TaskId);
-        if ((unfinished.IsLastTurnReplaced || repeatsLastTurn) && await context.TryRewindAsync()) unfinished = await ReadUnfinishedAsync();
+        var repeatsLastTurn = context.History is [.., { TaskId: var last }]
+            && (context.Request.RetryOf.Select(Tenant.Current.Enter).Contains(last) || context.Turn.ReplacedCalls?.HasTask(last) == true);
+        if ((unfinished.IsLastTurnReplaced || repeatsLastTurn) && await context.Turn.TryRewindAsync()) unfinished = await ReadUnfinishedAsync();
 
-        // A result may arrive late, and a replay must leave out the same calls.
-        if (exchange.Entries[0].Replaces is not null)
-            exchange.ReplacedCalls = new ReplacedCalls(await context.Steps.FindOrRunAsync("replaced calls", ReadReplacedAsync));
-
-        var log = services.GetRequiredService<ConversationLog>();
-        if (await Retry.WhileUnavailableAsync(() => Task.FromResult(log.TryUse(context.History)), context.CancellationToken))
-            context.Log = new SessionMessages(log, services.GetRequiredService<MessageCache>(), exchange.Owner, context.History);
-
+        await OpenLogAsync(context, exchange.Owner);
         return (unfinished, behavior == NewMessageBehavior.Steer ? later : null);
 
         async Task<UnfinishedExchanges> ReadUnfinishedAsync()
         {
             var stop = context.CancellationToken;
-            var read = await Retry.WhileUnavailableAsync(() => UnfinishedExchanges.ReadAsync(exchange, context.History, stop), stop);
+            var read = await Retry.WhileUnavailableAsync(() => UnfinishedExchanges.ReadAsync(exchange, context.History, context.Turn.ReplacedCalls, stop), stop);
             return read with
             {
                 Ended = await KeyedMembers.RemoveOwnCallsAsync(read.Ended, context), Paused = await KeyedMembers.RemoveOwnCallsAsync(read.Paused, context),
             };
         }
+    }
 
-        Task<Dictionary<string, string>> ReadReplacedAsync() =>
-            Retry.WhileUnavailableAsync(() => ReplacedCalls.ReadAsync(exchange, context.CancellationToken), context.CancellationToken);
+    private async Task OpenLogAsync(TaskContext context, string conversation)
+    {
+        var log = services.GetRequiredService<ConversationLog>();
+        if (await Retry.WhileUnavailableAsync(() => Task.FromResult(log.TryUse(context.History)), context.CancellationToken))
+            context.Turn.Log = new SessionMessages(log, services.GetRequiredService<MessageCache>(), conversation, context.History);
     }
 
     private async Task ReplaceAsync(LaterMessages later, ExchangeWriter exchange)

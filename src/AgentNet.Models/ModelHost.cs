@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using AgentNet.Messages;
+using AgentNet.Metering;
 using AgentNet.ModelSteps;
+using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
@@ -16,7 +18,7 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     // A team may go on asking its members although they only say that they have stopped.
     private const int MaxStops = 10;
 
-    private readonly ConcurrentDictionary<ModelRun, ModelSender> _senders = [];
+    private readonly ConcurrentDictionary<ModelRun, HostedRun> _runs = [];
     private int _stops;
 
     public ICallObserver Calls => calls;
@@ -28,6 +30,11 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     /// <summary>Null unless the agent has one model.</summary>
     public ContextFit? OwnFit { get; init; }
 
+    /// <summary>Null unless the agent keeps notes about the person of this task.</summary>
+    public PersonMemory? Notes { get; init; }
+
+    public bool HasNotes => Notes is not null;
+
     /// <summary>Whether any model has written text.</summary>
     public bool HasSpoken { get; set; }
 
@@ -36,11 +43,12 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
 
     public Member? FindMember(AIAgent agent) => members.Find(agent);
 
-    public IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, CancellationToken cancellationToken) =>
-        _senders.GetOrAdd(request.Run, run => new ModelSender(context, this, run, request.Client)).AnswerAsync(request, cancellationToken);
+    public RequestSender CreateSender(StoredRequest request) => new ModelSender(context, this, _runs.GetOrAdd(request.Run, Begin, request.Client), request);
+
+    public ChatOptions? AddNotes(ChatOptions? options, FunctionInvokingChatClient loop) => Notes is null ? options : Notes.AddToMember(options, loop);
 
     /// <summary>Whether an agent has sent its requests here, or is one without a chat client.</summary>
-    public bool Knows(string agentId) => _senders.Any(sender => sender.Key.Agent!.Agent.Id == agentId)
+    public bool Knows(string agentId) => _runs.Any(run => run.Key.Agent!.Agent.Id == agentId)
         || members.ByName.Values.Any(member => member.Id == agentId && member.GetService<IChatClient>() is null);
 
     /// <summary>Begins a run of the hosted agent itself, whose ChatClientFactory this is.</summary>
@@ -69,4 +77,7 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
             ? $"[Stopped here: {reason}.]"
             : throw new PermanentTaskException(Problem.BudgetExceeded, $"There is no answer yet, and {reason}. Give the task a larger budget.");
     }
+
+    private HostedRun Begin(ModelRun run, DurableChatClient client) =>
+        new(context, run, (run.Policy.AnswersTask ? OwnFit : null) ?? new ContextFit(ContextWindow.Of(client.Pipeline), context));
 }

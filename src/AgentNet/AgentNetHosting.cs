@@ -30,6 +30,7 @@ using AgentNet.Steps;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Telemetry;
+using AgentNet.Turns;
 using AgentNet.Versions;
 using AgentNet.Webhooks;
 using AgentNet.Workers;
@@ -104,6 +105,8 @@ public static class AgentNetHosting
             .AddRunning()
             .AddConversations()
             .AddAgents()
+            .AddRemoteAgents()
+            .AddTurns()
             .AddRetries()
             .AddSchedules()
             .AddWorkers()

@@ -47,8 +47,8 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
 
     public void Answered(ModelRun run, string messageId, ChatResponse answer)
     {
-        if (!run.IsNested) context.Exchange?.IsCutOff = answer.FinishReason == ChatFinishReason.Length;
-        if (run is { Prefix: not "", IsNested: false } && run.Agent?.Agent.Id != agent.Id) _ = DeliverAsync(messageId, answer);
+        if (run.Policy.WritesTranscript) context.Exchange?.IsCutOff = answer.FinishReason == ChatFinishReason.Length;
+        if (run is { Prefix: not "", Policy.WritesTranscript: true } && run.Agent?.Agent.Id != agent.Id) _ = DeliverAsync(messageId, answer);
     }
 
     public Task WaitForMessageAsync(string messageId) => DeliverAsync(messageId, answer: null);
@@ -69,7 +69,9 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
         if (context.Exchange is not { } exchange) return;
 
         using var awake = context.TaskHistory.KeepAwake(endsByItself: true);
-        await (call.IsNested ? exchange.HaltIfEndedAsync() : write(exchange, new(call.Content, call.MessageId, call.Step, call.IsOwn)));
+        await (call.Policy.WritesTranscript
+            ? write(exchange, new(call.Content, call.MessageId, call.Step, IsInOrder: call.Policy.LeadsCalls))
+            : exchange.HaltIfEndedAsync());
     }
 
     private string? MemberOf(AgentResponseUpdate update)

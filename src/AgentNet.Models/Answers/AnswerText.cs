@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using AgentNet.Exchanges;
 
 namespace AgentNet.ReadyAgents.Models;
 

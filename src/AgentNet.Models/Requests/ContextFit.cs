@@ -1,5 +1,6 @@
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Metering;
 using AgentNet.ReadyAgents.Models.Servers;

@@ -8,7 +8,8 @@ namespace AgentNet.ReadyAgents.Models;
 /// <summary>What a model learns of its conversation beyond the session: the exchanges that wait, and messages that steer the current one.</summary>
 /// <param name="later">Null unless later messages steer.</param>
 /// <param name="notes">The index of the person's notes, if there are any.</param>
-internal sealed class ConversationView(TaskContext context, IReadOnlyList<ChatMessage> paused, LaterMessages? later, ChatMessage? notes)
+internal sealed class ConversationView(
+    TaskContext context, ChatInput input, IReadOnlyList<ChatMessage> paused, LaterMessages? later, ChatMessage? notes)
 {
     private readonly HashSet<string> _taken = [];
     private int? _pausedAt;
@@ -17,7 +18,7 @@ internal sealed class ConversationView(TaskContext context, IReadOnlyList<ChatMe
     public List<ChatMessage> AddPaused(List<ChatMessage> messages)
     {
         // Later requests add messages at the end. If the server keeps the history, they have only the results of calls.
-        var at = _pausedAt ??= Math.Max(0, messages.FindLastIndex(message => message.Role == ChatRole.User));
+        var at = _pausedAt ??= FindInput(messages);
         if (messages.ElementAtOrDefault(at)?.Role == ChatRole.User) messages.InsertRange(at, paused);
         return messages;
     }
@@ -52,5 +53,13 @@ internal sealed class ConversationView(TaskContext context, IReadOnlyList<ChatMe
         }
 
         return joining.ConvertAll(steering => steering.Message);
+    }
+
+    /// <summary>The input of a keyed member has several messages of the user: the new request, and the words of the members before it.</summary>
+    private int FindInput(List<ChatMessage> messages)
+    {
+        var first = input.Messages.FirstOrDefault(message => message.Role == ChatRole.User)?.Contents.FirstOrDefault();
+        var at = messages.FindLastIndex(message => message.Role == ChatRole.User && message.Contents.Contains(first!));
+        return at >= 0 ? at : Math.Max(0, messages.FindLastIndex(message => message.Role == ChatRole.User));
     }
 }

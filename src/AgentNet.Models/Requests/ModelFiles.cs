@@ -72,6 +72,7 @@ internal sealed class ModelFiles(ExchangeWriter? exchange)
             bytes += file.Data.Length;
             NameIfNeeded(file);
             AIContent content = FileType.IsText(file.MediaType) ? new TextContent($"{Describe(reference, "contains:").Text}\n{Decode(file)}") : file;
+            if (content is TextContent) content.AdditionalProperties = new() { [SourceProperty] = reference.FileId };
             _references.AddOrUpdate(content, reference);
             return content;
         }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using AgentNet.Agents;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Metering;
 using AgentNet.ModelSteps;
@@ -9,141 +10,104 @@ using Microsoft.Extensions.Logging;
 
 namespace AgentNet.ReadyAgents.Models;
 
-/// <summary>Sends the requests of one run of a hosted agent or its member, within the task's budget and the context of the model.</summary>
-internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun run, DurableChatClient client)
+/// <summary>Sends a request of an added agent or its member, so that it fits the context of the model, and explains its failures.</summary>
+internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun run, StoredRequest request) : RequestSender
 {
-    // An answer is cut off here when it exceeds its limit by this factor. Its length is only estimated, at four characters a token. Servers
-    // that respect the limit never get this far.
-    private const double Tolerance = 1.25;
-
     // Azure counts the limit of an answer against the tokens of a minute, so a request with a larger limit may never be accepted.
     private const int LargeLimit = 16_000;
 
     private readonly ILogger _logger = context.Models.Logger;
-    private readonly PromptRecorder _prompts = context.Models.Prompts;
-    private readonly ContextFit _fit = (run.IsOwn ? host.OwnFit : null) ?? new ContextFit(ContextWindow.Of(client.Pipeline), context);
-    private readonly ModelFiles _files = new(context.Exchange);
-    private readonly RefusedHistory _refused = new(AgentId.IsConversation(context.AgentId) ? run.Agent?.Session?.StateBag : null, context.Models.Logger);
-    private ContextFit? _fallbackFit;
+    private readonly string _messageId = request.Run.MessageIdOf(request.Number);
+    private List<ChatMessage> _conversation = [.. request.Messages];
+    private IReadOnlyList<ChatMessage>? _fitted;
+    private ContextFit? _unaccepted;
+    private IDisposable? _memory;
 
-    public async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public override bool CutsOffAnswers => true;
+
+    private RunPolicy Policy => request.Run.Policy;
+
+    public override async ValueTask<IReadOnlyList<ChatMessage>> SteerAsync()
     {
-        var messageId = run.MessageIdOf(request.Number);
-        List<ChatMessage> conversation = [.. request.Messages];
-        if (run.Prefix == "")
-        {
-            // The loop above adds what it gets from here to the conversation, also a message of the user.
-            conversation = host.View.AddPaused(conversation);
-            foreach (var steering in await host.View.SteerAsync(request.Number, isAnswered: request.Known is not null))
-            {
-                conversation.Add(steering);
-                yield return new ChatResponseUpdate(ChatRole.User, steering.Contents) { MessageId = steering.MessageId };
-            }
-        }
+        if (request.Run.Prefix != "") return [];
 
-        foreach (var update in request.Known?.ToChatResponseUpdates() ?? []) yield return Note(update);
-        if (request.Known is not null) yield break;
-
-        await foreach (var update in AskAsync(request, conversation, messageId, cancellationToken)) yield return Note(update);
-
-        ChatResponseUpdate Note(ChatResponseUpdate update)
-        {
-            if (!host.HasSpoken && update.Text != "") host.HasSpoken = true;
-            if (!host.HasCalled && update.Contents.Any(content => content is FunctionCallContent)) host.HasCalled = true;
-            return Label(update, messageId);
-        }
+        _conversation = host.View.AddPaused(_conversation);
+        var steering = await host.View.SteerAsync(request.Number, isAnswered: request.Known is not null);
+        _conversation.AddRange(steering);
+        return steering;
     }
 
-    // Some servers use the same id for all answers, or a new one for each word. Both would garble the history.
-    private static ChatResponseUpdate Label(ChatResponseUpdate update, string messageId)
+    public override async ValueTask<ModelMeter> PrepareAsync(CancellationToken cancellationToken)
     {
+        _memory = run.Files.Hold(cancellationToken);
+        return request.CreateMeter(_fitted = await run.Fit.FitAsync(_conversation, request.Options, run.Files));
+    }
+
+    public override string Stop(Budget budget) => host.Stop(budget);
+
+    public override IAsyncEnumerable<ChatResponseUpdate> SendAsync(ModelMeter? meter, int? limit, bool isNearlyUsed, CancellationToken cancellationToken)
+    {
+        var fit = _unaccepted = meter!.Fallback is { } fallback ? run.FitFor(fallback) : run.Fit;
+        var recorded = new RecordedRequest(context, request, meter, run.Files);
+        return ResendAsync(recorded, fit, fit == run.Fit ? _fitted : null, limit, isNearlyUsed, cancellationToken);
+    }
+
+    public override ValueTask ReceiveAsync(ChatResponseUpdate update)
+    {
+        if (_unaccepted is { } fit)
+        {
+            _unaccepted = null;
+            fit.Accept();
+            run.Refused.Accept();
+        }
+
+        return Policy.AnswersTask ? run.Files.StoreAsync(update.Contents) : default;
+    }
+
+    // The message may contain prompts and keys, so it is only logged at the level Trace.
+    public override void NoteFailure(Exception error) => _logger.LogTrace(error, "The language model failed.");
+
+    public override Exception Explain(Exception error)
+    {
+        if (error is PermanentTaskException) return error;
+        if (ModelFailure.IsOfClient(error))
+        {
+            _logger.LogWarning(
+                "The client of a language model has thrown {Type}. Its message may contain a prompt, so it is logged only at the level Trace.\n{Stack}",
+                error.GetType().FullName, error.StackTrace);
+        }
+
+        return ModelFailure.Of(error);
+    }
+
+    public override ChatResponseUpdate Show(ChatResponseUpdate update)
+    {
+        if (!host.HasSpoken && update.Text != "") host.HasSpoken = true;
+        if (!host.HasCalled && update.Contents.Any(content => content is FunctionCallContent)) host.HasCalled = true;
+
+        // Some servers use the same id for all answers, or a new one for each word. Both would garble the history.
         update.Role = update.Role == ChatRole.Tool ? update.Role : ChatRole.Assistant;
-        update.MessageId = messageId;
+        update.MessageId = _messageId;
         return update;
     }
 
-    private async IAsyncEnumerable<ChatResponseUpdate> AskAsync(
-        StoredRequest request, List<ChatMessage> conversation, string messageId, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var options = request.Options;
-        using var memory = _files.Hold(cancellationToken);
-        var question = await _fit.FitAsync(conversation, options, _files);
-        await using var meter = request.CreateMeter(question);
-        var updates = new List<ChatResponseUpdate>();
-        int? limit;
-        bool hasNext;
-        while (true)
-        {
-            var reserved = await meter.ReserveAsync(options?.MaxOutputTokens, longest: 0, cancellationToken);
-            if (reserved is { OutputTokens: 0 })
-            {
-                yield return new ChatResponseUpdate(ChatRole.Assistant, host.Stop(reserved.Budget)) { FinishReason = ChatFinishReason.Stop };
-                yield break;
-            }
-
-            // The results of the last calls were written meanwhile.
-            if (context.Exchange is { } exchange) await exchange.Stored;
-
-            limit = reserved?.OutputTokens is { } granted and < int.MaxValue ? (int)granted : null;
-            var fit = meter.Fallback is { } fallback ? _fallbackFit ??= new ContextFit(ContextWindow.Of(fallback), context) : _fit;
-            var recorded = new RecordedRequest(context, request, meter, _files);
-            var fitted = fit == _fit ? question : null;
-            var sending = SendAsync(recorded, fit, conversation, fitted, options, limit, reserved?.NearlyUsed == true, cancellationToken);
-            await using var answer = sending.GetAsyncEnumerator(cancellationToken);
-            if (await MoveNextAsync(meter, answer, hasOutput: false, cancellationToken) is not { } hasFirst) continue;
-
-            fit.Accept();
-            _refused.Accept();
-            hasNext = hasFirst;
-            for (var written = 0.0; hasNext && !(written > limit * Tolerance);)
-            {
-                if (run.IsOwn) await _files.StoreAsync(answer.Current.Contents);
-                updates.Add(Label(StoredRequest.Copy(answer.Current), messageId));
-                yield return answer.Current;
-                written = meter.WrittenTokens;
-                hasNext = await MoveNextAsync(meter, answer, hasOutput: true, cancellationToken) == true;
-            }
-
-            break;
-        }
-
-        var response = updates.ToChatResponse();
-        if (hasNext || (response.FinishReason == ChatFinishReason.Length && limit is not null && limit != options?.MaxOutputTokens))
-        {
-            updates.Add(new ChatResponseUpdate(ChatRole.Assistant, "\n\n[Cut short: the budget allows no longer answer.]"));
-            yield return updates[^1];
-            response = updates.ToChatResponse();
-            response.FinishReason = ChatFinishReason.Stop;
-        }
-
-        // An answer that is rejected or lost costs the same, so its usage does not wait for it. Both are stored before anything else happens.
-        var reporting = meter.DisposeAsync();
-        try
-        {
-            Check(request, meter.Fallback ?? request.Client, response);
-            await request.SaveAsync(response);
-        }
-        finally
-        {
-            await reporting;
-        }
-    }
-
-    private void Check(StoredRequest request, IChatClient model, ChatResponse response)
+    public override void Check(ChatResponse answer, ModelMeter meter)
     {
         try
         {
             // These providers always say why an answer ends.
-            var endsWithReason = model.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
+            var endsWithReason = (meter.Fallback ?? request.Client).GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
             var mayContinue = AgentId.IsConversation(context.AgentId) && request.Options?.ResponseFormat is not ChatResponseFormatJson;
-            ModelFailure.Check(response, endsWithReason && (run.IsOwn || request.IsStreaming), isOfMember: !run.IsOwn, mayContinue);
+            ModelFailure.Check(answer, endsWithReason && (Policy.AnswersTask || request.IsStreaming), isOfMember: !Policy.AnswersTask, mayContinue);
         }
         catch (Exception error)
         {
-            _prompts.AddFailure(request.Step, error.Message, rejected: run.IsStored ? response : null);
+            context.Models.Prompts.AddFailure(request.Step, error.Message, rejected: request.Run.IsStored ? answer : null);
             throw;
         }
     }
+
+    public override void Dispose() => _memory?.Dispose();
 
     private static ChatOptions? Prepare(ChatOptions? options, int? limit, bool isNearlyUsed)
     {
@@ -162,26 +126,28 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
 
     /// <summary>Sends a request. If the server refuses a part that the task can do without, the request is sent again without that part.</summary>
     /// <param name="fitted">The conversation with its files, shortened to fit. Null if that is still to be done.</param>
-    private async IAsyncEnumerable<ChatResponseUpdate> SendAsync(
-        RecordedRequest request,
+    private async IAsyncEnumerable<ChatResponseUpdate> ResendAsync(
+        RecordedRequest recorded,
         ContextFit fit,
-        IReadOnlyList<ChatMessage> conversation,
         IReadOnlyList<ChatMessage>? fitted,
-        ChatOptions? options,
         int? limit,
         bool isNearlyUsed,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var messages = fitted ?? await fit.FitAsync(conversation, options, _files);
-        var (sentLimit, hasEarlierFiles) = (limit, _files.HasEarlier(conversation));
+        // The results of the last calls were written meanwhile.
+        await (context.Exchange?.Stored ?? Task.CompletedTask);
+
+        var (conversation, options) = (_conversation, request.Options);
+        var messages = fitted ?? await fit.FitAsync(conversation, options, run.Files);
+        var (sentLimit, hasEarlierFiles) = (limit, run.Files.HasEarlier(conversation));
         var updates = Resend.StreamAsync(
-            () => request.SendAsync(AddNotes(_refused.LeaveOut(messages)), Prepare(options, sentLimit, isNearlyUsed), cancellationToken),
+            () => recorded.SendAsync(AddNotes(run.Refused.LeaveOut(messages)), Prepare(options, sentLimit, isNearlyUsed), cancellationToken),
             ChangeAsync,
             cancellationToken);
         await foreach (var update in updates) yield return update;
 
         // Fitting would leave out the index as the oldest message.
-        IReadOnlyList<ChatMessage> AddNotes(IReadOnlyList<ChatMessage> sent) => run.IsOwn ? host.View.AddNotes(sent, options) : sent;
+        IReadOnlyList<ChatMessage> AddNotes(IReadOnlyList<ChatMessage> sent) => Policy.WritesTranscript ? host.View.AddNotes(sent, options) : sent;
 
         async ValueTask<bool> ChangeAsync(Exception error, Refusal refusal)
         {
@@ -203,15 +169,15 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
             if (hasEarlierFiles && (refusal.Kind == RefusalKind.Invalid || refusal.Status == 413))
             {
                 _logger.LogWarning("The language model refused a request with files. It is sent again without those of earlier messages.");
-                messages = await fit.FitAsync(conversation, options, _files, hasEarlier: false);
+                messages = await fit.FitAsync(conversation, options, run.Files, hasEarlier: false);
                 hasEarlierFiles = false;
                 return true;
             }
 
             // What only a fallback refuses must stay in the conversation.
-            if (fit == _fit && _refused.TryNext(messages, refusal)) return true;
+            if (fit == run.Fit && run.Refused.TryNext(messages, refusal)) return true;
             if (refusal.Kind != RefusalKind.TooLong) return false;
-            if (await fit.ShortenRefusedAsync(conversation, messages, options, _files, hasEarlierFiles, refusal) is not { } shortened) return false;
+            if (await fit.ShortenRefusedAsync(conversation, messages, options, run.Files, hasEarlierFiles, refusal) is not { } shortened) return false;
 
             messages = shortened;
             sentLimit = limit;
@@ -225,30 +191,5 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, ModelRun 
             RefusalKind.Temporary when refusal.Wait is not null => limit > LargeLimit,
             _ => refusal.Mentions("max_tokens"),
         };
-    }
-
-    /// <summary>Returns null if the request has failed, and must be reserved and sent again.</summary>
-    private async ValueTask<bool?> MoveNextAsync(
-        ModelMeter meter, IAsyncEnumerator<ChatResponseUpdate> answer, bool hasOutput, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await meter.MoveNextAsync(answer);
-        }
-        catch (Exception error) when (error is not TaskSleepsException && !cancellationToken.IsCancellationRequested)
-        {
-            // The message may contain prompts and keys, so it is only logged at the level Trace.
-            _logger.LogTrace(error, "The language model failed.");
-            if (await meter.TryAgainAsync(error, hasOutput, cancellationToken)) return null;
-            if (error is PermanentTaskException) throw;
-            if (ModelFailure.IsOfClient(error))
-            {
-                _logger.LogWarning(
-                    "The client of a language model has thrown {Type}. Its message may contain a prompt, so it is logged only at the level Trace.\n{Stack}",
-                    error.GetType().FullName, error.StackTrace);
-            }
-
-            throw ModelFailure.Of(error);
-        }
     }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.Exchanges;
 using AgentNet.Metering;
 using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
@@ -43,11 +44,11 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
         model = new CallIds(AnswerReader.Over(model));
         if ((model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>()) is not { PromptCaching: false })
             model = new PromptCache(model, AgentId.IsConversation(context.AgentId) ? context.AgentId : null);
-        return request.Run.IsOwn && context.Exchange?.Input.ResultSchema is not null ? new StructuredOutput(model) : model;
+        return request.Run.Policy.AnswersTask && context.Exchange?.Input.ResultSchema is not null ? new StructuredOutput(model) : model;
     }
 
     private IAsyncEnumerable<ChatResponseUpdate> ReadAsync(IReadOnlyList<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken) =>
-        !request.IsStreaming && !request.Run.IsOwn ? ReadWholeAsync(messages, options, cancellationToken)
+        !request.IsStreaming && !request.Run.Policy.AnswersTask ? ReadWholeAsync(messages, options, cancellationToken)
         : options is { AllowBackgroundResponses: true, ContinuationToken: null } ? ReadInBackgroundAsync(messages, options, cancellationToken)
         : _model.GetStreamingResponseAsync(messages, options, cancellationToken);
 

@@ -60,7 +60,7 @@ internal sealed class DurableWorkflow
     {
         if (AIAgent.CurrentRunContext is not { } run || !FrameworkMembers.IsOfFramework(run.Agent.GetType())) return "";
 
-        var isHosted = task.Models.Host is not null && task.TaskHistory.CurrentStep is null;
+        var isHosted = task.Models.IsHosting && task.TaskHistory.CurrentStep is null;
         return isHosted ? $"{run.Agent.Name ?? "team"}/" : $"{run.Agent.Name ?? "team"} {Fingerprint.Of(run.RequestMessages)}/";
     }
 
@@ -72,7 +72,7 @@ internal sealed class DurableWorkflow
         if (session == "" || TaskContext.Current is not { TaskHistory: not null } task) return executor;
 
         // Code may outlive its task, but the run of an unfinished attempt must stop at its next step.
-        if (task is { HasEnded: true, ModelState: not TaskModels { HasCompleted: false } }) return executor;
+        if (task.HasEnded && task.Find<TaskModels>() is not { HasCompleted: false }) return executor;
 
         NoteRunOf(task);
 

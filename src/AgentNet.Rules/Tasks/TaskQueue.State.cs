@@ -223,6 +223,7 @@ public sealed partial class TaskQueue
 
         if (task.IsAsleep) EndSleep(task, happened.At);
         (info.State, info.Problem, info.Result, info.EndedAt, info.RetryAt, info.Memory) = (ended.State, ended.Problem, ended.Result, happened.At, 0, null);
+        info.LeavesUndos = info is { State: TaskState.Completed, Request.ParentPool: not "", Undo.Pool: not "" };
         info.Undo = null;
         info.ModelWait = null;
         info.ParentWaits = ended.ParentWaits;

@@ -122,7 +122,7 @@ public sealed class AgentActor : ReceivePersistentActor
         Command<Leftovers>(found =>
         {
             var needed = _state.FindStored();
-            Delete(found.Names.Where(name => !needed.Contains(name) && !TranscriptStore.Owns(name) && !PromptStore.Owns(name)));
+            Delete(found.Names.Where(name => !needed.Contains(name) && !ConversationStore.IsBesideJournal(name)));
         });
         CommandAsync<CutJournal>(_ => CutJournalAsync());
     }

@@ -15,19 +15,11 @@ internal static class AgentHosting
         .AddSingleton<AgentRegions>()
         .AddSingleton<AgentClient>()
         .AddSingleton<AgentAdmission>()
-        .AddSingleton(provider => new ThreadClient(provider.GetRequiredService<ExchangeServices>(), provider.GetRequiredService<AgentLookup>()))
         .AddSingleton<NodeHealthCheck>()
-        .AddKeyedSingleton<AIAgent>(KeyedService.AnyKey, (provider, name) => CreateAgent(provider, (string)name!))
         .AddAkkaSetup((akka, provider) => akka.WithRegions(provider.GetRequiredService<AgentNetOptions>().Service))
         .AddActor<PoolKeeper>("pool-keeper")
         .AddHostedService<PoolScaler>()
         .AddActor<AgentDirectory>(AgentDirectory.Name);
-
-    private static NetworkAgent CreateAgent(IServiceProvider services, string name) =>
-        new(name, services.GetRequiredService<TaskClient>(), services.GetRequiredService<AgentClient>())
-        {
-            Services = ActivatorUtilities.CreateInstance<RunServices>(services, name),
-        };
 
     private static void WithRegions(this AkkaConfigurationBuilder akka, string service) => akka
         .WithActors(async (system, actors, resolver) =>

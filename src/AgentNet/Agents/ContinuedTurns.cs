@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.Agents;
 
 internal static class ContinuedTurns
 {

@@ -7,6 +7,6 @@ internal static class HistoryHosting
     public static IServiceCollection AddHistory(this IServiceCollection services)
     {
         services.TryAddSingleton(new HistoryTimes());
-        return services.AddSingleton<HistoryStore>().AddSingleton<TaskHistories>().AddSingleton<HistoryExporter>().AddHostedService<HeldTaskReleaser>();
+        return services.AddSingleton<HistoryStore>().AddSingleton<TaskHistories>().AddSingleton<FailureStore>().AddHostedService<HeldTaskReleaser>();
     }
 }

@@ -14,6 +14,9 @@ namespace AgentNet.History;
 /// <param name="Retries">The number of failed tasks that the task continues.</param>
 internal sealed record StoredVerdict(string Key, string Tool, string Hash, int Retries)
 {
+    /// <summary>Begins the result of a call that a person has not approved.</summary>
+    public const string Denied = "A person has refused this call.";
+
     /// <summary>The name of the values.</summary>
     public const string Name = "verdict";
 
@@ -78,14 +81,14 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
     {
         null => "The question about this call was cancelled.",
         { Text: Question.Yes } => null,
-        { Reason: null } => CallResults.Denied,
-        _ => $"{CallResults.Denied} Their reason: {answer.Reason}",
+        { Reason: null } => Denied,
+        _ => $"{Denied} Their reason: {answer.Reason}",
     };
 
     public OperationBegun ToEntry() =>
         new() { Kind = OperationKind.Value, Name = Name, Identity = Key, Value = JsonSerializer.Serialize(this, Json), IsUnordered = true };
 
-    public StoredVerdict ToWithdrawal() => new(WithdrawalKey, Tool, Hash, Retries) { Refusal = CallResults.Denied };
+    public StoredVerdict ToWithdrawal() => new(WithdrawalKey, Tool, Hash, Retries) { Refusal = Denied };
 
     /// <summary>A retry of a failed task is judged anew. So is a call with a key whose input has changed, unless a person was asked about it.</summary>
     public bool HoldsFor(TaskRequest task, JsonElement input) => Retries == task.RetryOf.Count && (Asks || Hash == HashOf(input));

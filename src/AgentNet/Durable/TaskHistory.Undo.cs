@@ -41,6 +41,13 @@ internal sealed partial class TaskHistory
         else if (Run.Undo is { Pool: not "" }) Undos = new UndoRecorder(this, _stored.UndoLog);
     }
 
+    /// <summary>Makes the attempt stoppable, since a sub-task has left undos to it.</summary>
+    public void ExpectUndos()
+    {
+        lock (Lock)
+            if (End.IsRunning && Finder is null) Undos ??= new UndoRecorder(this, _stored.UndoLog);
+    }
+
     /// <summary>Whether an operator has accepted this with --reuse. Otherwise it is noted as what the next --reuse accepts.</summary>
     public bool IsAccepted(CodeWarning warning)
     {
@@ -59,15 +66,20 @@ internal sealed partial class TaskHistory
     /// <summary>Does not return in a replay that only looks for undos.</summary>
     public Task HaltIfFindingUndosAsync() => Finder is null ? Task.CompletedTask : new TaskCompletionSource().Task;
 
-    /// <summary>Refuses an undo that no replay could find, since the step around it is skipped once it has ended.</summary>
+    /// <summary>Returns the step around this code that a replay skips once it has ended, so that no undo inside it could be found. Null if none.</summary>
+    public StepOperation? FindStepWithoutUndos()
+    {
+        var step = CurrentScope.Step;
+        while (step is { MayRunAgain: true }) step = step.Scope.Step;
+        return step;
+    }
+
     private void CheckUndo(Operation operation)
     {
         if (operation.Undo is null) return;
 
-        for (var step = CurrentScope.Step; step is not null; step = step.Scope.Step)
+        if (FindStepWithoutUndos() is { } step)
         {
-            if (step.MayRunAgain) continue;
-
             throw new PermanentTaskException(
                 "invalid-request",
                 $"'{operation.Begun.Name}' names an undo inside the step '{step.Begun.Name}', and has not run. Give the undo to the outer step, "

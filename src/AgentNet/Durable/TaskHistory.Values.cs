@@ -24,6 +24,16 @@ internal sealed partial class TaskHistory
         }
     }
 
+    /// <summary>Returns a name for the step on this thread that is the same in each of its runs, until its work is undone or dropped.</summary>
+    public string NameCurrentWork()
+    {
+        if (CurrentStep is not { Record: { } record } step) return NameOf("");
+        if (Undoer?.FindInterrupted(step) is { } interrupted) return Undoer.Finder.History.NameWork(interrupted);
+
+        // Each retry of the task has undos of its own.
+        return Undoer is null ? NameWork(record) : $"{Run.Task.RetryOf.Count} {NameOf(record.Begun.Slot)}";
+    }
+
     /// <inheritdoc cref="StoredHistory.NameOf"/>
     public string NameOf(string slot) => _stored.NameOf(slot);
 
@@ -72,5 +82,15 @@ internal sealed partial class TaskHistory
         if (isLate) return await Services.Payloads.AddAsync(TaskId, NameOf(slot), content, CancellationToken);
         if (!await WriteAsync()) throw new OperationCanceledException(CancellationToken);
         return isNew ? content : await ReadValueAsync(slot);
+    }
+
+    private string NameWork(RecordedOperation step)
+    {
+        lock (Lock)
+        {
+            var dropped = _stored.Operations.Take(step.Number).Count(earlier => earlier.IsDropped && earlier.Begun.Slot == step.Begun.Slot);
+            var redone = _stored.Entries.Count(entry => entry.Undo?.Redo?.Operation == step.Number);
+            return $"{NameOf(step.Begun.Slot)} {dropped} {redone}";
+        }
     }
 }

@@ -4,11 +4,20 @@ namespace AgentNet.Gateway.Tests.Wirings;
 /// <param name="Remedy">The part of the error's message that says what to do.</param>
 internal sealed record Refusal(string Promise, string Code, string Remedy, params string[] Wirings)
 {
+    private const string Unsupported = "unsupported-wiring";
+    private const string TakeContext = "whose method takes a TaskContext";
+
     public static readonly Refusal[] All =
     [
         new("edit", "duplicate-id", "Send a new one.", "context-method", "plain-method", "executor"),
-        new("memory", "invalid-setting", "For a team, set it on keyed members.",
-            "local-handoff", "local-sequence", "local-concurrent", "nested-team"),
+        new("regenerate", "not-last-message", "Send a new message", "context-method", "plain-method", "executor"),
+        new("approval", Unsupported, TakeContext, "plain-method", "handler"),
+        new("untrusted-mark", "not-allowed", TakeContext, "plain-method", "handler"),
+        new("undo", Unsupported, TakeContext, "plain-method", "handler"),
+        new("undo", Unsupported, "run it here as a keyed AIAgent", "executor"),
+        new("token", Unsupported, TakeContext, "plain-method", "handler"),
+        new("budget", Unsupported, "SendDurableAsync", "handler"),
+        new("cap", Unsupported, "SendDurableAsync", "handler"),
     ];
 
     public static Refusal? Find(string promise, string wiring) =>

@@ -46,7 +46,14 @@ internal sealed partial class ChatThread
         }
 
         if (!(regenerates || (mayChange && known.State == ExchangeState.Failed)) || known.State == ExchangeState.Running) return null;
-        if (!await CanReplaceAsync(known)) return null;
+        if (!await CanReplaceAsync(known))
+        {
+            // With earlier defaults, the client gets the same answer again.
+            return regenerates && _request.Get<AgentNetOptions>().HasDefaultsOf("0.4")
+                ? throw new AgentNetException("not-last-message", "This answer cannot be regenerated, since its work would be done twice. Send a new message.")
+                : null;
+        }
+
         if (known.IsNewest) return await SendInsteadAsync(known, () => known.Input[0]);
         if (!HasNoAnswer(known) || known.ReplacedBy is not null)
             return ExpectsRegeneration ? throw NotLast() : null;

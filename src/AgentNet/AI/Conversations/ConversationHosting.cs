@@ -1,4 +1,6 @@
 using AgentNet.Agents;
+using AgentNet.Exchanges;
+using AgentNet.Registry;
 using AgentNet.Storage;
 
 namespace AgentNet.Conversations;
@@ -6,6 +8,7 @@ namespace AgentNet.Conversations;
 internal static class ConversationHosting
 {
     public static IServiceCollection AddConversations(this IServiceCollection services) => services
+        .AddSingleton(provider => new ThreadClient(provider.GetRequiredService<ExchangeServices>(), provider.GetRequiredService<AgentLookup>()))
         .AddSingleton<ConversationStore>()
         .AddWithInternalConstructor<ConversationClient>()
         .AddSingleton<NoteStore>()

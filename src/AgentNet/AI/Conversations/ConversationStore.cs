@@ -1,4 +1,6 @@
 using AgentNet.Agents;
+using AgentNet.Exchanges;
+using AgentNet.Steps;
 using LinqToDB;
 using LinqToDB.Async;
 using Microsoft.Data.Sqlite;
@@ -17,6 +19,9 @@ public sealed partial class ConversationStore(Database database)
     private const int MaxRewrittenBytes = 16 << 20;
 
     private readonly AuditStore _audit = new(database);
+
+    /// <summary>Whether a payload of a conversation is needed although its journal does not name it.</summary>
+    internal static bool IsBesideJournal(string payload) => TranscriptStore.Owns(payload) || PromptStore.Owns(payload);
 
     /// <summary>Returns the given conversations whose last turn is older than this.</summary>
     internal Task<List<string>> FindIdleAsync(IEnumerable<string> agentIds, DateTimeOffset before, CancellationToken cancellationToken) => database.ReadAsync(async db =>

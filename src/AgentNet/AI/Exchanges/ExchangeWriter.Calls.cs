@@ -38,7 +38,7 @@ internal sealed partial class ExchangeWriter
         try
         {
             _stop.ThrowIfCancellationRequested();
-            await WriteAsync(() => StoreResultAsync(Find(invocation), result, file, _stop, inBackground: invocation.IsOwn));
+            await WriteAsync(() => StoreResultAsync(Find(invocation), result, file, _stop, inBackground: invocation.IsInOrder));
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
@@ -55,6 +55,18 @@ internal sealed partial class ExchangeWriter
         await AppendAsync(new([]) { Call = NoteOf(call) with { IsUndone = true } }, _stop);
     });
 
+    /// <summary>Notes that calls of a keyed member were undone.</summary>
+    public Task AddUndosAsync(Func<ExchangeCall, bool> isUndone) => WriteAsync(async () =>
+    {
+        if (_entries[^1].IsLast) return;
+
+        foreach (var call in _calls.All.Where(call => call.State == ToolCallState.Completed && isUndone(call)).ToList())
+        {
+            await LinkAsync();
+            await AppendAsync(new([]) { Call = NoteOf(call) with { IsUndone = true } }, _stop);
+        }
+    });
+
     private async Task LinkAsync()
     {
         if (!_isLinked) await Retry.WhileUnavailableAsync(() => MemberCalls.LinkAsync(Info, Services, _stop), _stop);
@@ -65,13 +77,13 @@ internal sealed partial class ExchangeWriter
     {
         _invocationsByStep[invocation.Step] = invocation;
         await Stored;
-        if (invocation.IsOwn && _member is null) await StoreDraftAsync();
+        if (invocation.IsInOrder && _member is null) await StoreDraftAsync();
         var call = Find(invocation);
         var isKnown = awaitsApproval is null ? call.IsNoted : call.AwaitsApproval == awaitsApproval || call.AwaitsApproval == false;
         if (isKnown || call.Result is not null) return;
 
         if (Input.SharesCalls == true) await LinkAsync();
-        if (!invocation.IsOwn || call.IsNoted || call != _calls.Current || _updates.Count > 0 || edits is not null)
+        if (!invocation.IsInOrder || call.IsNoted || call != _calls.Current || _updates.Count > 0 || edits is not null)
             await AppendAsync(new([]) { Call = NoteOf(call) with { Step = invocation.Step, AwaitsApproval = awaitsApproval, Edits = edits } }, _stop);
         else if (awaitsApproval is not null)
             await AppendAsync(new([]) { AwaitsApproval = awaitsApproval }, _stop);
@@ -143,6 +155,6 @@ internal sealed partial class ExchangeWriter
 
     /// <summary>A call as the function loop of an agent runs it.</summary>
     /// <param name="MessageId">The id of the model's answer that has the call.</param>
-    /// <param name="IsOwn">Whether the hosted agent itself has made the call, and not a member of its team.</param>
-    public sealed record Invocation(FunctionCallContent Content, string MessageId, string Step, bool IsOwn);
+    /// <param name="IsInOrder">Whether the calls follow the messages of the transcript one by one. Those of members may overtake them.</param>
+    public sealed record Invocation(FunctionCallContent Content, string MessageId, string Step, bool IsInOrder);
 }

@@ -35,7 +35,6 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
         Info = task;
         Input = input;
         Owner = ExchangeServices.OwnerOf(task.Request);
-        ReplacedCalls = input.ReplacedCalls is { } results ? new(results) : null;
         _entries = entries;
         _earlier = new EarlierMessages(entries);
         _calls = ExchangeCalls.Of(entries);
@@ -86,9 +85,6 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
 
     /// <inheritdoc cref="Exchange.IsCutOff"/>
     public bool IsCutOff { get; set; }
-
-    /// <summary>Null unless the exchange, or that of its team, replaces another one and has a model.</summary>
-    public ReplacedCalls? ReplacedCalls { get; set; }
 
     /// <summary>Whether the task is marked as untrusted before a model gets a file of the user, or only its name.</summary>
     public bool HasUntrustedFiles { get; set; }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Text;
 using AgentNet.Definitions;
 using AgentNet.Messages;
@@ -17,36 +18,36 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
     private const string NotRepeated = "[This call has run before, and was not repeated. Call it again only if it must run once more.] ";
     private const int MaxResultLength = 2000;
 
+    private static readonly Dictionary<string, object?> NoArguments = [];
+
     private readonly ConcurrentDictionary<(string Run, string Call), int> _firstAnswers = [];
 
     public IReadOnlyDictionary<string, string> Results => results;
 
-    public static async Task<Dictionary<string, string>> ReadAsync(ExchangeWriter own, CancellationToken stop)
+    /// <summary>Adds a completed call, unless a newer one is equal.</summary>
+    /// <param name="file">The file that the call has given to the person.</param>
+    public static void Add(Dictionary<string, string> results, FunctionCallContent call, object? result, HostedFileContent? file)
     {
-        Dictionary<string, string> results = [];
-        for (var replaced = own.Entries[0].Replaces; replaced is { } position;)
-        {
-            var entries = await MemberCalls.ReadAsync(new(own.Owner, position), hasEnded: false, own.Services.Store, stop);
-            var ofMembers = await ReadCallsOfMembersAsync(entries, own.Services, stop);
-            foreach (var call in ofMembers.Concat(ExchangeCalls.Of(entries).All.Reverse()))
-            {
-                // A file was given to the person with the answer that is discarded, so its call must run again.
-                if (call is not { State: ToolCallState.Completed, Result.Contents: [FunctionResultContent result] }) continue;
+        var text = ToolResult.PartsOf(result) is { } parts ? ToolResult.TextOf(parts) : $"{result}";
+        if (text.StartsWith(NotRepeated, StringComparison.Ordinal) || !results.TryAdd(KeyOf(call), Shorten(text))) return;
 
-                var text = ToolResult.PartsOf(result.Result) is { } parts ? ToolResult.TextOf(parts) : $"{result.Result}";
-                if (text.StartsWith(NotRepeated, StringComparison.Ordinal)) continue;
-
-                // After a person has changed the arguments, the model may send either.
-                results.TryAdd(KeyOf(call.Content), Shorten(text));
-                results.TryAdd(KeyOf(call.Proposed), Shorten(text));
-                results.TryAdd(call.Content.Name, "");
-            }
-
-            replaced = entries.FirstOrDefault()?.Replaces;
-        }
-
-        return results;
+        results.TryAdd(LiteralKeyOf(call), Shorten(text));
+        results.TryAdd(call.Name, "");
+        if (file is not null) results[$"file of {KeyOf(call)}"] = JsonSerializer.Serialize(file, ChatInput.Json);
     }
+
+    /// <summary>Adds the exchange of a keyed agent that was a part of a replaced answer.</summary>
+    public static void AddTask(Dictionary<string, string> results, string taskId) => results[$"task {taskId}"] = "";
+
+    /// <summary>Returns the same for calls that differ only in the order of their fields, or in how their numbers are written.</summary>
+    public static string KeyOf(FunctionCallContent call) =>
+        TaskIds.Hash(Encoding.UTF8.GetBytes($"{call.Name} {Normalize(JsonSerializer.SerializeToElement(call.Arguments ?? NoArguments, ChatInput.Json))}"));
+
+    public bool HasTask(string taskId) => results.ContainsKey($"task {taskId}");
+
+    /// <summary>Returns the file that a recalled call has given to the person with the discarded answer, or null.</summary>
+    public HostedFileContent? FindFile(FunctionCallContent call) =>
+        results.TryGetValue($"file of {KeyOf(call)}", out var json) ? JsonSerializer.Deserialize<HostedFileContent>(json, ChatInput.Json) : null;
 
     /// <summary>Returns a recalled result in words for the person instead of the model. Null for any other result.</summary>
     public static string? Explain(string? result) => result?.StartsWith(NotRepeated, StringComparison.Ordinal) == true
@@ -61,32 +62,31 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
     /// <param name="run">The prefix of the run, since the members of a team do not see each other's results.</param>
     /// <param name="answer">The number of the model's answer in that run.</param>
     public string? Recall(FunctionCallContent call, string run, int answer) =>
-        KeyOf(call) is var key && results.TryGetValue(key, out var result) && _firstAnswers.GetOrAdd((run, key), answer) == answer
+        KeyOf(call) is var key && (results.GetValueOrDefault(key) ?? results.GetValueOrDefault(LiteralKeyOf(call))) is { } result
+        && _firstAnswers.GetOrAdd((run, key), answer) == answer
             ? NotRepeated + result
             : null;
 
-    /// <summary>
-    /// Returns the calls of the keyed agents that an exchange has run at any depth, newest first, until their tasks expire. Its transcript lacks those
-    /// of an agent that has run without a session, or inside a function.
-    /// </summary>
-    private static async Task<List<ExchangeCall>> ReadCallsOfMembersAsync(List<TranscriptEntry> ofTeam, ExchangeServices exchanges, CancellationToken stop)
+    private static string Normalize(JsonElement json) => json.ValueKind switch
     {
-        if (ofTeam is not [{ TaskId: { } team }, ..]) return [];
+        JsonValueKind.Object => $"{{{string.Join(',', json.EnumerateObject().Select(Normalize).Order(StringComparer.Ordinal))}}}",
+        JsonValueKind.Array => $"[{string.Join(',', json.EnumerateArray().Select(Normalize))}]",
+        JsonValueKind.Number when json.TryGetDecimal(out var number) && number != 0 => number.ToString("G29", CultureInfo.InvariantCulture),
+        JsonValueKind.Number when json.TryGetDouble(out var tiny) && tiny == 0 => "0",
+        JsonValueKind.String => JsonSerializer.Serialize(json.GetString()),
+        _ => json.GetRawText(),
+    };
 
-        List<ExchangeCall> calls = [];
-        var below = await exchanges.Tasks.FindAsync(new FindTasks { BelowIds = { team }, Limit = int.MaxValue }, stop);
-        foreach (var member in below.Where(task => ChatInput.Is(task.Request.Input)))
-            calls.AddRange(ExchangeCalls.Of(await MemberCalls.ReadAsync(ExchangeAddress.Of(member), hasEnded: false, exchanges.Store, stop)).All.Reverse());
-        return calls;
-    }
+    private static string Normalize(JsonProperty field) => $"{JsonSerializer.Serialize(field.Name)}:{Normalize(field.Value)}";
 
     private static string Shorten(string text) => text.Length <= MaxResultLength
         ? text
         : $"{text.AsSpan(0, char.IsHighSurrogate(text[MaxResultLength - 1]) ? MaxResultLength - 1 : MaxResultLength)}...";
 
-    private static string KeyOf(FunctionCallContent call)
+    /// <summary>Nodes of 0.3 use this key, and so do the answers that they have begun.</summary>
+    private static string LiteralKeyOf(FunctionCallContent call)
     {
-        var arguments = new SortedDictionary<string, object?>(call.Arguments ?? new Dictionary<string, object?>(), StringComparer.Ordinal);
+        var arguments = new SortedDictionary<string, object?>(call.Arguments ?? NoArguments, StringComparer.Ordinal);
         return TaskIds.Hash(Encoding.UTF8.GetBytes($"{call.Name} {JsonSerializer.Serialize(arguments, ChatInput.Json)}"));
     }
 }

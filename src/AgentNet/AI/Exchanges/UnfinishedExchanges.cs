@@ -1,3 +1,4 @@
+using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
@@ -23,7 +24,9 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     /// <summary>Whether a later exchange has replaced that of the last turn, whose session must then not be continued.</summary>
     public bool IsLastTurnReplaced { get; private init; }
 
-    public static async Task<UnfinishedExchanges> ReadAsync(ExchangeWriter own, IReadOnlyList<ConversationTurn> history, CancellationToken stop)
+    /// <param name="ofCaller">Names the exchanges of a keyed agent that were a part of an answer which its caller replaces.</param>
+    public static async Task<UnfinishedExchanges> ReadAsync(
+        ExchangeWriter own, IReadOnlyList<ConversationTurn> history, ReplacedCalls? ofCaller, CancellationToken stop)
     {
         var known = history.LastOrDefault(turn => turn.LastPosition > 0);
         var (last, wasOpen) = (known?.LastPosition ?? 0, known?.OpenPositions.ToHashSet() ?? []);
@@ -33,6 +36,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
         var handled = history.Select(turn => turn.TaskId).Concat(own.Info.Request.RetryOf.Select(Tenant.Current.Enter)).ToHashSet();
         var unknown = all.Where(entries => entries.Key > last || wasOpen.Contains(entries.Key)).ToList();
         var replaced = unknown.Select(entries => entries.First().Replaces).OfType<long>().ToHashSet();
+        replaced.UnionWith(unknown.Where(entries => ofCaller?.HasTask(entries.First().TaskId!) == true).Select(entries => entries.Key));
         var others = unknown.Where(entries => entries.Key != own.Info.Number)
             .Where(entries => IsOpeningWithAnswer(entries) || (!handled.Contains(entries.First().TaskId!) && entries.Last().JoinedTo is null))
             .ToList();
@@ -74,8 +78,14 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
                 found.Ended.AddRange(Close(await CompleteAsync(whole), Uncertain, NotRun, note + DescribeUndos(task), task));
             }
 
-            Task<List<TranscriptEntry>> CompleteAsync(List<TranscriptEntry> stored) =>
-                MemberCalls.AddToAsync(stored, new(own.Owner, entries.Key), hasEnded: task is not { EndedAt: 0 }, own.Services.Store, stop);
+            async Task<List<TranscriptEntry>> CompleteAsync(List<TranscriptEntry> stored)
+            {
+                var whole = await MemberCalls.AddToAsync(stored, new(own.Owner, entries.Key), hasEnded: task is not { EndedAt: 0 }, own.Services.Store, stop);
+
+                // A team gets the mark of a keyed member only with its answer, but the results of its calls earlier. So the marks are read last.
+                if (task is not null && whole[^1] is not { IsLast: true }) await TakeMarksAsync(task, own.Services, stop);
+                return whole;
+            }
         }
 
         own.Positions = (all.Select(entries => entries.Key).Append(last).Max(), open);
@@ -84,6 +94,12 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
 
     /// <summary>Returns the messages that an exchange has stored so far, with all its calls.</summary>
     public static List<ChatMessage> MessagesOf(ExchangeWriter own) => Close([.. own.Entries], Uncertain, NotRun, note: "");
+
+    private static async Task TakeMarksAsync(TaskInfo unfinished, ExchangeServices exchanges, CancellationToken stop)
+    {
+        foreach (var member in await exchanges.Tasks.FindAsync(new FindTasks { BelowIds = { unfinished.Request.Id }, Limit = int.MaxValue }, stop))
+            if (ChatInput.Is(member.Request.Input)) await UntrustedMark.AddToCurrentAsync(member.Untrusted, stop);
+    }
 
     private static async Task<bool> HasLastTurnAsync(
         HashSet<long> positions, ExchangeWriter own, IReadOnlyList<ConversationTurn> history, CancellationToken stop)

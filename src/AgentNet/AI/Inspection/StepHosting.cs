@@ -1,4 +1,5 @@
 using AgentNet.Exchanges;
+using AgentNet.History;
 
 namespace AgentNet.Steps;
 
@@ -6,7 +7,7 @@ internal static class StepHosting
 {
     public static IServiceCollection AddSteps(this IServiceCollection services) => services
         .AddSingleton<PromptStore>()
-        .AddSingleton<FailureStore>()
+        .AddSingleton<HistoryExporter>()
         .AddSingleton<IQuestionSteps, QuestionSteps>()
         .AddSingleton<StepClient>()
         .AddLeaderJob<PromptCleaner>();

@@ -71,23 +71,6 @@ internal sealed partial class ModelMeter : IAsyncDisposable
         return reserved;
     }
 
-    public async Task<ChatResponse> WatchAsync(Func<Task<ChatResponse>> request)
-    {
-        Current.Value = this;
-        try
-        {
-            var response = await request();
-            foreach (var message in response.Messages) _written += TokenEstimate.LengthOf(message.Contents);
-            (_hasAnswer, _answeredBy, _reported) = (true, response.ModelId, response.Usage);
-            return response;
-        }
-        catch (Exception error)
-        {
-            NoteFailure(error);
-            throw;
-        }
-    }
-
     /// <summary>Reads the next part of an answer.</summary>
     public async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<ChatResponseUpdate> answer)
     {

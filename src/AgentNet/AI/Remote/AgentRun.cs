@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.History.Operations;
 using AgentNet.Messages;
 using AgentNet.ModelSteps;
@@ -24,6 +25,9 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
     public required TaskContext? Caller { get; set; }
 
     public CallOperation? Call { get; set; }
+
+    /// <summary>A method of an earlier release may undo the run in its own way.</summary>
+    public bool SharesUndos => Models is { } models && (models.IsHosting || models.Context.Options.HasDefaultsOf("0.4"));
 
     /// <summary>The task of the run. If an earlier attempt of the caller has submitted it, this becomes that attempt's request.</summary>
     public TaskRequest Request { get; private set; } = request;
@@ -160,6 +164,7 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
         }
 
         Request.ParentId = "";
+        Request.ParentPool = "";
         Request.RetryFrom = "";
         Tenant.Current.PassOn(Way.KeyedAgent)?.ApplyTo(Request);
         await RunAloneAsync(stop);
@@ -192,13 +197,10 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
         }
         catch (SubTaskException failed)
         {
-            if (caller.Exchange is not null)
-            {
-                await caller.Exchange.HaltIfEndedAsync();
+            await caller.Turn.HaltIfEndedAsync();
 
-                // The team's transcript gets what the member has done before it failed.
-                if (Reading is not null) await Reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
+            // The team's transcript gets what the member has done before it failed.
+            if (Reading is not null && caller.Exchange is not null) await Reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             var failure = FailureOf(failed.Outcome, failed);
             runs.NoteEnd(this, Tenant.Current.Enter(Call?.Record!.End?.TaskId ?? Request.Id), failure);

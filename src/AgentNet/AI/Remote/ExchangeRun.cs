@@ -129,6 +129,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                     break;
                 case ToolCalled called:
                     calls.Add(called.Call);
+                    Models?.NoteCall(Request.Capability, called.Call);
                     break;
                 case ToolEdited { Call: var edited }:
                     edits[edited.CallId] = JsonSerializer.Serialize(edited.Arguments, ChatInput.Json);

@@ -31,8 +31,7 @@ internal sealed partial class KeyedRuns(TaskContext context)
 
     private int Operations => context.TaskHistory?.BegunCount ?? _begun;
 
-    public static KeyedRuns Of(TaskContext context) =>
-        (KeyedRuns)LazyInitializer.EnsureInitialized(ref context.KeyedState, () => new KeyedRuns(context));
+    public static KeyedRuns Of(TaskContext context) => context.FindOrAdd(static owner => new KeyedRuns((TaskContext)owner));
 
     /// <summary>Runs the method of a task.</summary>
     public static async Task<T> WatchAsync<T>(TaskContext context, Func<Task<T>> method)
@@ -40,10 +39,10 @@ internal sealed partial class KeyedRuns(TaskContext context)
         try
         {
             var result = await method();
-            (context.KeyedState as KeyedRuns)?.HasReturned = true;
+            context.Find<KeyedRuns>()?.HasReturned = true;
             return result;
         }
-        catch (Exception error) when (context.KeyedState is KeyedRuns runs && runs.MayBeAboutAnswer(error))
+        catch (Exception error) when (context.Find<KeyedRuns>() is { } runs && runs.MayBeAboutAnswer(error))
         {
             await runs.RejectAsync(error);
             throw;
@@ -61,8 +60,7 @@ internal sealed partial class KeyedRuns(TaskContext context)
         var id = Tenant.Current.Enter(ended.Request.Id);
         if (!context.MayHaveRunBefore || (await context.Steps.FindAsync(StepOf(id)))?.Deserialize<Rejection>() is not { } rejection) return false;
 
-        var (first, repeats) = Split(id);
-        request.Id = $"{first}{CallOperation.Again}{repeats + 1}";
+        request.Id = CallOperation.NextId(id);
         request.RetryFrom = rejection.From ?? "";
         request.RetryOf.Clear();
         if (rejection.From is not null) request.RetryOf.Add([id, .. ended.Request.RetryOf]);
@@ -71,16 +69,12 @@ internal sealed partial class KeyedRuns(TaskContext context)
 
     private static string StepOf(string taskId) => $"rejected run {TaskIds.Hash(Encoding.UTF8.GetBytes(taskId))}";
 
-    private static (string First, int Repeats) Split(string id) =>
-        id.LastIndexOf(CallOperation.Again, StringComparison.Ordinal) is > 0 and var at
-        && int.TryParse(id.AsSpan(at + CallOperation.Again.Length), out var repeats) ? (id[..at], repeats) : (id, 0);
-
     private static bool HasEffect(RecordedOperation operation) =>
         operation.Begun.Kind == OperationKind.Call || FunctionStepNames.IsFunction(operation.Begun.Name);
 
     private bool MayBeAboutAnswer(Exception error) => error is not (OperationCanceledException or TaskPostponedException)
         && !context.CancellationToken.IsCancellationRequested
-        && (context.ModelState is not TaskModels models || models.MayBeAboutAnswer(error) || (models.Host is null && HasFailed(error)))
+        && (context.Find<TaskModels>() is not { } models || models.MayBeAboutAnswer(error) || (!models.IsHosting && HasFailed(error)))
         && context.TaskHistory is null or { End.IsRunning: true, Finder: null } && context.TaskHistory?.IsBehind() != true;
 
     private bool HasFailed(Exception error) => _ended.Any(run => TaskHistory.CausesOf(error).Contains(run.Failure));
@@ -104,7 +98,7 @@ internal sealed partial class KeyedRuns(TaskContext context)
 
         if (rejected.Count == 0) return;
 
-        var earlier = rejected.Exists(run => Split(run.TaskId).Repeats > 0) ? await RejectEarlierAsync(runs, rejected) : [];
+        var earlier = rejected.Exists(run => CallOperation.SplitId(run.TaskId).Repeats > 0) ? await RejectEarlierAsync(runs, rejected) : [];
         context.TaskHistory?.Repeat(rejected.Concat(earlier).Select(run => run.Run.Call!), asNew: earlier.Count > 0);
     }
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.History;
+using AgentNet.Messages;
 using AgentNet.ModelSteps;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -31,8 +32,8 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
     protected override string IdCore => name;
 
     /// <summary>The task whose code runs this agent. Code that outlives its task, or works for another tenant or person, starts tasks of its own.</summary>
-    private static TaskContext? Caller => TaskContext.Current is { HasCompleted: false } context && !Tenant.Current.IsDetached
-        && Tenant.Current.Name == TenantId.TenantOf(context.TaskId) && Tenant.Current.Person == context.Request.Person ? context : null;
+    private static TaskContext? Caller => TaskContext.Current is { HasCompleted: false, Method: not null } context
+        && !Tenant.Current.IsDetached && Tenant.Current.Name == TenantId.TenantOf(context.TaskId) && Tenant.Current.Person == context.Request.Person ? context : null;
 
     protected override ValueTask<AgentSession> CreateSessionCoreAsync(CancellationToken cancellationToken = default) => new(RunSession.Create(Caller));
 
@@ -56,6 +57,11 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         IEnumerable<ChatMessage> messages, AgentSession? session = null, AgentRunOptions? options = null, CancellationToken cancellationToken = default) =>
         AnswerAsync(messages, session, options, isStreamed: true, cancellationToken);
 
+    /// <summary>Returns what the rules over calls see of a run.</summary>
+    private static JsonElement ArgumentsOf(TaskRequest request, List<ChatMessage> sent) => ChatInput.Is(request.Input)
+        ? JsonSerializer.SerializeToElement(string.Join("\n", sent.Select(message => message.Text)), AgentJson.Options)
+        : StoredVerdict.ReadInput(request.Input.Inline.Memory);
+
     private async IAsyncEnumerable<AgentResponseUpdate> AnswerAsync(
         IEnumerable<ChatMessage> messages, AgentSession? session, AgentRunOptions? options, bool isStreamed, [EnumeratorCancellation] CancellationToken stop)
     {
@@ -63,7 +69,11 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         if (caller is not null) KeyedRuns.Of(caller);
         var target = ChatTarget.Of(name, await agents.DescribeAsync(name, stop));
         if (caller?.Exchange is { } exchange) await RunMessages.LoadFilesAsync(sent, exchange);
-        var input = new ChatInput(sent) { ReplacedCalls = caller?.Exchange?.ReplacedCalls?.Results };
+        var isMember = caller is { TaskHistory: not null, Models.IsHosting: true } && ModelCall.Current is null;
+        var input = new ChatInput(sent)
+        {
+            ReplacedCalls = caller?.Turn.ReplacedCalls?.Results, UsesNotes = isMember && caller!.Models.Host!.HasNotes ? true : null,
+        };
         if (options is not null && Services is not null) input = Services.AddOptions(input, options, target.Capability);
 
         // Teams give each member a session, but workers have no conversations.
@@ -76,27 +86,23 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
             // An agent that runs this one during a task cannot give it more than the task may use.
             await context.CheckAsync(request.Capability);
             context.Limit(request);
-            if (context.Gate is { } gate)
-            {
-                arguments = ChatInput.Is(request.Input)
-                    ? JsonSerializer.SerializeToElement(string.Join("\n", sent.Select(message => message.Text)), AgentJson.Options)
-                    : StoredVerdict.ReadInput(request.Input.Inline.Memory);
-                if (caller?.TaskHistory is null) await gate.CheckWithoutHistoryAsync(request.Capability, arguments.Value);
-            }
-
             if (caller is null) Tenant.Current.PassOn(Way.KeyedAgent)?.ApplyTo(request);
         }
 
+        if (caller is { TaskHistory: not null }) arguments = caller.Gate is null ? null : ArgumentsOf(request, sent);
+        else if (AgentContext.Ambient is { } work && !Tenant.Current.IsDetached && work is not TaskContext { TaskHistory.Undoer: not null })
+            await work.CheckAtOnceAsync(request.Capability, ArgumentsOf(request, sent), "run the agent in a capability whose method takes a TaskContext");
+
         // The members of a team see each other's calls. Text before a call would break an answer in JSON.
         // A method of 0.2 expects one message.
-        var isMember = caller is { TaskHistory: not null, Models.Host: not null } && ModelCall.Current is null;
         var sharesSession = session is not null && (isMember || caller?.Options.HasDefaultsOf("0.3") == true);
         var hasCalls = input.Tools is not null || (sharesSession && input.Options?.ResponseFormat is not ChatResponseFormatJson);
 
         // Of an agent that runs inside a function, the transcript has only that outer call.
         if (hasCalls && isMember && caller!.Exchange is not null) input = input with { SharesCalls = true };
+        var withFiles = input with { Messages = await RunMessages.RestoreFilesAsync(sent, caller?.Exchange, target.Capability) };
         AgentRun run = ChatInput.Is(request.Input)
-            ? new ExchangeRun(name, new(request, input), tasks, Services!.Exchanges) { Caller = caller, IsStreamed = isStreamed, HasCalls = hasCalls }
+            ? new ExchangeRun(name, new(request, withFiles), tasks, Services!.Exchanges) { Caller = caller, IsStreamed = isStreamed, HasCalls = hasCalls }
             : new TextRun(name, request, tasks) { Caller = caller, IsStreamed = isStreamed };
         run.Arguments = arguments;
         await foreach (var update in run.RunAsync(place => RunMessages.Identify(input, place, isNew ? "new" : conversation), stop)) yield return update;

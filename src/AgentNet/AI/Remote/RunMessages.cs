@@ -1,5 +1,6 @@
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
+using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
@@ -38,6 +39,27 @@ internal static class RunMessages
             messages[index] = messages[index].Clone();
             messages[index].Contents = contents;
         }
+    }
+
+    /// <summary>Replaces the text of an upload by its file, if the agent takes that. As text, it would pass for the person's trusted words.</summary>
+    public static async Task<List<ChatMessage>> RestoreFilesAsync(List<ChatMessage> messages, ExchangeWriter? exchange, Capability capability)
+    {
+        List<ChatMessage> restored = [.. messages];
+        foreach (var (index, message) in messages.Index().Where(one => one.Item.Role == ChatRole.User))
+        {
+            foreach (var (place, content) in message.Contents.Index())
+            {
+                if (exchange is null || content.AdditionalProperties?.GetValueOrDefault(MessageFiles.SourceProperty) is not { } id) continue;
+                if (await exchange.FindFileAsync($"{id}") is not { } file || !FileRules.Takes(capability, file)) continue;
+
+                var contents = restored[index].Contents.ToList();
+                contents[place] = file;
+                restored[index] = message.Clone();
+                restored[index].Contents = contents;
+            }
+        }
+
+        return restored;
     }
 
     /// <summary>Returns what is equal when a replay makes the same run: JSON without the ids and times of messages.</summary>

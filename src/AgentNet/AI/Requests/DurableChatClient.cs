@@ -74,12 +74,14 @@ internal sealed class DurableChatClient : MeteredChatClient
     public override Task<ChatResponse> GetResponseAsync(
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => FindModels(messages) is { } models
         ? new StoredRequest(models, this, [.. messages], options, isStreaming: false).GetAsync(cancellationToken)
-        : base.GetResponseAsync(messages, options, cancellationToken);
+        : UnrecordedCalls.Current?.GetAsync(Loop, options, () => base.GetResponseAsync(messages, options, cancellationToken))
+            ?? base.GetResponseAsync(messages, options, cancellationToken);
 
     public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => FindModels(messages) is { } models
         ? new StoredRequest(models, this, [.. messages], options, isStreaming: true).StreamAsync(cancellationToken)
-        : base.GetStreamingResponseAsync(messages, options, cancellationToken);
+        : UnrecordedCalls.Current?.StreamAsync(Loop, options, base.GetStreamingResponseAsync(messages, options, cancellationToken))
+            ?? base.GetStreamingResponseAsync(messages, options, cancellationToken);
 
     private static TaskModels? FindModels(IEnumerable<ChatMessage> messages) => TaskModels.Find(messages.SelectMany(message => message.Contents));
 }

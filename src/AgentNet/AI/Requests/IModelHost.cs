@@ -1,3 +1,4 @@
+using AgentNet.Metering;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
@@ -11,11 +12,16 @@ internal interface IModelHost
     /// <summary>The services of the attempt.</summary>
     IServiceProvider Services { get; }
 
+    /// <summary>Whether the agent or its members keep notes about the person.</summary>
+    bool HasNotes { get; }
+
     /// <summary>Returns null for an agent that only the program's own code holds.</summary>
     Member? FindMember(AIAgent agent);
 
-    /// <summary>Returns the stored answer, or sends the request and stores its answer.</summary>
-    IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(StoredRequest request, CancellationToken cancellationToken);
+    RequestSender CreateSender(StoredRequest request);
+
+    /// <summary>Returns the options of a member with the tools and instructions for the notes about the person.</summary>
+    ChatOptions? AddNotes(ChatOptions? options, FunctionInvokingChatClient loop);
 }
 
 /// <summary>An agent inside a hosted agent.</summary>

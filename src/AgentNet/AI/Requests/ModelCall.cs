@@ -34,11 +34,7 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
 
     public string MessageId => run.MessageIdOf(answer);
 
-    /// <inheritdoc cref="ModelRun.IsOwn"/>
-    public bool IsOwn => run.IsOwn;
-
-    /// <inheritdoc cref="ModelRun.IsNested"/>
-    public bool IsNested => run.IsNested;
+    public RunPolicy Policy => run.Policy;
 
     public bool IsApproved { get; set; }
 
@@ -50,6 +46,14 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
 
     /// <summary>Whether an agent inside its function has ended the attempt.</summary>
     public bool HasFailedInside { get; set; }
+
+    /// <summary>Returns the calls of an answer that its server has not run itself.</summary>
+    public static List<FunctionCallContent> FindAll(ChatResponse answer)
+    {
+        var contents = answer.Messages.SelectMany(message => message.Contents).ToList();
+        var done = contents.OfType<FunctionResultContent>().Select(result => result.CallId).ToHashSet();
+        return [.. contents.OfType<FunctionCallContent>().Where(call => !call.InformationalOnly && !done.Contains(call.CallId))];
+    }
 
     /// <summary>Whether the arguments of a call are not a JSON object. If so, the function must not run.</summary>
     public static bool IsUnreadable(FunctionCallContent call) => call.Arguments is null || call.AdditionalProperties?.ContainsKey(Unreadable) == true;

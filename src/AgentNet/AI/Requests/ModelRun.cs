@@ -24,23 +24,24 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     /// <summary>The loop that calls its functions, if that is known.</summary>
     public FunctionInvokingChatClient? Loop { get; init; }
 
-    /// <summary>Whether the hosted agent itself runs, and not a member of its team.</summary>
-    public bool IsOwn { get; init; }
+    public RunPolicy Policy
+    {
+        get => field ??= RunPolicy.Of(models.IsHosting, hasAgent: Agent is not null, isInFunction: Caller is not null);
+        init;
+    }
 
     /// <summary>False if its prompts may contain a sealed value. The rules of the task still apply then.</summary>
     public bool IsStored { get; } = models.MayStore();
 
-    /// <summary>Whether it runs inside a function of another agent.</summary>
-    public bool IsNested => Caller is not null;
-
+    /// <summary>The call of another agent inside whose function it runs.</summary>
     public ModelCall? Caller { get; } = ModelCall.Current;
 
     /// <summary>The name for timelines and costs. Empty for the hosted agent itself.</summary>
-    public string MemberName => IsOwn ? "" : Member?.Name ?? Agent?.Agent.Name ?? "";
+    public string MemberName => Policy.AnswersTask ? "" : Member?.Name ?? Agent?.Agent.Name ?? "";
 
-    public IModelHost? Host => Agent is null ? null : models.Host;
+    public IModelHost? Host => Policy.IsHosted ? models.Host : null;
 
-    public LoopGuard Guard => field ?? Interlocked.CompareExchange(ref field, new LoopGuard(), null) ?? field;
+    private LoopGuard Guard => field ?? Interlocked.CompareExchange(ref field, new LoopGuard(), null) ?? field;
 
     public string MessageIdOf(int number) => AnswerId.Create(models.Context.TaskId, prefix, number);
 
@@ -63,6 +64,16 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     public void ReturnNumber(int number)
     {
         lock (_lock) _numbers.Remove(number);
+    }
+
+    /// <summary>Returns the result of a call for the model. If the model only repeats its calls, the run ends at its next request.</summary>
+    public object? CheckForLoop(ModelCall call, object? result)
+    {
+        if (!models.Context.Options.HasDefaultsOf(Policy.EndsLoopsSince)) return result;
+
+        result = Guard.Check(call.Answer, call.Content, result);
+        if (Guard.Failure is { } loop) Fail(loop);
+        return result;
     }
 
     public void NoteFailedCall(ModelCall call)
@@ -90,6 +101,6 @@ internal sealed class ModelRun(TaskModels models, string prefix)
 
         // A function that is running may finish although another member has failed. Otherwise it would run again.
         var ofAttempt = Caller is { HasFailedInside: false } ? null : models.Failure;
-        if ((ofAttempt ?? _failure ?? Guard.Failure) is { } failure) ExceptionDispatchInfo.Throw(failure);
+        if ((ofAttempt ?? _failure) is { } failure) ExceptionDispatchInfo.Throw(failure);
     }
 }

@@ -29,7 +29,8 @@ internal sealed class RunFinder(TaskModels models)
     {
         var (scope, input) = (StepScope.NameOf(models.Context), RequestHash.Of(agent.RequestMessages, agent.Agent.Name));
         var prefix = models.Names.Open(scope == "" ? "" : $"{scope}run", input, input, followsOrder: scope == "");
-        var run = new ModelRun(models, prefix) { Agent = agent, Member = models.Host!.FindMember(agent.Agent), Loop = loop, IsOwn = scope == "" };
+        var policy = scope == "" ? RunPolicy.Own : RunPolicy.Of(isInAddedAgent: true, hasAgent: true, isInFunction: ModelCall.Current is not null);
+        var run = new ModelRun(models, prefix) { Agent = agent, Member = models.Host!.FindMember(agent.Agent), Loop = loop, Policy = policy };
         lock (_lock) return _runs[(IdentityOf(agent), scope)] = run;
     }
 
@@ -72,7 +73,7 @@ internal sealed class RunFinder(TaskModels models)
             var tools = options?.Tools?.Select(tool => tool.Name);
             var request = RequestHash.Of(
                 messages, model, options?.Instructions, options?.ConversationId, options?.Temperature, options?.Seed, options?.ResponseFormat, tools);
-            var prefix = models.Names.Open(scope + name, request, input, followsOrder: models.Host is not null && scope == "", isOfTeam ? name : null);
+            var prefix = models.Names.Open(scope + name, request, input, followsOrder: models.IsHosting && scope == "", isOfTeam ? name : null);
             if (tools?.Any() == true && !_withTools.Add($"{scope}{name} {request}") && models.Names.HasOverlapped(prefix))
                 models.Context.TaskHistory.Advise(CodeWarnings.RunsAmbiguous(scope + name));
             return prefix;
@@ -89,7 +90,7 @@ internal sealed class RunFinder(TaskModels models)
     }
 
     /// <summary>Whether this is a call that a model has made in this attempt, or its result.</summary>
-    public bool IsOwn(AIContent content)
+    public bool Knows(AIContent content)
     {
         lock (_lock) return ((content as FunctionCallContent)?.CallId ?? (content as FunctionResultContent)?.CallId) is { } id && _callIds.Contains(id);
     }

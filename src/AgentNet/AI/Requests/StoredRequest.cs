@@ -37,7 +37,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
     public static bool IsSending(TaskContext context) => Sending.Value == context;
 
     /// <summary>Layers above replace the contents of an update, before the answer is stored.</summary>
-    public static ChatResponseUpdate Copy(ChatResponseUpdate update)
+    private static ChatResponseUpdate Copy(ChatResponseUpdate update)
     {
         var copy = update.Clone();
         copy.Contents = [.. update.Contents];
@@ -47,7 +47,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
     public async Task<ChatResponse> GetAsync(CancellationToken cancellationToken)
     {
         var joined = await StreamAsync(cancellationToken).ToChatResponseAsync(cancellationToken);
-        return Run.Host is null ? _answer! : joined;
+        return Run.Policy.IsHosted ? joined : _answer ?? joined;
     }
 
     public async IAsyncEnumerable<ChatResponseUpdate> StreamAsync([EnumeratorCancellation] CancellationToken cancellationToken)
@@ -61,8 +61,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
                 await BeginAsync();
                 if (Known is null) await _context.TaskHistory.HaltIfFindingUndosAsync();
                 if (Known is null) await _context.TaskHistory.CrashIfWantedAsync(Step, work);
-                var updates = Run.Host?.AnswerAsync(this, cancellationToken) ?? AnswerAsync(cancellationToken);
-                await using var answer = updates.GetAsyncEnumerator(cancellationToken);
+                await using var answer = AnswerAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
                 while (await MoveNextAsync(answer, work)) yield return answer.Current;
             }
             finally
@@ -73,7 +72,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             }
         }
 
-        if (_answer is not null) Deliver(_answer);
+        if (_answer is not null) await DeliverAsync(_answer);
         if (_context.TaskHistory.Pause is not null) await _context.TaskHistory.HaltIfEndedAsync();
     }
 
@@ -89,14 +88,12 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         return meter;
     }
 
-    public async Task SaveAsync(ChatResponse answer)
+    private async Task SaveAsync(ChatResponse answer)
     {
         _answer = answer;
         if (!Run.IsStored || _context is { HasEnded: true, TaskHistory.Pause: null }) return;
 
-        // What a hosted agent's providers ask may differ, since its conversation goes on while it sleeps.
-        var mayDiffer = models.Host is not null && Run is { Agent: null, IsNested: false };
-        if (!mayDiffer && !models.Names.CheckForChange(Run))
+        if (!Run.Policy.MayChangePrompt && !models.Names.CheckForChange(Run))
         {
             _answer = null;
             return;
@@ -133,7 +130,9 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
                 Number - 1);
         }
 
+        var isMember = Run is { Policy: { WritesTranscript: true, AnswersTask: false }, Loop: not null };
         Options = new ToolRules(_context, Run).Apply(options);
+        if (isMember) Options = Run.Host!.AddNotes(Options, Run.Loop!);
         _answer = Known = (await _context.Steps.FindAsync(Step))?.Deserialize<ChatResponse>(ChatInput.Json);
     }
 
@@ -151,17 +150,19 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             Run.ReturnNumber(Number);
             models.NoteFailure(error, isOfAgent: Run.Agent is not null);
             if (error is TaskSleepsException || Run.Member is { FailsInSilence: true }) models.Fail(error);
-            if (Run.Host is null) models.Prompts.AddFailure(Step, $"The request failed with {error.GetType().Name}.", error);
+            if (!Run.Policy.IsHosted) models.Prompts.AddFailure(Step, $"The request failed with {error.GetType().Name}.", error);
             if (_failures is not null) await _failures.AddAsync(error);
             throw;
         }
     }
 
-    /// <summary>Answers the program's own code, which gets the answers and exceptions of its client as they are.</summary>
     private async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (Run.IsStored && (models.Host is null || Run.IsNested) && !StepScope.IsEntered(_context))
-            await (_failures = new RequestFailures(_context, Step)).RepeatAsync();
+        if (Run.IsStored && Run.Policy.StoresFailures && !StepScope.IsEntered(_context)) await (_failures = new RequestFailures(_context, Step)).RepeatAsync();
+
+        // The loop above adds what it gets from here to the conversation, also a message of the user.
+        using var sender = Run.Host?.CreateSender(this) ?? new PlainSender(client.Model, messages, Options, isStreaming, RecordAsync);
+        foreach (var steering in await sender.SteerAsync()) yield return new(ChatRole.User, steering.Contents) { MessageId = steering.MessageId };
 
         if (Known is not null)
         {
@@ -169,28 +170,23 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             foreach (var update in Known.ToChatResponseUpdates())
             {
                 update.FinishReason = null;
-                yield return update;
+                yield return sender.Show(update);
             }
 
-            if (Known.FinishReason is { } reason) yield return new ChatResponseUpdate { FinishReason = reason };
+            if (Known.FinishReason is { } reason) yield return sender.Show(new ChatResponseUpdate { FinishReason = reason });
             yield break;
         }
 
-        var meter = CreateMeter();
-        if (Run.IsStored) await models.Prompts.AddAsync(Step, meter.Step, messages, Options);
-        if (!isStreaming)
-        {
-            await SaveAsync(await client.GetAsync(meter, messages, Options, cancellationToken));
-            yield break;
-        }
-
+        await using var meter = await sender.PrepareAsync(cancellationToken);
+        var request = new MeteredRequest(sender, meter, Options);
+        var answer = request.SendAsync(cancellationToken);
         List<ChatResponseUpdate> updates = [];
         var isWithReader = false;
         try
         {
-            await foreach (var update in client.StreamAsync(meter, messages, Options, cancellationToken))
+            await foreach (var update in Handoffs.AreOffered(Options) ? Handoffs.KeepAloneAsync(answer) : answer)
             {
-                updates.Add(Copy(update));
+                updates.Add(Copy(sender.Show(update)));
                 isWithReader = true;
                 yield return update;
                 isWithReader = false;
@@ -198,10 +194,32 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         }
         finally
         {
-            if (isWithReader) await LeaveAsync(updates.ToChatResponse());
+            if (isWithReader && !Run.Policy.IsHosted) await LeaveAsync(updates.ToChatResponse());
         }
 
-        await SaveAsync(updates.ToChatResponse());
+        if (!request.IsStopped) await KeepAsync(sender.Whole ?? updates.ToChatResponse(), sender, meter);
+    }
+
+    private async ValueTask<ModelMeter> RecordAsync()
+    {
+        var meter = CreateMeter();
+        if (Run.IsStored) await models.Prompts.AddAsync(Step, meter.Step, messages, Options);
+        return meter;
+    }
+
+    /// <summary>An answer that is rejected or lost costs the same, so its usage does not wait for it. Both are stored before anything else happens.</summary>
+    private async Task KeepAsync(ChatResponse answer, RequestSender sender, ModelMeter meter)
+    {
+        var reporting = meter.DisposeAsync();
+        try
+        {
+            sender.Check(answer, meter);
+            await SaveAsync(answer);
+        }
+        finally
+        {
+            await reporting;
+        }
     }
 
     /// <summary>Handles a stream that the code has not read to its end.</summary>
@@ -213,12 +231,15 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         else _context.TaskHistory.Advise(CodeWarnings.NotDurable(Step, "its answer was not read to the end. Read all of it, or ask inside a step."));
     }
 
-    private void Deliver(ChatResponse answer)
+    private async Task DeliverAsync(ChatResponse answer)
     {
-        var contents = answer.Messages.SelectMany(message => message.Contents).ToList();
-        var done = contents.OfType<FunctionResultContent>().Select(result => result.CallId).ToHashSet();
-        var calls = contents.OfType<FunctionCallContent>().Where(call => !call.InformationalOnly && !done.Contains(call.CallId))
-            .Select((call, index) => new ModelCall(Run, Number, index, call, FindTool(call.Name) as AIFunction)).ToList();
+        var calls = ModelCall.FindAll(answer).Select((call, index) => new ModelCall(Run, Number, index, call, FindTool(call.Name) as AIFunction)).ToList();
+        foreach (var call in calls)
+        {
+            models.NoteCall(Run.MemberName, call.Content);
+            if (Run.Loop is null && call.Function is { } function) await UnrecordedCalls.CheckBeforeLoopAsync(_context, call.Content, function);
+        }
+
         models.Runs.Expect(calls);
         if (calls.Count == 0 && Run.Loop is not null) models.NoteAnswer(Step);
         foreach (var call in calls.Where(call => FindTool(call.Content.Name) is null)) HandleUnknown(call);
@@ -237,6 +258,6 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         var hasEnded = history.HasValue(Slots.OfStep(call.Step));
         if (hasEnded && options is not null && Run.Owns(options)) options.Tools = [.. options.Tools ?? [], new RemovedFunction(name)];
         else if (hasEnded || history.Expects(call.Step)) history.HoldFor(CodeWarnings.FunctionChanged(name, "the agent has no function of this name"));
-        else if (Run.IsOwn) Run.Guard.Check(call, "unknown");
+        else Run.CheckForLoop(call, "unknown");
     }
 }

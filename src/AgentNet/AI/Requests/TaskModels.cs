@@ -13,6 +13,7 @@ internal sealed class TaskModels
     // The value says whether an agent has failed, and not only a request of the program's own code.
     private readonly ConcurrentDictionary<Exception, bool> _failures = [];
     private readonly ConcurrentQueue<(string Step, int Operations)> _answers = [];
+    private readonly LoopGuard _handoffs = new();
     private Exception? _failure;
 
     public TaskModels(TaskContext context)
@@ -43,6 +44,9 @@ internal sealed class TaskModels
     /// <summary>Null if the task is that of a class.</summary>
     public IModelHost? Host { get; set; }
 
+    /// <summary>Whether the task is that of an added agent.</summary>
+    public bool IsHosting => Host is not null;
+
     /// <summary>The exception that ends the attempt, even if the framework swallows it.</summary>
     public Exception? Failure => _failure;
 
@@ -57,7 +61,8 @@ internal sealed class TaskModels
         { HasEnded: false } context => context.Models,
 
         // Code may outlive its task, but the agents and loops of an unfinished attempt must stop, since the next attempt continues their work.
-        { HasCompleted: false, ModelState: TaskModels models } when AIAgent.CurrentRunContext is not null || contents.Any(models.Runs.IsOwn) => models,
+        { HasCompleted: false } context when context.Find<TaskModels>() is { } models
+            && (AIAgent.CurrentRunContext is not null || contents.Any(models.Runs.Knows)) => models,
         _ => null,
     };
 
@@ -67,13 +72,13 @@ internal sealed class TaskModels
         try
         {
             var result = await method();
-            if (context.ModelState is not TaskModels models) return result;
+            if (context.Find<TaskModels>() is not { } models) return result;
 
             models.ThrowIfFailed();
             models.MethodEnded?.Invoke(null);
             return result;
         }
-        catch (Exception error) when (context.ModelState is TaskModels models)
+        catch (Exception error) when (context.Find<TaskModels>() is { } models)
         {
             if (error != models.Failure) models.ThrowIfFailed();
             models.MethodEnded?.Invoke(error);
@@ -101,8 +106,15 @@ internal sealed class TaskModels
 
     public bool IsFailureOfAgent(Exception error) => _failures.GetValueOrDefault(error);
 
+    /// <summary>Notes a call of any agent, local or keyed. If a team only hands the conversation around, the attempt ends.</summary>
+    public void NoteCall(string member, FunctionCallContent call)
+    {
+        _handoffs.CheckHandoffs(member, call);
+        if (_handoffs.Failure is { } loop) Fail(loop);
+    }
+
     /// <summary>Whether the program's own code has thrown, and not because a model or an agent has failed.</summary>
-    public bool MayBeAboutAnswer(Exception error) => Host is null && !TaskHistory.CausesOf(error).Any(_failures.ContainsKey);
+    public bool MayBeAboutAnswer(Exception error) => !IsHosting && !TaskHistory.CausesOf(error).Any(_failures.ContainsKey);
 
     /// <summary>Notes that the code has received a final answer.</summary>
     public void NoteAnswer(string step) => _answers.Enqueue((step, Context.TaskHistory.BegunCount));
@@ -110,7 +122,7 @@ internal sealed class TaskModels
     /// <summary>Other programs read the store, so an opened value must get there only if the code returns it, or gives it to a hosted agent.</summary>
     public bool MayStore()
     {
-        for (var scope = CodeScope.Current; scope is not null && (scope.Step is not null || Host is null); scope = scope.Step?.Scope)
+        for (var scope = CodeScope.Current; scope is not null && (scope.Step is not null || !IsHosting); scope = scope.Step?.Scope)
         {
             if (!scope.HasOpenedSealedValue) continue;
 
@@ -136,6 +148,6 @@ internal static class TaskModelsAccess
     extension(TaskContext context)
     {
         /// <summary>Only for a task with a history.</summary>
-        public TaskModels Models => (TaskModels)LazyInitializer.EnsureInitialized(ref context.ModelState, () => new TaskModels(context));
+        public TaskModels Models => context.FindOrAdd(static owner => new TaskModels((TaskContext)owner));
     }
 }

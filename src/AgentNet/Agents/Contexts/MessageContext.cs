@@ -4,6 +4,7 @@ using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.State;
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 
 namespace AgentNet;
 
@@ -37,13 +38,17 @@ public sealed class MessageContext : AgentContext
     public MessageKind Kind => _message.Kind;
 
     /// <summary>The task of a durable message; null for other messages.</summary>
-    internal TaskRequest? Request { get; init; }
+    internal TaskRequest? DurableTask { get; init; }
+
+    internal override TaskRequest Request => field ??= DurableTask ?? Work.Of(_message, passesAll: true).Task;
+
+    internal WorkOrigin? Origin => _message.Origin;
 
     private ConcurrentDictionary<string, int> SentCounts => LazyInitializer.EnsureInitialized(ref _sentCounts);
 
     private protected override Task<T> SendOnceAsync<T>(string call, byte[] content, Func<string, Task<T>> send)
     {
-        if (Request is null) return send(NewTaskId.Create());
+        if (DurableTask is null) return send(NewTaskId.Create());
 
         // The copies of a broadcast have the same id, and differ in their receiver.
         var hash = TaskIds.Hash([.. Encoding.UTF8.GetBytes($"{Request.Agent} {call}"), 0, .. content]);

@@ -39,21 +39,11 @@ public sealed partial class TaskContext
     public Task<TResult> CallAsync<TResult>(string capability, object? input, TaskCallOptions? options, string? key = null) =>
         RunCallAsync<TResult>(capability, input, key, options is null ? null : options.ApplyTo);
 
-    /// <summary>Runs a sub-task for a model, which also gets the parts of a connected tool's answer that its result lacks.</summary>
+    /// <summary>Runs a sub-task for a model.</summary>
     /// <param name="member">The member of a team whose model makes the call, or "".</param>
-    internal async Task<JsonElement> CallToolAsync(string capability, object? input, string member)
-    {
-        CallOperation? call = null;
-        var result = await RunCallAsync<JsonElement>(capability, input, key: null, configure: null, created: one => call = one, member: member);
-
-        // The capabilities of a connection have its name before a dot.
-        if (!capability.Contains('.') || result.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array)) return result;
-
-        using var awake = TaskHistory.KeepAwake(endsByItself: true);
-        var name = ToolResult.NameOfParts(JsonMarshal.GetRawUtf8Value(result));
-        var parts = await _payloads.Patient.FindAsync(call!.SubTaskId ?? call.Record!.End!.TaskId, name, CancellationToken);
-        return parts is null ? result : JsonElement.Parse(parts);
-    }
+    /// <param name="created">Gets the operation before it begins.</param>
+    internal Task<JsonElement> CallToolAsync(string capability, object? input, string member, Action<CallOperation> created) =>
+        RunCallAsync<JsonElement>(capability, input, key: null, configure: null, created: created, member: member);
 
     /// <summary>Runs a sub-task whose request differs from attempt to attempt. This also works in a method without a history.</summary>
     /// <param name="identity">The JSON by which the call is recognized, instead of its input.</param>
@@ -69,7 +59,7 @@ public sealed partial class TaskContext
         {
             await TaskHistory.RunAsync(follower.Call = new CallOperation(request, hash, hasKey: false, hasOwnId: false, typeof(JsonElement), follower)
             {
-                Input = identity, Arguments = arguments, Rules = JudgeOf(request, member: null),
+                Input = identity, Arguments = arguments, Rules = JudgeOf(request, member: null), SharesUndos = follower.SharesUndos,
             });
             return;
         }

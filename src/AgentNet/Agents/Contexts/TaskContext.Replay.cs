@@ -72,7 +72,7 @@ public sealed partial class TaskContext
         var content = JsonSerializer.SerializeToUtf8Bytes(input, AgentJson.Options);
         if (content.Length > PayloadStore.MaxSize)
             throw new PermanentTaskException("payload-too-large", $"The new input has {content.Length} bytes, and at most {PayloadStore.MaxSize} are allowed. Pass a reference to the data instead.");
-        if (Method.FindInputProblem(content) is { } problem)
+        if (Method!.FindInputProblem(content) is { } problem)
             throw new PermanentTaskException("schema-violation", $"'{Capability}' cannot start over with this input: {problem}");
 
         await TaskHistory.StartOverAsync(content);

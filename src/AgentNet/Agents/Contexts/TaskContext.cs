@@ -17,8 +17,6 @@ namespace AgentNet;
 /// <summary>What a running task can use of the network. Belongs to one attempt: reports after its end are ignored.</summary>
 public sealed partial class TaskContext : AgentContext
 {
-    private static readonly AsyncLocal<TaskContext?> CurrentContext = new();
-
     private readonly RunAttempt _run;
     private readonly AttemptReports _reports;
     private readonly TaskClient _tasks;
@@ -26,12 +24,6 @@ public sealed partial class TaskContext : AgentContext
     private readonly AuditLog _audit;
     private readonly Lock _lock = new();
     private HashSet<string>? _refused;
-
-    /// <summary>What the requests to models share, which belong to a higher layer. Null before the first one.</summary>
-    internal object? ModelState;
-
-    /// <summary>The runs of keyed agents, which belong to a higher layer. Null before the first one.</summary>
-    internal object? KeyedState;
 
     internal TaskContext(
         RunAttempt run,
@@ -48,11 +40,7 @@ public sealed partial class TaskContext : AgentContext
         (_run, History, _reports, _tasks, _payloads, _audit) = (run, history, reports, tasks, payloads, audit);
 
     /// <summary>The context of the task to which the running code belongs, for code that does not get it as a parameter.</summary>
-    internal static TaskContext? Current
-    {
-        get => CurrentContext.Value;
-        set => CurrentContext.Value = value;
-    }
+    internal static TaskContext? Current => Ambient as TaskContext;
 
     public string TaskId => _run.Task.Id;
 
@@ -71,7 +59,7 @@ public sealed partial class TaskContext : AgentContext
     public DateTimeOffset? DueAt => Schedule.FindDueTime(Labels);
 
     /// <summary>The earlier turns of this conversation. Empty outside of conversations.</summary>
-    public IReadOnlyList<ConversationTurn> History { get; private set; }
+    public IReadOnlyList<ConversationTurn> History { get; internal set; }
 
     /// <summary>Data that the agent keeps for the conversation, as the last turn has left it. A new value is stored together with the answer of this turn.</summary>
     public JsonElement? Session { get; set; }
@@ -82,45 +70,25 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>The budget of the task, for agents that call language models directly.</summary>
     public TaskBudget Budget => field ?? Interlocked.CompareExchange(ref field, new TaskBudget(_run, _tasks, this), null) ?? field;
 
-    internal TaskRequest Request => _run.Task;
+    internal override TaskRequest Request => _run.Task;
 
     /// <summary>Null if the method of the task does not take this context, and so has no calls, steps or waits.</summary>
     internal TaskHistory TaskHistory { get => field?.ForCurrentCode!; init; } = null!;
 
-    /// <summary>Null unless the input consists of messages, or an agent with a language model takes a turn in a conversation.</summary>
-    internal ExchangeWriter? Exchange { get; set; }
-
-    /// <summary>Null unless an agent with a language model keeps its messages in the <see cref="ConversationLog"/>.</summary>
-    internal SessionMessages? Log { get; set; }
-
-    /// <summary>The services of the program, which outlive the scope of the attempt.</summary>
-    internal IServiceProvider Services { get; init; } = null!;
-
-    internal AgentNetOptions Options => field ??= Services.GetRequiredService<AgentNetOptions>();
-
     internal int MaxRetries => Request.HasMaxRetries ? Request.MaxRetries : Options.Tasks.MaxRetries;
-
-    /// <summary>The log of the node, which code that outlives its task may need after the services are gone.</summary>
-    internal ILogger? Logger { get; init; }
 
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>The name and version of this program, by which costs are summed.</summary>
     internal string Version { get; init; } = "";
 
-    /// <summary>Whether the method of the task has returned.</summary>
-    internal bool HasEnded { get; set; }
-
-    /// <summary>Whether it has returned a result, so that no other attempt follows.</summary>
+    /// <summary>Whether the method has returned a result, so that no other attempt follows.</summary>
     internal bool HasCompleted { get; set; }
-
-    /// <summary>Whether <see cref="History"/> lacks the newest turns, since their exchanges were replaced.</summary>
-    internal bool IsRewound { get; private set; }
 
     internal bool MayHaveRunBefore => !TaskHistories.IsFirstRun(_run);
 
-    /// <summary>The method that does the task.</summary>
-    internal CapabilityMethod Method { get; init; } = null!;
+    /// <summary>The method that does the task. Null for a durable message, whose handler gets a <see cref="MessageContext"/>.</summary>
+    internal CapabilityMethod? Method { get; init; }
 
     /// <summary>Whether another task has submitted this one.</summary>
     internal bool IsSubTask => _run.Task.ParentId != "";
@@ -154,38 +122,11 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>Reads the content of a payload, such as a turn of the <see cref="History"/>.</summary>
     public async Task<T?> ReadAsync<T>(Payload? payload) => (T?)AgentJson.Read((await ReadContentAsync(payload)).Span, typeof(T));
 
-    /// <summary>Goes back to the history and the session with which the last turn began. False if an earlier release has deleted that session.</summary>
-    internal async Task<bool> TryRewindAsync()
-    {
-        ConversationTurn[] earlier = [.. History.Take(History.CountContinued(History.Count - 1))];
-
-        // Turns in which the agent has written first store neither a session nor a position.
-        if (earlier is [.., { Session: null }] && earlier.Any(turn => turn.LastPosition > 0)) return false;
-
-        try
-        {
-            Session = earlier is [.., { Session: { } session }] ? JsonElement.Parse((await ReadContentAsync(session)).Span) : null;
-        }
-        catch (PermanentTaskException deleted) when (deleted.Code == "payload-missing")
-        {
-            return false;
-        }
-
-        History = earlier;
-        return IsRewound = true;
-    }
-
     internal Task<ReadOnlyMemory<byte>> ReadContentAsync(Payload? payload) => Retry.WhileUnavailableAsync(
-        () => Services.GetRequiredService<ConversationLog>().ReadAsync(_run.AgentId, payload, CancellationToken), CancellationToken);
+        () => Services.GetRequiredService<ITaskContent>().ReadAsync(this, payload), CancellationToken);
 
     /// <summary>Returns the files of the message that the agent answers, for a function of its model.</summary>
-    public async Task<IReadOnlyList<DataContent>> GetFilesAsync()
-    {
-        List<DataContent> files = [];
-        foreach (var reference in Exchange?.Input.Messages.SelectMany(message => message.Contents).OfType<HostedFileContent>() ?? [])
-            if (await Exchange!.FindFileAsync(reference.FileId) is { } file) files.Add(file);
-        return files;
-    }
+    public Task<IReadOnlyList<DataContent>> GetFilesAsync() => Services.GetRequiredService<ITaskContent>().GetFilesAsync(this);
 
     /// <summary>Whether the task and its client may use a capability.</summary>
     internal bool MayCall(string capability) => MayUse(capability) && _run.Task.May?.Names.Contains(capability) != false;
@@ -200,7 +141,7 @@ public sealed partial class TaskContext : AgentContext
     internal void Limit(TaskRequest subTask) => subTask.Narrow(_run.Task.Only, _run.Task.May);
 
     /// <summary>Records a refusal in the steps of the task, once for each name.</summary>
-    internal async Task NoteRefusalAsync(string name)
+    internal override async Task NoteRefusalAsync(string name)
     {
         bool isNew;
         lock (_lock) isNew = (_refused ??= []).Add(name);

@@ -25,26 +25,20 @@ public sealed partial class AgentRunner
 
         if (isUndoing) return await UndoRunner.OpenAsync(Histories, run, capability.BuildHash, time.End);
 
+        var pool = catalog.Find(run.AgentId)!.Name;
+        await SharedUndos.InheritAsync(Histories, run, pool, time.End);
+        if (run.Task.TakesBack) return null;
+
         var history = await Histories.OpenAsync(run, capability.BuildHash, time.End);
-        history.AllowUndos(catalog.Find(run.AgentId)!.Name, time.CancelAsync);
+        history.AllowUndos(pool, time.CancelAsync);
         return history;
     }
 
-    private static async Task<Payload> UndoAsync(UndoRunner undos, TaskContext context, Func<Task<byte[]>> method)
+    /// <summary>The first attempt of such a task only asks for a second one, which runs the undos of the task that it continues.</summary>
+    private static ValueTask<Payload> BeginTakingBack(AttemptResult result)
     {
-        try
-        {
-            await undos.Finder.RunAsync(method);
-
-            // The names of requests to models must not depend on how far the replay has got.
-            context.ModelState = null;
-            await undos.RunAsync(context.Exchange is { } exchange ? exchange.AddUndoAsync : null);
-            return new Payload();
-        }
-        finally
-        {
-            context.HasEnded = true;
-        }
+        result.HasLosers = true;
+        return new(Payload.FromObject(UndoResult.Undone));
     }
 
     private static async Task FinishUndosAsync(TaskHistory history, AttemptResult result, CancellationToken unwanted)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AgentNet.Agents;
+using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Running;
@@ -29,6 +30,9 @@ public sealed class MessageReceiver(
     private long Now => messages.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     private MarkKeeper Marks => field ??= new MarkKeeper(tasks, regions, payloads);
+
+    // The constructor is public, and cannot take these.
+    private IServiceProvider Services => field ??= scopes.GetService<TaskHistories>().Provider;
 
     public Task<AgentReply> ReceiveAsync(AgentMessage message) => ReceiveAsync(message, inConversation: null);
 
@@ -80,7 +84,10 @@ public sealed class MessageReceiver(
             return message.IsForAll ? Payload.FromObject(null) : throw new PermanentTaskException("unknown-message", DescribeUnknown(message));
 
         var store = payloads.Patient;
-        var context = new MessageContext(message, new AgentMemory(run.AgentId, regions, store), state, messages, cancellationToken) { Request = run.Task };
+        var context = new MessageContext(message, new AgentMemory(run.AgentId, regions, store), state, messages, cancellationToken)
+        {
+            DurableTask = run.Task, Services = Services, Logger = logger,
+        };
         await using var scope = scopes.CreateAsyncScope();
         var result = await handler.InvokeAsync(scope.ServiceProvider, await store.ReadAsync(message.Content, cancellationToken), context, cancellationToken);
         return await store.SaveAsync(run.Task.Id, result, cancellationToken: cancellationToken);
@@ -114,12 +121,23 @@ public sealed class MessageReceiver(
 
     private async Task<Payload> HandleAsync(AgentMessage message, CapabilityMethod handler)
     {
-        var context = new MessageContext(message, new AgentMemory(message.AgentId, regions, payloads), state, messages, CancellationToken.None);
+        var context = new MessageContext(message, new AgentMemory(message.AgentId, regions, payloads), state, messages, CancellationToken.None)
+        {
+            Services = Services, Logger = logger,
+        };
+        AgentContext.Ambient = context;
         await context.UntrustedMark.AddAsync(message.Origin?.Untrusted, context.CancellationToken);
         await using var scope = scopes.CreateAsyncScope();
-        var answer = await handler.InvokeAsync(scope.ServiceProvider, await payloads.ReadAsync(message.Content), context, context.CancellationToken);
-        MessageClient.CheckSize(answer.Length);
-        return PayloadStore.ToInline(answer);
+        try
+        {
+            var answer = await handler.InvokeAsync(scope.ServiceProvider, await payloads.ReadAsync(message.Content), context, context.CancellationToken);
+            MessageClient.CheckSize(answer.Length);
+            return PayloadStore.ToInline(answer);
+        }
+        finally
+        {
+            context.HasEnded = true;
+        }
     }
 
     private async Task<(Payload?, Problem?)> RunAsync(AgentMessage message)

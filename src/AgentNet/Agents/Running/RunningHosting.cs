@@ -18,7 +18,7 @@ internal static class RunningHosting
     private static TaskContext GetContext() => TaskContext.Current switch
     {
         null => throw new InvalidOperationException("TaskContext is a service only while an agent works on a task."),
-        { Method.TakesContext: false } => throw new InvalidOperationException("TaskContext is a service only if the method of the capability takes it too."),
+        { TaskHistory: null } => throw new InvalidOperationException("TaskContext is a service only if the method of the capability takes it too."),
         var context => context,
     };
 }

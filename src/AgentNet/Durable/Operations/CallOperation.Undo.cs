@@ -10,6 +10,9 @@ internal sealed partial class CallOperation
     /// <summary>Whether the code can use the result.</summary>
     public bool HasResult => _resultType != typeof(object);
 
+    /// <summary>Whether the undos of the sub-task stay valid until this task has completed. See <see cref="SharedUndos"/>.</summary>
+    public bool SharesUndos { get; set; }
+
     /// <summary>Returns the outcome if the sub-task has completed, and otherwise null. A task is undone only after all its sub-tasks have ended.</summary>
     public async Task<Outcome?> FindCompletedAsync()
     {

@@ -9,9 +9,6 @@ namespace AgentNet.History.Operations;
 /// <summary>A sub-task. Its id follows from the call, so an attempt that lacks the entry finds the same sub-task.</summary>
 internal sealed partial class CallOperation : Operation
 {
-    /// <summary>Precedes the number in the id of a sub-task that takes the place of a rejected one.</summary>
-    public const string Again = ".again-";
-
     private const string What = "result of the call";
 
     private readonly TaskRequest _request;
@@ -35,6 +32,9 @@ internal sealed partial class CallOperation : Operation
 
     /// <summary>The id of the sub-task, once it exists.</summary>
     public string? SubTaskId { get; private set; }
+
+    /// <summary>Changes the request after the rules have judged it.</summary>
+    public Action<TaskRequest>? Prepare { get; set; }
 
     /// <summary>Whether it is not known yet if the sub-task ended before this attempt. Waits do not end meanwhile, since it may have been earlier.</summary>
     public bool IsLooking { get; set; }
@@ -110,11 +110,12 @@ internal sealed partial class CallOperation : Operation
         if (_request.IsQuestion && !await History.DeadQuestions.TryReplaceAsync(this, _request.Id)) return null;
 
         _request.HasUndo = Undo is not null;
+        if (SharesUndos && History.Undoer is null) _request.ParentPool = History.Pool;
         var existing = History.Undoer is not null ? null : await FindInFailedTasksAsync() ?? await History.Unrecorded.FindTwinAsync(this, _request.Id);
         if (existing is null && Rules is not null && !await PassRulesAsync(Rules)) return null;
 
         existing ??= await (History.Undoer is not null ? SubmitForUndoAsync() : SubmitAsync());
-        while (existing is { EndedAt: > 0 } && _follower is not null && await _follower.TryContinueAsync(existing)) existing = await SubmitAsync();
+        while (existing is { EndedAt: > 0 } && await TryContinueAsync(existing)) existing = await SubmitAsync();
 
         SubTaskId = Tenant.Current.Enter(existing?.Request.Id ?? _request.Id);
         if (existing is { EndedAt: > 0 })
@@ -168,7 +169,7 @@ internal sealed partial class CallOperation : Operation
         var ids = failed.Select((parentId, index) => Tenant.Current.Enter(IdOf(parentId, failed.Count - 1 - index))).ToList();
         var found = await Services.FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Count }, History.CancellationToken);
         if (ids.Select(found.GetValueOrDefault).FirstOrDefault(task => task is not null) is not { } earlier) return null;
-        if (_follower is not null && await _follower.TryContinueAsync(earlier)) return null;
+        if (await TryContinueAsync(earlier)) return null;
         if (earlier.State == TaskState.Completed) return History.WasUndone(Tenant.Current.Enter(earlier.Request.Id)) ? null : earlier;
 
         _request.RetryOf.Add([earlier.Request.Id, .. earlier.Request.RetryOf]);
@@ -181,6 +182,7 @@ internal sealed partial class CallOperation : Operation
         var token = History.CancellationToken;
         try
         {
+            Prepare?.Invoke(_request);
             await Services.Tasks.AskForAsync(_request, _resultType, token);
             var submitted = await Retry.WhileUnavailableAsync(() => _follower?.SubmitAsync(token) ?? Services.Tasks.SubmitAsync(_request, token), Scope.Stop);
             return submitted.Existing ? await Services.FindAsync(_request.Id, token) : null;
@@ -207,6 +209,9 @@ internal sealed partial class CallOperation : Operation
     private async Task<Outcome> ReadAsync(TaskEnded ended, bool wasRead)
     {
         await History.Untrusted.StoreAsync(ended.Untrusted, History.CancellationToken);
+        if (SharesUndos && !wasRead && History.Undos is null && await Services.FindAsync(SubTaskId!, History.CancellationToken) is { LeavesUndos: true })
+            History.ExpectUndos();
+
         Outcome outcome;
         if (ended.State != TaskState.Completed)
         {

@@ -8,6 +8,9 @@ internal interface ISubTaskFollower
     /// <summary>The call that runs the sub-task. Null in a method without a history.</summary>
     CallOperation? Call { get; set; }
 
+    /// <inheritdoc cref="CallOperation.SharesUndos"/>
+    bool SharesUndos { get; }
+
     Task<SubmittedTask> SubmitAsync(CancellationToken stop);
 
     /// <summary>Returns true if the caller has rejected the outcome of a sub-task. The request is then that of the one which takes its place.</summary>

@@ -4,7 +4,7 @@ using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
-namespace AgentNet.Steps;
+namespace AgentNet.History;
 
 /// <summary>Stores the exception that has ended an attempt as a payload of its task, since not every task has a history.</summary>
 internal sealed class FailureStore(Database database, PayloadStore payloads, ILogger<FailureStore> logger)

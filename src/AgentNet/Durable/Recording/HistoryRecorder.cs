@@ -63,6 +63,9 @@ internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
         // A task that must never repeat a call has to know each one, also after a crash. So has a race, to cancel the calls of its losers.
         if (begun.Kind == OperationKind.Call && (history.HoldsFor(operation) || operation.Scope.IsInRace)) MarkAllDecisive();
 
+        // The undos of a sub-task are found through its call.
+        if (operation is CallOperation { SharesUndos: true }) MarkAllDecisive();
+
         // A later attempt withdraws a question that it no longer asks.
         if (begun is { Kind: OperationKind.Call, Name: Question.Capability }) MarkAllDecisive();
 

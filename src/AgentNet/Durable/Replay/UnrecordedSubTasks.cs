@@ -56,7 +56,7 @@ internal sealed class UnrecordedSubTasks(TaskHistory history, StoredHistory stor
     /// <summary>The slot of a call is the end of its sub-task's id, or all of it if the code has chosen the id.</summary>
     private bool IsUsed(TaskInfo subTask)
     {
-        if (subTask.Request.Id.Contains(CallOperation.Again, StringComparison.Ordinal)) return true;
+        if (CallOperation.SplitId(subTask.Request.Id).Repeats > 0) return true;
 
         // The question of a rule belongs to the operation of its call.
         if (subTask.Request.IsQuestion && subTask.Request.Id.EndsWith(StoredVerdict.ApprovalName, StringComparison.Ordinal)) return true;

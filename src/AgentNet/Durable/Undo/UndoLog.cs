@@ -21,6 +21,7 @@ internal sealed class UndoLog
     private readonly Dictionary<int, Runs> _runs = [];
     private readonly HashSet<int> _withUndo = [];
     private readonly Dictionary<int, LostRace> _races = [];
+    private readonly Dictionary<int, string> _shared = [];
     private readonly HashSet<string> _undoneTasks = [];
     private readonly Dictionary<int, Undoable> _byNumber;
     private int _begun;
@@ -39,7 +40,10 @@ internal sealed class UndoLog
                let operation = stored.Operations[number - 1]
                where !operation.IsDropped
                orderby operation.End is { Failure: null } ? operation.EndPosition : int.MaxValue descending, number descending
-               select new Undoable(operation, StateOf(operation, outer.Contains(operation)), losers.Contains(number), FindResult(number)),
+               select new Undoable(operation, StateOf(operation, outer.Contains(operation)), losers.Contains(number), FindResult(number))
+               {
+                   SubTaskId = _shared.GetValueOrDefault(number),
+               },
         ];
         _byNumber = All.ToDictionary(work => work.Operation.Number);
     }
@@ -115,6 +119,11 @@ internal sealed class UndoLog
                 _runs.TryAdd(run.Operation, new Runs());
                 _runs[run.Operation].Add(run.Id);
                 if (!run.HasNoUndo) _withUndo.Add(run.Operation);
+                break;
+            case { Shared: { } shared }:
+                _runs.TryAdd(shared.Operation, new Runs());
+                _withUndo.Add(shared.Operation);
+                _shared[shared.Operation] = shared.TaskId;
                 break;
             case { Lost: { } lost }:
                 _races[lost.Race] = lost;

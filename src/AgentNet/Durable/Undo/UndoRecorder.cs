@@ -189,7 +189,8 @@ internal sealed class UndoRecorder
                 return false;
             }
 
-            if (await IsUndecidedAsync(token)) return _isKnown = true;
+            var isAllowed = _isKnown ? await IsUndecidedAsync(token) : await SharedUndos.AnnounceAsync(Services, _history.Run.Task, _history.Pool, token);
+            if (isAllowed) return _isKnown = true;
 
             Stop();
         }

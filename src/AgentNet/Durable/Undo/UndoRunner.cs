@@ -13,18 +13,19 @@ internal sealed class UndoRunner
 
     private readonly UndoLog _log;
     private readonly List<Undoable> _plan;
-    private (StepOperation Again, int Operation)? _finishing;
+    private IUndoObserver? _observer;
+    private (StepOperation Again, RecordedOperation Interrupted)? _finishing;
 
     private UndoRunner(TaskHistories services, RunAttempt run, StoredHistory stored, uint version, CancellationToken cancellationToken)
     {
         _log = stored.UndoLog;
-        _plan = _log.Plan(run.Undo.Ending.State);
+        _plan = _log.Plan(run.Task.TakesBack ? TaskState.Cancelled : run.Undo.Ending.State);
         var round = new HistoryEntry { Round = new RoundBegun { Number = UndoLog.Round } };
         History = new TaskHistory(services, run, new StoredHistory([round, .. stored.UndoEntries!], stored.Values, stored.NextRow), version, cancellationToken)
         {
             Undoer = this,
         };
-        Finder = new UndoFinder(History, stored, _plan.FindAll(work => work.NeedsCode), version);
+        Finder = new UndoFinder(History, stored, _plan.FindAll(work => work is { IsDue: true, SubTaskId: null }), version);
     }
 
     public TaskHistory History { get; }
@@ -43,30 +44,35 @@ internal sealed class UndoRunner
             if (stored.UndoEntries is not null) return new UndoRunner(services, run, stored, version, cancellationToken).History;
 
             var begun = new HistoryEntry { Undo = new UndoEntry { BegunAt = services.Clock.GetUtcNow().ToUnixTimeMilliseconds() } };
-            await services.Store.AppendAsync(run.Task.Id, stored.NextRow, new HistoryRow { Entries = { begun } }, [], cancellationToken);
+            var shared = await SharedUndos.FindAsync(services, run.Task, stored, cancellationToken);
+            await services.Store.AppendAsync(run.Task.Id, stored.NextRow, new HistoryRow { Entries = { shared, begun } }, [], cancellationToken);
         }
     }
 
     /// <summary>Runs the undos that the <see cref="Finder"/> has found.</summary>
-    /// <param name="undoneIn">Gets the name of each step around work that is undone.</param>
     /// <exception cref="TaskSleepsException">An undo sleeps.</exception>
-    public Task RunAsync(Func<string, Task>? undoneIn)
+    public Task RunAsync(IUndoObserver? observer)
     {
+        _observer = observer;
+        observer?.Begin();
         History.Observer?.Opened(History);
         return History.RunMethodAsync(async () =>
         {
             if (History.Run.Undo.Ending.State != TaskState.Completed) WarnOfStepsThatStay();
-            foreach (var work in _plan) await RunStepAsync(work, undoneIn);
+            foreach (var work in _plan) await RunStepAsync(work);
             return true;
         });
     }
 
+    /// <summary>Returns the step of the method that this one finishes, or null.</summary>
+    public RecordedOperation? FindInterrupted(StepOperation? step) => _finishing is var (again, interrupted) && step == again ? interrupted : null;
+
     /// <summary>Returns the time or id that an interrupted step got at this point. The other side may know it as an idempotency key.</summary>
     public string? TakeValue(string name, StepOperation? step)
     {
-        if (_finishing is not var (again, operation) || step != again) return null;
+        if (FindInterrupted(step) is not { } interrupted) return null;
 
-        var value = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = operation };
+        var value = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = interrupted.Number };
         lock (Finder.History.Lock) return Finder.History.Replay.TakeValue(value);
     }
 
@@ -80,7 +86,7 @@ internal sealed class UndoRunner
         }
     }
 
-    private async Task RunStepAsync(Undoable work, Func<string, Task>? undoneIn)
+    private async Task RunStepAsync(Undoable work)
     {
         UndoResult result;
         try
@@ -101,14 +107,17 @@ internal sealed class UndoRunner
         if (result.Note == UndoResult.Unfinished) History.Advise(Unfinished(work.Name));
         if (result.Note != UndoResult.Undone) return;
 
-        var step = TaskStep.OfUndo($"{work.Operation.Number}", $"'{work.Name}' is undone.", History.Now);
+        var step = TaskStep.OfUndo($"{work.Operation.Number}", result.Details ?? $"'{work.Name}' is undone.", History.Now);
         await History.Services.Tasks.RecordAsync(History.Run.Attempt, step, History.CancellationToken);
-        for (var outer = work.Operation.Parent; outer is not null && undoneIn is not null; outer = outer.Parent) await undoneIn(outer.Begun.Name);
+        for (var outer = work.Operation.Parent; outer is not null && _observer is not null; outer = outer.Parent)
+            await _observer.UndoneInAsync(outer.Begun.Name);
     }
 
     private async Task<UndoResult> UndoAsync(Undoable work)
     {
         if (work.State == Undoable.Work.Unfinished) return new UndoResult(UndoResult.Unfinished);
+
+        if (work.SubTaskId is not null) return await TakeBackAsync(work.SubTaskId);
 
         var operation = Finder.Get(work);
         var outcome = operation switch
@@ -129,6 +138,17 @@ internal sealed class UndoRunner
         return new UndoResult(UndoResult.Undone, (operation as CallOperation)?.SubTaskId ?? "");
     }
 
+    private async Task<UndoResult> TakeBackAsync(string id)
+    {
+        var subTask = await History.Services.FindAsync(id, History.CancellationToken)
+            ?? throw new PermanentTaskException(Problem.UndoFailed, $"Its task '{id}' was deleted. Undo its work by hand.");
+        var done = await SharedUndos.TakeBackAsync(History, subTask);
+        if (_observer is not null) await _observer.TakenBackAsync(subTask, done.Request.Id);
+
+        var details = string.Join(' ', done.Steps.Where(step => TaskStep.IsUndone(step.Name)).Select(step => step.What));
+        return new UndoResult(UndoResult.Undone, id) { Details = details == "" ? null : details };
+    }
+
     /// <summary>An undo that gets a changed copy of its result may do nothing, and would count as done.</summary>
     private void CheckCopy(CodeWarning change, bool holds)
     {
@@ -143,7 +163,7 @@ internal sealed class UndoRunner
         try
         {
             var again = step.Repeat($".finish {step.Record!.Number}");
-            _finishing = (again, step.Record.Number);
+            _finishing = (again, step.Record);
             return Outcome.Of(await History.RunAsync(again));
         }
         catch (PermanentTaskException)

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace AgentNet.History;
 
 /// <summary>A step or call with an undo, as the history knows it.</summary>
@@ -25,8 +27,11 @@ internal sealed record Undoable(RecordedOperation Operation, Undoable.Work State
 
     public string Name => Operation.Begun.Name;
 
-    /// <summary>Whether the code of the undo is still needed.</summary>
-    public bool NeedsCode => Result is null && State is Work.Done or Work.Interrupted;
+    /// <summary>The completed sub-task that has the undos, if the call shares them.</summary>
+    public string? SubTaskId { get; init; }
+
+    /// <summary>Whether its undo has yet to run.</summary>
+    public bool IsDue => Result is null && State is Work.Done or Work.Interrupted;
 
     public static string StepOf(int operation) => $".undo {operation}";
 }
@@ -40,4 +45,8 @@ internal sealed record UndoResult(string Note, string TaskId = "")
     public const string NotNeeded = "nothing to undo";
     public const string Unfinished = "unfinished, not undone";
     public const string Skipped = "undo skipped";
+
+    /// <summary>What a sub-task that was taken back has undone.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Details { get; init; }
 }

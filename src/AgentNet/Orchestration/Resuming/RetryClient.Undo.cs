@@ -22,7 +22,7 @@ public sealed partial class RetryClient
     private async Task<RetryPlan> PlanWithoutUndoAsync(TaskInfo task, RetryOptions options, CancellationToken cancellationToken)
     {
         var history = await _histories.ReadAsync(Tenant.Current.Enter(task.Request.Id), cancellationToken);
-        var left = history.UndoLog.Plan(task.Undo.Ending.State).Where(work => work.NeedsCode).Take(options.SkipUndo ? 1 : int.MaxValue);
+        var left = history.UndoLog.Plan(task.Undo.Ending.State).Where(work => work.IsDue).Take(options.SkipUndo ? 1 : int.MaxValue);
         List<TaskOperation> notUndone =
         [
             .. from work in left

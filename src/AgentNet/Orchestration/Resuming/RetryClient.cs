@@ -32,6 +32,8 @@ public sealed partial class RetryClient
         _clock = clock;
     }
 
+    internal IRetryCheck Check { get; init; } = null!;
+
     /// <summary>Returns what <see cref="RetryAsync"/> would do, and changes nothing.</summary>
     public async Task<RetryPlan> PlanAsync(string taskId, RetryOptions? options = null, CancellationToken cancellationToken = default) =>
         (await PrepareAsync(taskId, options ?? new RetryOptions(), cancellationToken)).Plan;
@@ -154,6 +156,8 @@ public sealed partial class RetryClient
             await CheckSameAsync(task, retry, options, cancellationToken);
             return (plan with { Existing = true }, request);
         }
+
+        if (await Check.FindObstacleAsync(task, cancellationToken) is { } obstacle) throw new AgentNetException(NotRetryable, obstacle);
 
         var effects = await _planner.PlanAsync(task, options.From ?? "", cancellationToken);
         request.RetryFrom = effects.From;

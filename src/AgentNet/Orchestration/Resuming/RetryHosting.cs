@@ -13,5 +13,5 @@ internal static class RetryHosting
             provider.GetRequiredService<PayloadStore>(),
             provider.GetRequiredService<HistoryStore>(),
             provider.GetRequiredService<RetryPlanner>(),
-            provider.GetRequiredService<TimeProvider>()));
+            provider.GetRequiredService<TimeProvider>()) { Check = provider.GetRequiredService<IRetryCheck>() });
 }

@@ -30,6 +30,9 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
     /// <summary>True if the caller is a team, whose transcript has the calls of the answer too. Only a keyed agent sets it.</summary>
     public bool? SharesCalls { get; init; }
 
+    /// <summary>True if the caller is a team whose members keep notes about the person. Only a keyed agent sets it.</summary>
+    public bool? UsesNotes { get; init; }
+
     /// <summary>The id of the chat request that has sent the message, if its protocol has one.</summary>
     public string? RequestId { get; init; }
 

@@ -30,6 +30,9 @@ internal static class FileRules
         }
     }
 
+    public static bool Takes(Capability capability, DataContent file) =>
+        file.Data.Length <= capability.MaxFileSize && capability.FileTypes.Any(accepted => Matches(file.MediaType, accepted));
+
     /// <summary>Returns the failure for a file that the provider of a model has refused, although the agent takes it.</summary>
     public static PermanentTaskException TooLargeForModel(long? maxBytes) => new(
         "file-too-large",

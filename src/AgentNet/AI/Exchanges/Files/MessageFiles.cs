@@ -8,6 +8,9 @@ namespace AgentNet.Exchanges;
 /// <summary>Stores each file of a conversation once, under its hash. Inputs, sessions and transcripts contain only a reference to it.</summary>
 internal sealed class MessageFiles(Database database, PayloadStore payloads)
 {
+    /// <summary>The additional property of a text that has the id of the file from which it was read.</summary>
+    public const string SourceProperty = "agentnet.file";
+
     private const string Prefix = "agentnet-";
     private const int HashLength = 40;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using AgentNet.History;
 
 namespace AgentNet.Exchanges;
 
@@ -19,7 +20,7 @@ internal enum ToolCallState
 /// <summary>Tells the state of a call from its result, which is the only thing that transcripts, sessions and replays of all releases have.</summary>
 internal static class CallResults
 {
-    public const string Denied = "A person has refused this call.";
+    public const string Denied = StoredVerdict.Denied;
 
     // The function loop of Microsoft.Extensions.AI begins its own results with these two.
     private const string Rejected = "Tool call invocation rejected";

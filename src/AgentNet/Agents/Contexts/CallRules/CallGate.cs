@@ -18,7 +18,7 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
     /// <summary>Returns the verdict on the function of a model, or null if no rule applies.</summary>
     /// <param name="storesArguments">False if they may contain a sealed value.</param>
     public async ValueTask<StoredVerdict?> JudgeFunctionAsync(string key, string tool, JsonElement arguments, string member, bool storesArguments) =>
-        History.FindVerdict(key) ?? await JudgeAsync(key, Describe(tool, arguments, member), outer: null, storesArguments);
+        History.FindVerdict(key) ?? await JudgeAsync(key, context.Describe(tool, arguments, member), outer: null, storesArguments);
 
     /// <summary>Returns the verdict on a sub-task, or null if no rule applies.</summary>
     /// <param name="member">Null if code makes the call, and not a model.</param>
@@ -30,25 +30,8 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
         var outer = member is null ? FindOuter(capability) : null;
         if (outer?.Arguments is { } arguments && JsonElement.DeepEquals(arguments, input)) return null;
 
-        return await JudgeAsync(key, Describe(capability, input, member), outer, storesArguments: true);
+        return await JudgeAsync(key, context.Describe(capability, input, member), outer, storesArguments: true);
     }
-
-    /// <summary>Checks a call of a method without a history, which can neither store a verdict nor wait for a person.</summary>
-    public async Task CheckWithoutHistoryAsync(string capability, JsonElement input)
-    {
-        var verdict = await judge.JudgeAsync("", Describe(capability, input, member: null));
-        if (verdict is { Refusal: null, Asks: false }) return;
-
-        await context.NoteRefusalAsync(capability);
-        throw new AgentNetException(
-            Problem.NotAllowed, verdict.Refusal ?? $"A rule wants an approval of {capability}. To wait for it, the calling method must take a TaskContext.");
-    }
-
-    private PendingCall Describe(string tool, JsonElement arguments, string? member) => new(context.Request, context.AgentId, tool, arguments)
-    {
-        Member = member == "" ? null : member, CancellationToken = context.CancellationToken,
-        Untrusted = [.. context.UntrustedMark.All?.Names ?? []],
-    };
 
     private StoredVerdict? FindOuter(string capability) =>
         FunctionStepNames.FindCall(History.CurrentStep?.Record) is { } step && (History.FindVerdict(KeyOfEdit(step)) ?? History.FindVerdict(step)) is { } outer

@@ -19,7 +19,7 @@ internal sealed class CallJudge(IEnumerable<CallRule> rules, RuleNameCheck names
     public async Task<StoredVerdict> JudgeAsync(string key, PendingCall call, StoredVerdict? outer = null)
     {
         // A replay does not run the rules, so their own requests to models and agents must not become steps of the task.
-        TaskContext.Current = null;
+        AgentContext.Ambient = null;
         CodeScope.Current = null;
 
         names.Check(call.Tool);

@@ -41,5 +41,5 @@ internal readonly struct ToolRules(TaskContext context, ModelRun run)
 
     /// <summary>Otherwise the framework returns a request for approval: to the agent's own rules, or to the class that runs the agent.</summary>
     private bool AsksPerson(AIFunction function) => function.GetService<ApprovalRequiredAIFunction>() is not null
-        && (function.GetService<AddressedFunction>() is not null || run is { Host: not null, Member: not { HasApprovalRules: true } });
+        && (function.GetService<AddressedFunction>() is not null || run is { Policy.IsHosted: true, Member: not { HasApprovalRules: true } });
 }

@@ -13,6 +13,15 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
 {
     private TaskHistory History => context.TaskHistory;
 
+    /// <summary>Returns the arguments for the rules. These ignore the case of names, so they must not see `Amount` if the function reads only `amount`.</summary>
+    public static JsonElement ToJson(AIFunction function, IEnumerable<KeyValuePair<string, object?>> arguments)
+    {
+        var parameters = ApprovalQuestion.ParametersOf(function).ToList();
+        var read = arguments.Where(argument => argument.Value is not TaskContext
+            && (parameters.Contains(argument.Key) || !parameters.Contains(argument.Key, StringComparer.OrdinalIgnoreCase)));
+        return JsonSerializer.SerializeToElement(read.ToDictionary(), ChatInput.Json);
+    }
+
     /// <summary>Gets the verdict before the step of the call begins. So a step that has begun without one is older than the rules, and goes on.</summary>
     public async ValueTask JudgeAsync(FunctionInvocationContext invocation)
     {
@@ -25,7 +34,7 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
         }
 
         context.Services.GetRequiredService<RuleNameCheck>().NoteFunctions(invocation.Options?.Tools?.Select(NameOf) ?? []);
-        call.Verdict = await JudgeAsync(gate, call.Step, NameOf(invocation.Function), ArgumentsOf(invocation));
+        call.Verdict = await JudgeAsync(gate, call.Step, NameOf(invocation.Function), ToJson(invocation.Function, ArgumentsOf(invocation)));
     }
 
     /// <summary>Asks a person if the verdict wants that. Returns the result for the model if the function may not run.</summary>
@@ -50,7 +59,7 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
 
         History.WithdrawVerdict(call.Verdict);
         var edited = new AIFunctionArguments(ApprovalEdit.Apply(edits, arguments));
-        var verdict = await JudgeAsync(gate, CallGate.KeyOfEdit(call.Step), function.Name, edited);
+        var verdict = await JudgeAsync(gate, CallGate.KeyOfEdit(call.Step), function.Name, ToJson(function, edited));
 
         // The new values may need the approval of another person.
         var editor = Approval.FirstApproverOf(function, call.Verdict);
@@ -69,10 +78,8 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
     private static AIFunctionArguments ArgumentsOf(FunctionInvocationContext invocation) =>
         invocation.Function.GetService<FittedFunction>()?.Unwrap(invocation.Arguments) ?? invocation.Arguments;
 
-    private async Task<StoredVerdict?> JudgeAsync(CallGate gate, string key, string tool, AIFunctionArguments arguments)
+    private async Task<StoredVerdict?> JudgeAsync(CallGate gate, string key, string tool, JsonElement json)
     {
-        var json = JsonSerializer.SerializeToElement(arguments.Where(argument => argument.Value is not TaskContext).ToDictionary(), ChatInput.Json);
-
         // A model whose answers are not stored may make another call at this place in the next attempt.
         if (!call.Run.IsStored) key = $"{key} {tool} {TaskIds.Hash(JsonMarshal.GetRawUtf8Value(json).ToArray())}";
         try

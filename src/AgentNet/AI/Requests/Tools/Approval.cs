@@ -85,7 +85,7 @@ internal static class Approval
     }
 
     private static string Warn(TaskContext context, string function, string question) =>
-        context.Exchange?.ReplacedCalls?.FindWarning(function) is { } warning ? $"{warning} {question}" : question;
+        context.Turn.ReplacedCalls?.FindWarning(function) is { } warning ? $"{warning} {question}" : question;
 
     /// <summary>A call that waits keeps its question if an update rewords it.</summary>
     private static Task<Answer> AskAsync(TaskContext context, Addressee? to, string? reason, string question, ApprovalEdit? edit) =>

@@ -29,10 +29,11 @@ internal sealed class FunctionHook(FunctionInvokingChatClient loop)
     private async ValueTask<object?> InvokeAsync(FunctionInvocationContext invocation, CancellationToken cancellationToken)
     {
         // An invoker that the program sets later may call the earlier hook.
-        if (Hooked.Value == invocation || TaskModels.Find([invocation.CallContent]) is not { } models)
-            return await RunAsync(invocation, cancellationToken);
+        if (Hooked.Value == invocation) return await RunAsync(invocation, cancellationToken);
 
         Hooked.Value = invocation;
-        return await new FunctionRunner(models, models.Runs.TakeCall(invocation, loop), invocation, this).InvokeAsync(cancellationToken);
+        return await (TaskModels.Find([invocation.CallContent]) is { } models
+            ? new FunctionRunner(models, models.Runs.TakeCall(invocation, loop), invocation, this).InvokeAsync(cancellationToken)
+            : UnrecordedCalls.Current?.InvokeAsync(invocation, this, cancellationToken) ?? RunAsync(invocation, cancellationToken));
     }
 }

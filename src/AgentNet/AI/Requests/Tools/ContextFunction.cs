@@ -23,10 +23,10 @@ internal sealed class ContextFunction : DelegatingAIFunction
 
     /// <summary>Returns a function without such a parameter as it is.</summary>
     public static AIFunction Bind(AIFunction function, TaskContext context) =>
-        function.GetService<ContextFunction>() is null
-        && function.UnderlyingMethod?.GetParameters().FirstOrDefault(parameter => parameter.ParameterType == typeof(TaskContext))?.Name is { } name
-            ? new ContextFunction(function, name, context)
-            : function;
+        function.GetService<ContextFunction>() is null && FindParameter(function) is { } name ? new ContextFunction(function, name, context) : function;
+
+    public static string? FindParameter(AIFunction function) =>
+        function.UnderlyingMethod?.GetParameters().FirstOrDefault(parameter => parameter.ParameterType == typeof(TaskContext))?.Name;
 
     protected override ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)
     {

@@ -18,13 +18,13 @@ internal static class FunctionResult
         TryWrite(result, call.Content.Name) is not { } json ? new FunctionOutcome(JsonSerializer.SerializeToElement($"{result}"))
         : new FunctionOutcome(json)
         {
-            Type = call.IsOwn ? null : result switch { string => Text, AIContent => Content, IEnumerable<AIContent> => Contents, _ => null },
+            Type = call.Policy.LeadsCalls ? null : result switch { string => Text, AIContent => Content, IEnumerable<AIContent> => Contents, _ => null },
         };
 
     public static object? Read(FunctionOutcome outcome, ModelCall call) => (outcome.Result.ValueKind, outcome.Type) switch
     {
         (JsonValueKind.Null, _) => null,
-        (JsonValueKind.String, var type) when call.IsOwn || type == Text => outcome.Result.GetString(),
+        (JsonValueKind.String, var type) when call.Policy.LeadsCalls || type == Text => outcome.Result.GetString(),
         (_, Content) => outcome.Result.Deserialize<AIContent>(ChatInput.Json),
         (_, Contents) => outcome.Result.Deserialize<List<AIContent>>(ChatInput.Json),
         _ => outcome.Result,

@@ -1,0 +1,96 @@
+using AgentNet.Agents;
+using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.History;
+using AgentNet.History.Operations;
+using AgentNet.Messages;
+using AgentNet.Steps;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>
+/// The first layer of a tool call. It adds the call and its result to the transcript, answers the calls that must not run, and ends loops. The next
+/// layer is the <see cref="StoredFunction"/>.
+/// </summary>
+internal sealed class FunctionRunner(TaskModels models, ModelCall call, FunctionInvocationContext invocation, FunctionHook hook)
+{
+    private readonly TaskContext _context = models.Context;
+
+    public async ValueTask<object?> InvokeAsync(CancellationToken cancellationToken)
+    {
+        ModelCall.Current = call;
+        invocation.Function = (AIFunction)new ToolRules(_context, call.Run).Bind(invocation.Function);
+
+        // An agent is usually created without services, and its functions get those of the task.
+        if (call.Run.Host is { } host && (call.Policy.LeadsCalls || invocation.Arguments.Services?.GetService<IServiceScopeFactory>() is null))
+            invocation.Arguments.Services = host.Services;
+
+        models.Names.AddBusy(call.Run, 1);
+        try
+        {
+            await call.Run.HaltIfEndedAsync();
+            await (call.Run.Host?.Calls.BeginCallAsync(call) ?? Task.CompletedTask);
+            return call.Run.CheckForLoop(call, Approval.AddNote(await GetResultAsync(cancellationToken), call));
+        }
+        catch (Exception error)
+        {
+            call.Run.Fail(error);
+            if (GuardedFunction.EndsAttempt(error)) models.Fail(error);
+            throw;
+        }
+        finally
+        {
+            models.Names.AddBusy(call.Run, -1);
+        }
+    }
+
+    private async ValueTask<object?> GetResultAsync(CancellationToken cancellationToken)
+    {
+        var name = invocation.Function.Name;
+        if (call.Policy.IsHosted && ModelCall.IsUnreadable(call.Content))
+        {
+            models.Logger.LogWarning(
+                "The language model called {Function} with arguments that are not a JSON object. The function does not run, and the model is asked to "
+                + "correct them.",
+                name);
+            return await KeepAsync($"Error: nothing was done, since the arguments of this call are not a JSON object. Call {name} again with all its arguments.");
+        }
+
+        if (_context.Turn.ReplacedCalls is { } replaced && replaced.Recall(call.Content, call.Run.Prefix, call.Answer) is { } earlier)
+        {
+            await (call.Run.Host?.Calls.AddResultAsync(call, earlier, replaced.FindFile(call.Content)) ?? Task.CompletedTask);
+            return earlier;
+        }
+
+        // A refusal is the same each time, and needs no step.
+        return await KeepAsync(invocation.Function.GetService<RefusedFunction>() is { } refused
+            ? await refused.InvokeAsync(invocation.Arguments, cancellationToken)
+            : await new StoredFunction(models, call, invocation, new GuardedFunction(models, call, invocation, hook), KeepAsync).InvokeAsync(cancellationToken));
+    }
+
+    /// <summary>Adds a result to the transcript, and returns it for the model. A single file goes to the person.</summary>
+    private async Task<object?> KeepAsync(object? result)
+    {
+        if (call.Run.Host is not { } host) return result;
+
+        var file = _context.Exchange is null ? null : FunctionResult.FindFile(result);
+        var stored = file is null ? await StoreFilesAsync(result) : result = FunctionResult.Describe(file, invocation.Function);
+        await host.Calls.AddResultAsync(call, stored, file);
+        return call.Policy.LeadsCalls ? stored : result;
+    }
+
+    /// <summary>Replaces the files among the parts of a result by references. Releases without the log of a conversation would not load them.</summary>
+    private async Task<object?> StoreFilesAsync(object? result)
+    {
+        if (_context is not { Log: not null, Exchange: { } exchange, CancellationToken.IsCancellationRequested: false } || !call.Policy.WritesTranscript)
+            return result;
+
+        var parts = await ToolResult.ReplaceAsync<DataContent>(result, async file =>
+        {
+            using var awake = _context.TaskHistory.KeepAwake(endsByItself: true);
+            return await exchange.StoreFileAsync(file);
+        });
+        return parts is null ? result : ToolResult.Write(parts);
+    }
+}

@@ -1,0 +1,106 @@
+using AgentNet.Agents;
+using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.History;
+using AgentNet.History.Operations;
+using AgentNet.Messages;
+using AgentNet.Steps;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>The last layer of a tool call. It enforces the verdict, asks for approvals, runs the function, and tells the model if that fails.</summary>
+internal sealed class GuardedFunction(TaskModels models, ModelCall call, FunctionInvocationContext invocation, FunctionHook hook)
+{
+    // The default of FunctionInvokingChatClient. A hosted agent that keeps it has no limit, since the LoopGuard ends its loops.
+    private const int UsualErrorLimit = 3;
+
+    private readonly TaskContext _context = models.Context;
+
+    /// <summary>Whether the function has thrown, and the model was told so.</summary>
+    public bool HasFailed { get; private set; }
+
+    private TaskHistory History => _context.TaskHistory;
+
+    public static bool EndsAttempt(Exception error) =>
+        error is TaskSleepsException or TaskPostponedException or PermanentTaskException { Code: "signal-mismatch" or UnrecordedCalls.Unsupported };
+
+    public async Task<object?> InvokeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            RefuseLostUndo();
+
+            // The program's own invoker may do the work without calling the function.
+            var approved = hook.HasOwnInvoker ? invocation.Function.GetService<ApprovedFunction>() : null;
+            var result = await new FunctionRules(_context, call).EnforceAsync(invocation)
+                ?? (approved is null ? null : (await approved.AskAsync(invocation.Arguments)).Refusal)
+                ?? await hook.RunAsync(invocation, cancellationToken);
+
+            // A team that runs as a function returns a result although a member has failed or sleeps.
+            if (call.HasFailedInside) models.ThrowIfFailed();
+            return result;
+        }
+        catch (Exception error) when (!IsCancelled(cancellationToken) && IsForModel(error))
+        {
+            if (call.HasFailedInside) models.ThrowIfFailed();
+            if (error is SubTaskException) await _context.Turn.HaltIfEndedAsync();
+
+            models.Logger.LogWarning(error, "The function {Function} failed. The failure is reported to the language model.", invocation.Function.Name);
+            HasFailed = true;
+            History.ReportFailure(error);
+
+            // Only these exceptions have a text that is written for the caller.
+            var hasDetails = error is PermanentTaskException or AgentNetException { Code: Problem.NotAllowed } || call.Run.Loop?.IncludeDetailedErrors == true;
+            var details = hasDetails ? error.Message : FindWrongArgument(error);
+            return details is null ? StepReader.FunctionFailed : $"{StepReader.FunctionFailed} {details}";
+        }
+    }
+
+    /// <summary>The exception may be the function's own, so the model gets what the schema says about its arguments instead.</summary>
+    private string? FindWrongArgument(Exception error)
+    {
+        if (error is not (ArgumentException or JsonException or FormatException or InvalidCastException)) return null;
+
+        var arguments = JsonSerializer.SerializeToUtf8Bytes<IDictionary<string, object?>>(invocation.Arguments, ChatInput.Json);
+        try
+        {
+            return new PayloadSchema(invocation.Function.JsonSchema.GetRawText()).FindViolation(arguments) is { } violation
+                ? $"Its arguments do not fit its schema: {violation}"
+                : null;
+        }
+        catch (Exception invalid) when (invalid is not OutOfMemoryException)
+        {
+            // A schema that the program has written by hand may be invalid.
+            return null;
+        }
+    }
+
+    /// <summary>A workflow gives its members a token of its own, which is cancelled later than the calls and questions of the attempt.</summary>
+    public bool IsCancelled(CancellationToken ofAgent) => ofAgent.IsCancellationRequested || _context.CancellationToken.IsCancellationRequested;
+
+    private bool IsForModel(Exception error)
+    {
+        if (TaskHistory.CausesOf(error).Any(cause => cause is OperationCanceledException) && History.MayHaveCancelledCode()) return false;
+
+        var limit = call.Run.Loop?.MaximumConsecutiveErrorsPerRequest ?? UsualErrorLimit;
+        return !EndsAttempt(error) && (!models.IsFailureOfAgent(error) || IsToldOfAgent(error))
+            && ((call.Policy.LeadsCalls && limit == UsualErrorLimit) || call.Run.CountFailuresBefore(call) < limit);
+    }
+
+    /// <summary>Programs of 0.2 expect a model to go on when an agent that is its tool fails. A failure that may pass is retried first.</summary>
+    private bool IsToldOfAgent(Exception error) => !_context.Options.HasDefaultsOf("0.3")
+        && (error is PermanentTaskException || _context.Attempt > _context.MaxRetries);
+
+    /// <summary>With earlier defaults the function fails too, but only its model learns that.</summary>
+    private void RefuseLostUndo()
+    {
+        if (invocation.Function.GetService<UndoableFunction>() is null || History.FindStepWithoutUndos() is not { } step) return;
+        if (!_context.Options.HasDefaultsOf("0.4")) return;
+
+        throw new PermanentTaskException(
+            UnrecordedCalls.Unsupported,
+            $"The function {invocation.Function.Name} has an undo, which does not work inside '{step.Begun.Name}', since a replay skips that. "
+            + "Add its agent with AddAgent, and run it here as a keyed AIAgent.");
+    }
+}

@@ -1,0 +1,137 @@
+using AgentNet.Agents;
+using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.History;
+using AgentNet.History.Operations;
+using AgentNet.Messages;
+using AgentNet.Steps;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.ModelSteps;
+
+/// <summary>The second layer of a tool call. It gets the verdict of the rules, and runs the next layer as a step, so that a replay does not repeat it.</summary>
+/// <param name="keep">Gets the result of a function that has finished although its attempt was cancelled.</param>
+internal sealed class StoredFunction(
+    TaskModels models, ModelCall call, FunctionInvocationContext invocation, GuardedFunction next, Func<object?, Task<object?>> keep)
+{
+    private const string UnfitNote = "unfit arguments";
+
+    private readonly TaskContext _context = models.Context;
+    private readonly TaskStep _step = new() { Name = call.Step, What = invocation.Function.Name, Member = call.Run.MemberName };
+    private object? _result;
+    private FunctionOutcome? _outcome;
+
+    private TaskHistory History => _context.TaskHistory;
+
+    public async ValueTask<object?> InvokeAsync(CancellationToken cancellationToken)
+    {
+        // The network itself stores the result of a sub-task. The agents of the framework's BackgroundAgentsProvider outlive its functions, so a
+        // replay starts them again, and finds their steps.
+        var function = invocation.Function;
+        if (function.GetService<NetworkFunction>() is not null) return await RunUnstoredAsync(cancellationToken);
+
+        await new FunctionRules(_context, call).JudgeAsync(invocation);
+        if (IsOfBackgroundAgents(function) || !call.Run.IsStored) return await RunUnstoredAsync(cancellationToken);
+
+        var outcome = await RunStepAsync(cancellationToken);
+        if (outcome.Result.ValueKind == JsonValueKind.String && outcome.Result.GetString()!.StartsWith(StepReader.FunctionFailed, StringComparison.Ordinal))
+            call.Run.NoteFailedCall(call);
+        if (_step.StartedAt == 0) return await RecallAsync(outcome, cancellationToken);
+
+        _step.EndedAt = Now();
+        _step.Failed = next.HasFailed;
+        if (History.Finder is null) _context.Budget.AddToTimeline(_step);
+        return call.Policy.LeadsCalls ? FunctionResult.Read(outcome, call) : _result;
+    }
+
+    private async Task<FunctionOutcome> RunStepAsync(CancellationToken cancellationToken)
+    {
+        var mayRunAgain = MayRunAgain(invocation.Function);
+        var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true)
+        {
+            MayRunAgain = mayRunAgain, IsProgress = !call.Run.FollowsRejection(call.Answer),
+        };
+        try
+        {
+            return FunctionOutcome.Read((JsonElement)(await History.RunAsync(step))!);
+        }
+        catch (OperationCanceledException) when (_outcome is { } finished && next.IsCancelled(cancellationToken))
+        {
+            // The cancellation has arrived while the step was being stored.
+            await keep(FunctionResult.Read(finished, call));
+            throw;
+        }
+    }
+
+    /// <summary>Whether all effects of a function are steps inside it: it has an undo, or is an agent.</summary>
+    private static bool MayRunAgain(AIFunction function) => function.GetService<UndoableFunction>() is not null
+        || function.UnderlyingMethod?.DeclaringType?.FullName?.StartsWith("Microsoft.Agents.AI.AIAgentExtensions", StringComparison.Ordinal) == true;
+
+    private static bool IsOfBackgroundAgents(AIFunction function) =>
+        function.Name.StartsWith("background_agents_", StringComparison.Ordinal)
+        && function.UnderlyingMethod?.DeclaringType is { } owner && FrameworkInternals.IsOfFramework(owner);
+
+    private async Task<object?> RecallAsync(FunctionOutcome outcome, CancellationToken cancellationToken)
+    {
+        call.Amendment = outcome.Amendment;
+        if (outcome.AddsTools)
+        {
+            History.Advise(CodeWarnings.NotDurable(_step.What, "it adds tools, which cannot be stored. Move its other effects into a function of their own."));
+            call.IsApproved = true;
+            await TaskHistory.OutsideOfOrderAsync(() => RunUnstoredAsync(cancellationToken));
+        }
+
+        FunctionEffects.Repeat(outcome, invocation);
+        return FunctionResult.Read(outcome, call);
+    }
+
+    private async Task<object?> RunUnstoredAsync(CancellationToken cancellationToken)
+    {
+        StepScope.Enter(_context, call);
+        _context.NameWork($"{call.Step} {ReplacedCalls.KeyOf(call.Content)}");
+        return await next.InvokeAsync(cancellationToken);
+    }
+
+    private async Task<JsonElement> RunStoredAsync(CancellationToken cancellationToken)
+    {
+        _step.StartedAt = Now();
+        await HoldIfParameterIsRenamedAsync();
+        var effects = new FunctionEffects(invocation);
+        _result = await next.InvokeAsync(cancellationToken);
+        if (call.Policy.LeadsCalls && _result is DataContent file && _context.Exchange is { } exchange) _result = await exchange.StoreFileAsync(file);
+        var outcome = effects.AddTo(FunctionResult.Write(_result, call)) with { Amendment = call.Amendment };
+
+        // Of calls that overlap, any may have added a tool, and none must run again on a guess.
+        if (invocation.FunctionCount > 1 && call.Run.Loop!.AllowConcurrentInvocation) outcome = outcome with { AddsTools = false };
+
+        // The step of a cancelled attempt never returns.
+        if (next.IsCancelled(cancellationToken)) await keep(FunctionResult.Read(outcome, call));
+        else _outcome = outcome;
+        return outcome.Write();
+    }
+
+    /// <summary>Arguments that have never fitted are a mistake of the model, and not the result of an update.</summary>
+    private async Task HoldIfParameterIsRenamedAsync()
+    {
+        if (FindRenamedParameter() is not { } renamed || History.FindNotes(UnfitNote).Contains(call.Step)) return;
+        if (!History.ResumesStep)
+        {
+            History.AddNote(UnfitNote, call.Step);
+            return;
+        }
+
+        History.HoldFor(CodeWarnings.FunctionChanged(_step.What, $"it has no argument for the parameter '{renamed}'"));
+        await History.HaltIfEndedAsync();
+    }
+
+    /// <summary>Returns a parameter that lacks its argument: a required one, or any other if an argument is left over.</summary>
+    private string? FindRenamedParameter()
+    {
+        var (function, arguments) = (invocation.Function, invocation.Arguments);
+        var parameters = ApprovalQuestion.ParametersOf(function).ToList();
+        return function.JsonSchema.ItemsOf("required").Select(name => name.ToString()).Except(arguments.Keys).FirstOrDefault()
+            ?? (arguments.Keys.Except(parameters).Any() ? parameters.Except(arguments.Keys).FirstOrDefault() : null);
+    }
+
+    private long Now() => _context.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+}

@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using AgentNet.Definitions;
+using AgentNet.History;
+using AgentNet.Messages;
+using AgentNet.ModelSteps;
+using AgentNet.People;
+using AgentNet.Steps;
+using AgentNet.Storage;
+using AgentNet.Tenants;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Turns;
+
+/// <summary>
+/// Reads the finished function calls of a task from its history. Unlike a transcript, that has the calls of all agents: also of those inside a function,
+/// a method or an executor.
+/// </summary>
+internal sealed partial class StoredCalls(HistoryStore histories, PayloadStore payloads)
+{
+    [GeneratedRegex(@"^(?<run>(.*/)?)function (?<answer>\d+)\.(?<index>\d+)$")]
+    private static partial Regex StepName { get; }
+
+    /// <summary>Returns the newest first. A call whose arguments a person has edited comes in both forms.</summary>
+    public async Task<List<Call>> ReadAsync(string taskId, CancellationToken stop)
+    {
+        taskId = Tenant.Current.Enter(taskId);
+        var stored = await histories.ReadAsync(taskId, stop);
+        HashSet<RecordedOperation> undone = [];
+        foreach (var work in stored.UndoLog.Undone)
+            for (var outer = work.Operation.Parent; outer is not null; outer = outer.Parent) undone.Add(outer);
+
+        List<Call> calls = [];
+        foreach (var step in Enumerable.Reverse(stored.Operations).Where(step => !step.IsDropped && (step.IsCompleted || undone.Contains(step))))
+        {
+            if (step.Begun.Kind != OperationKind.Step || StepName.Match(step.Begun.Name) is not { Success: true, Groups: var name }) continue;
+
+            var answer = await FindAsync(Slots.OfStep(RunNames.StepOf(name["run"].Value, NumberOf(name["answer"]) + 1)));
+            if (answer?.Deserialize<ChatResponse>(ChatInput.Json) is not { } response) continue;
+            if (ModelCall.FindAll(response).ElementAtOrDefault(NumberOf(name["index"])) is not { } content) continue;
+
+            var outcome = await FindAsync(step.Begun.Slot) is { } json ? FunctionOutcome.Read(json) : null;
+            calls.Add(new Call(content, outcome?.Result, undone.Contains(step)));
+            if (outcome?.Amendment?.Arguments is { } edits)
+                calls.Add(calls[^1] with { Content = new(content.CallId, content.Name, ApprovalEdit.Apply(edits, content.Arguments)) });
+        }
+
+        return calls;
+
+        static int NumberOf(Capture digits) => int.Parse(digits.Value, CultureInfo.InvariantCulture);
+
+        async Task<JsonElement?> FindAsync(string slot) => stored.Values.TryGetValue(stored.NameOf(slot), out var small)
+            && (small ?? await payloads.FindAsync(taskId, stored.NameOf(slot), stop)) is { } content ? JsonElement.Parse(content) : null;
+    }
+
+    public sealed record Call(FunctionCallContent Content, object? Result, bool IsUndone);
+}

@@ -1,0 +1,18 @@
+using AgentNet.Contexts;
+using AgentNet.Retries;
+using AgentNet.Running;
+
+namespace AgentNet.Turns;
+
+internal static class TurnHosting
+{
+    /// <summary>Attaches conversations and language models to the engine.</summary>
+    public static IServiceCollection AddTurns(this IServiceCollection services) => services
+        .AddSingleton<TurnMemory>()
+        .AddSingleton<StoredCalls>()
+        .AddSingleton<ReplacedCallReader>()
+        .AddSingleton<ConversationTurnRunner>()
+        .AddSingleton<IAttemptMiddleware>(provider => provider.GetRequiredService<ConversationTurnRunner>())
+        .AddSingleton<ITaskContent>(provider => provider.GetRequiredService<ConversationTurnRunner>())
+        .AddSingleton<IRetryCheck, ReplacedExchangeCheck>();
+}

@@ -1,0 +1,107 @@
+using AgentNet.CallRules;
+using AgentNet.History;
+using AgentNet.Messages;
+
+namespace AgentNet;
+
+/// <summary>What tasks and messages have in common for the code that runs inside them without getting their context.</summary>
+public abstract partial class AgentContext
+{
+    private static readonly AsyncLocal<AgentContext?> Running = new();
+
+    private object[] _features = [];
+    private List<StoredVerdict>? _passedCalls;
+
+    /// <summary>The task or message to which the running code belongs.</summary>
+    internal static AgentContext? Ambient
+    {
+        get => Running.Value;
+        set => Running.Value = value;
+    }
+
+    /// <summary>The task, or the one that a message would be if it were durable.</summary>
+    internal abstract TaskRequest Request { get; }
+
+    /// <summary>The services of the program, which outlive the scope of the work.</summary>
+    internal IServiceProvider Services { get; init; } = null!;
+
+    /// <summary>The log of the node, which code that outlives its work may need after the services are gone.</summary>
+    internal ILogger? Logger { get; init; }
+
+    internal AgentNetOptions Options => field ??= Services.GetRequiredService<AgentNetOptions>();
+
+    /// <summary>Whether the method or handler has returned.</summary>
+    internal bool HasEnded { get; set; }
+
+    /// <summary>Returns what a higher layer keeps for this work, or null.</summary>
+    internal T? Find<T>()
+        where T : class
+    {
+        foreach (var feature in _features)
+            if (feature is T found) return found;
+
+        return null;
+    }
+
+    internal T FindOrAdd<T>(Func<AgentContext, T> create)
+        where T : class
+    {
+        for (T? created = null; ;)
+        {
+            var before = Volatile.Read(ref _features);
+            if (Find<T>() is { } found) return found;
+
+            created ??= create(this);
+            if (Interlocked.CompareExchange(ref _features, [.. before, created], before) == before) return created;
+        }
+    }
+
+    internal void Remove<T>() => _features = Array.FindAll(_features, feature => feature is not T);
+
+    /// <summary>Applies the rules to a call that can neither store a verdict nor wait for a person. Returns null if the call may run.</summary>
+    /// <param name="member">The agent whose model makes the call, or null.</param>
+    internal async Task<StoredVerdict?> FindObjectionAsync(string tool, JsonElement arguments, string? member = null)
+    {
+        var judge = Services.GetRequiredService<CallJudge>();
+        if (!judge.HasRulesFor(AgentId)) return null;
+
+        var (call, passed) = (Describe(tool, arguments, member), LazyInitializer.EnsureInitialized(ref _passedCalls));
+        var judging = FindOrAdd(_ => new SemaphoreSlim(1));
+
+        // Of parallel calls, each must see those before it.
+        await judging.WaitAsync(CancellationToken);
+        try
+        {
+            call.EarlierVerdicts = [.. passed];
+            var verdict = await judge.JudgeAsync("", call);
+            if (verdict is { Refusal: null, Asks: false })
+            {
+                passed.Add(verdict);
+                return null;
+            }
+
+            await NoteRefusalAsync(tool);
+            return verdict;
+        }
+        finally
+        {
+            judging.Release();
+        }
+    }
+
+    /// <summary>Refuses a call that cannot wait for a person, unless the rules allow it.</summary>
+    /// <param name="remedy">What lets the call wait for an approval.</param>
+    internal async Task CheckAtOnceAsync(string tool, JsonElement arguments, string remedy)
+    {
+        if (await FindObjectionAsync(tool, arguments) is { } verdict)
+            throw new AgentNetException(Problem.NotAllowed, verdict.Refusal ?? $"A rule wants an approval of {tool}. To wait for it, {remedy}.");
+    }
+
+    internal PendingCall Describe(string tool, JsonElement arguments, string? member) => new(Request, AgentId, tool, arguments)
+    {
+        Member = member == "" ? null : member, CancellationToken = CancellationToken, Untrusted = [.. UntrustedMark.All?.Names ?? []],
+    };
+
+    /// <summary>Records a refusal in the steps of a task.</summary>
+    internal virtual Task NoteRefusalAsync(string name) => Task.CompletedTask;
+}

@@ -1,0 +1,12 @@
+using AgentNet.Messages;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Contexts;
+
+/// <summary>Reads for a <see cref="TaskContext"/> what conversations keep in forms of their own.</summary>
+internal interface ITaskContent
+{
+    Task<ReadOnlyMemory<byte>> ReadAsync(TaskContext context, Payload? payload);
+
+    Task<IReadOnlyList<DataContent>> GetFilesAsync(TaskContext context);
+}

@@ -1,0 +1,28 @@
+using System.Security.Cryptography;
+using System.Text;
+using AgentNet.Tenants;
+
+namespace AgentNet;
+
+/// <summary>Keys by which other services recognize a repeated request.</summary>
+public sealed partial class TaskContext
+{
+    private static readonly AsyncLocal<(object? Step, string Name)> NamedWork = new();
+
+    /// <summary>
+    /// The idempotency key of the running step or tool call, or else of the task. It stays the same when that work runs again after a crash or in a
+    /// retry, and differs for all other work, including work that is done anew after its undo. It has the form of a UUID.
+    /// </summary>
+    public string IdempotencyKey
+    {
+        get
+        {
+            var task = Tenant.Current.Enter(Request.RetryOf.LastOrDefault() ?? TaskId);
+            var call = NamedWork.Value is (var step, { } name) && step == TaskHistory?.CurrentStep ? name : "";
+            return new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{task}\0{TaskHistory?.NameCurrentWork()}\0{call}")).AsSpan(0, 16)).ToString();
+        }
+    }
+
+    /// <summary>Gives the rest of the calling async method a key of its own, although it is no step.</summary>
+    internal void NameWork(string name) => NamedWork.Value = (TaskHistory?.CurrentStep, name);
+}
