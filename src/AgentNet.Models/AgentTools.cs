@@ -1,6 +1,7 @@
 using AgentNet.Agents;
+using AgentNet.AI.Requests;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
 

@@ -1,4 +1,4 @@
-using AgentNet.ModelSteps;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
 

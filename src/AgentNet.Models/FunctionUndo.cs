@@ -1,5 +1,5 @@
 using System.Text.Json;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Requests.Tools;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet;

@@ -1,7 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 
 namespace AgentNet.ReadyAgents.Models;

@@ -1,10 +1,14 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
+using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
-using AgentNet.History;
-using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.Messages;
-using AgentNet.Metering;
-using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;

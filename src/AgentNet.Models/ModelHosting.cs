@@ -1,7 +1,7 @@
 using System.ClientModel;
 using System.ClientModel.Primitives;
-using AgentNet.Metering;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Telemetry;
 using Microsoft.Extensions.AI;

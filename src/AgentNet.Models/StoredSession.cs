@@ -1,7 +1,10 @@
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Requests;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.ReadyAgents.Models.Workflows;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Testing.Crashes;
 using AgentNet.Testing.Runtime;
 using Microsoft.Extensions.AI;

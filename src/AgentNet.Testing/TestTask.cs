@@ -1,3 +1,4 @@
+using AgentNet.AI.Inspection;
 using AgentNet.Tenants;
 
 namespace AgentNet.Testing;

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Balancing;
 using AgentNet.CallRules;
 using AgentNet.People;

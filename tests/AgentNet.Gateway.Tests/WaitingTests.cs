@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using AgentNet.Agents;
-using AgentNet.Conversations;
+using AgentNet.AI.Requests;
 using AgentNet.EntityFrameworkCore;
 using AgentNet.Gateway.Access;
 using AgentNet.Groups;

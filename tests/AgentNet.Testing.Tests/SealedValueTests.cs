@@ -1,6 +1,6 @@
 using AgentNet.Agents;
+using AgentNet.AI.Inspection;
 using AgentNet.Sealing;
-using AgentNet.Steps;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
 using AgentNet.Exchanges;
 using AgentNet.People;
 using AgentNet.Retries;

@@ -1,7 +1,9 @@
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 

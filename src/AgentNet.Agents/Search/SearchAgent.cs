@@ -1,4 +1,6 @@
 using System.Text;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Language;
 using AgentNet.ReadyAgents.Files;
 using AgentNet.ReadyAgents.Models;

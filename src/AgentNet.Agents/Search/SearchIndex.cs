@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.AI.Exchanges;
+using AgentNet.Common.Text;
 using AgentNet.Language;
 using AgentNet.ReadyAgents.Files;
 using AgentNet.ReadyAgents.Text;

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using AgentNet.Common.Text;
 using AgentNet.Language;
 using AgentNet.ReadyAgents.Files.Formats;
 using AgentNet.ReadyAgents.Text;
@@ -19,10 +20,10 @@ internal sealed record Measurement(
     {
         var terms = new Dictionary<string, long>();
         long words = 0;
-        foreach (var word in Language.Words.In(text))
+        foreach (var word in Common.Text.Words.In(text))
         {
             words++;
-            CollectionsMarshal.GetValueRefOrAddDefault(terms, Language.Words.Lower(text, word), out _)++;
+            CollectionsMarshal.GetValueRefOrAddDefault(terms, Common.Text.Words.Lower(text, word), out _)++;
         }
 
         // A surrogate pair is one character, as is a letter with its accent, and a last line counts whether or not a line break ends it.

@@ -2,6 +2,7 @@ using System.CommandLine;
 using AgentNet.Agents;
 using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Output;
+using AgentNet.Common.Text;
 using AgentNet.Gateway.People;
 using AgentNet.People;
 

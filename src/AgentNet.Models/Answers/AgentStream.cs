@@ -1,6 +1,7 @@
 using System.Reflection;
-using AgentNet.History;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Requests;
+using AgentNet.AI.Requests.Tools;
+using AgentNet.Durable.Warnings;
 using AgentNet.People;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;

@@ -1,5 +1,7 @@
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
-using AgentNet.ModelSteps;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Text;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 
 namespace AgentNet.ReadyAgents.Models;

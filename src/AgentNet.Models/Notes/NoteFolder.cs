@@ -1,6 +1,7 @@
 using System.Text.Json;
 using AgentNet.Agents;
-using AgentNet.Steps;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 

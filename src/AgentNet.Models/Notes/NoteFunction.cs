@@ -1,12 +1,13 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using AgentNet.Agents;
-using AgentNet.Conversations;
+using AgentNet.AI.Conversations;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
-using AgentNet.ModelSteps;
-using AgentNet.Steps;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using AgentNet.Agents;
-using AgentNet.Conversations;
+using AgentNet.AI.Conversations;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.People;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;

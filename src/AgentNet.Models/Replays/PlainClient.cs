@@ -1,5 +1,5 @@
-using AgentNet.Metering;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Agents.AI;

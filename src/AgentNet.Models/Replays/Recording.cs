@@ -1,8 +1,10 @@
 using System.Text.Json;
+using AgentNet.AI.Evaluation.Replays;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
 using AgentNet.ReadyAgents.Models;
-using AgentNet.Replays;
-using AgentNet.Steps;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Replays;

@@ -1,5 +1,6 @@
+using AgentNet.AI.Evaluation.Replays;
+using AgentNet.AI.Requests;
 using AgentNet.Messages;
-using AgentNet.Replays;
 using AgentNet.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 

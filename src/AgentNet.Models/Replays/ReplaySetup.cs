@@ -1,9 +1,10 @@
 using AgentNet.Agents;
+using AgentNet.AI.Evaluation.Replays;
+using AgentNet.AI.Requests;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.People;
 using AgentNet.ReadyAgents.Models;
-using AgentNet.Replays;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;

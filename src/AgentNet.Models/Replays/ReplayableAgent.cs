@@ -1,4 +1,5 @@
-using AgentNet.Replays;
+using AgentNet.AI.Evaluation.Replays;
+using AgentNet.AI.Requests;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;

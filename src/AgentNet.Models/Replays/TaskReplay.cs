@@ -1,9 +1,12 @@
+using AgentNet.AI.Evaluation.Replays;
+using AgentNet.AI.Evaluation.Scores;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
+using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Models.Servers;
-using AgentNet.Replays;
 using AgentNet.Scores;
-using AgentNet.Steps;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;

@@ -1,8 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
+using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
-using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 

@@ -1,8 +1,10 @@
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.Metering;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;

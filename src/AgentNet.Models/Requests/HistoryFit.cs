@@ -1,6 +1,9 @@
 using System.Text.Unicode;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
-using AgentNet.Metering;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
-using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 

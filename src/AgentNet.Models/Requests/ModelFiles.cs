@@ -1,11 +1,13 @@
 using System.Runtime.CompilerServices;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Files;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
-using static AgentNet.Exchanges.MessageFiles;
+using static AgentNet.AI.Exchanges.Files.MessageFiles;
 
 namespace AgentNet.ReadyAgents.Models;
 

@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
-using AgentNet.Metering;
-using AgentNet.ModelSteps;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 

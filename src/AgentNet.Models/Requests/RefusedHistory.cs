@@ -1,6 +1,8 @@
 using System.Text;
+using AgentNet.AI.Metering;
 using AgentNet.Definitions;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;

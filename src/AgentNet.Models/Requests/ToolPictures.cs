@@ -1,4 +1,8 @@
 using System.Text.Json;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using AgentNet.ReadyAgents.Files;
 using AgentNet.ReadyAgents.Models.Servers;

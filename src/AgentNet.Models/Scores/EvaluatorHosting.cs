@@ -1,3 +1,5 @@
+using AgentNet.AI.Evaluation.Scores;
+using AgentNet.AI.Requests;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Replays;
 using AgentNet.Scores;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using AgentNet.AI.Metering;
 
 namespace AgentNet.ReadyAgents.Models.Servers;
 

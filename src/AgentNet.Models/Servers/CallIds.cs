@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
-using AgentNet.Metering;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models.Servers;

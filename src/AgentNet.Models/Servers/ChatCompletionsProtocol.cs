@@ -1,6 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json.Nodes;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 using OpenAI.Chat;

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using AgentNet.AI.Metering;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models.Servers;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
+using AgentNet.AI.Metering;
 using Microsoft.Extensions.AI;
 using OpenAI;
 

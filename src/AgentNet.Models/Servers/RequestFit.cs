@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using AgentNet.AI.Metering;
 
 namespace AgentNet.ReadyAgents.Models.Servers;
 

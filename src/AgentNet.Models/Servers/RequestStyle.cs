@@ -1,3 +1,5 @@
+using AgentNet.AI.Metering;
+
 namespace AgentNet.ReadyAgents.Models.Servers;
 
 /// <summary>The form in which a request is sent to a server with OpenAI's protocols. Only a refusal tells that a model needs another one.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AgentNet.AI.Metering;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models.Servers;

@@ -1,7 +1,9 @@
 using System.ClientModel.Primitives;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using AgentNet.Metering;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using Microsoft.Extensions.AI;
 using OpenAI;
 using OpenAI.Responses;

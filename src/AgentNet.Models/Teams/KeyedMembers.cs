@@ -1,8 +1,12 @@
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 

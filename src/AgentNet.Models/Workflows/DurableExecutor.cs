@@ -1,5 +1,6 @@
 using System.Reflection;
-using AgentNet.History;
+using AgentNet.AI.Requests;
+using AgentNet.Durable.Warnings;
 using Microsoft.Agents.AI.Workflows;
 
 namespace AgentNet.ReadyAgents.Models.Workflows;

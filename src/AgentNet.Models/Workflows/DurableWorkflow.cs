@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
+using AgentNet.Durable;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 

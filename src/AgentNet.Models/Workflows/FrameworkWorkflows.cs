@@ -1,7 +1,8 @@
 using System.Reflection;
 using System.Runtime.ExceptionServices;
-using AgentNet.History;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
+using AgentNet.Durable.Warnings;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Models.Workflows;
 using AgentNet.ReadyAgents.Models.Workflows.Checkpoints;

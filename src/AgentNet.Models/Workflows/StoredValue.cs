@@ -3,7 +3,9 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
-using AgentNet.History;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
+using AgentNet.Durable.Values;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using AgentNet.History;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
+using AgentNet.Durable.Warnings;
 
 namespace AgentNet.ReadyAgents.Models.Workflows;
 

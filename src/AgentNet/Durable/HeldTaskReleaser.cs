@@ -1,9 +1,10 @@
 using AgentNet.Agents;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>
 /// Wakes the held tasks of this program whenever its nodes have changed, since that is how an update arrives. A task whose code still does not fit is

@@ -1,6 +1,7 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Scheduling;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>What goes on in an attempt whose history has nothing to do itself.</summary>
 /// <param name="Strands">The method, the code of each running step, and each request to the network, which has no code.</param>

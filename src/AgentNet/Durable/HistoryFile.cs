@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>What `agentnet task ID --export` writes: all that a test needs to run the method of a task again. Nothing in it is encrypted.</summary>
 /// <param name="TaskId">With its tenant, since code may use it in the input of a call.</param>

@@ -1,6 +1,7 @@
+using AgentNet.Durable.Recording;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 internal static class HistoryHosting
 {

@@ -1,4 +1,4 @@
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>The times by which a history judges its code. Only tests change them.</summary>
 internal sealed record HistoryTimes

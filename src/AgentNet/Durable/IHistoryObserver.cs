@@ -1,7 +1,8 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Warnings;
 using AgentNet.Tasks;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>A <see cref="WaitObserver"/> that also follows the history of its attempt. The history calls it under its lock.</summary>
 internal interface IHistoryObserver

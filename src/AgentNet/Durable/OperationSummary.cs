@@ -1,4 +1,4 @@
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>A call, step or wait of a task, for people.</summary>
 /// <param name="Kind">call, step, race, delay or signal.</param>

@@ -1,4 +1,4 @@
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>What a retry does with the finished work of a failed task.</summary>
 /// <param name="Kept">Work that is not done again.</param>

@@ -1,7 +1,11 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Replay;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>
 /// Retries the work of the step that runs on this thread. Each retry begins with a delay inside the step, so the history counts the retries, and a long

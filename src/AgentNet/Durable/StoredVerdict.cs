@@ -1,12 +1,13 @@
 using System.Runtime.InteropServices;
 using System.Text.Json.Serialization;
+using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>What the rules have decided about a call. The history keeps it as a value, which has no place in the order of a replay.</summary>
 /// <param name="Key">The step of a function, or the slot of a sub-task.</param>

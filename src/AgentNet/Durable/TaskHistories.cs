@@ -1,5 +1,7 @@
-using AgentNet.History.Matching;
 using System.Collections.Concurrent;
+using AgentNet.Durable.Matching;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Undo;
 using AgentNet.Messages;
 using AgentNet.Signals;
 using AgentNet.Storage;
@@ -7,7 +9,7 @@ using AgentNet.Tasks;
 using AgentNet.Tenants;
 using AgentNet.Workflows;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>Opens the history of a task for each attempt, and has the services that histories use.</summary>
 internal sealed class TaskHistories(

@@ -1,6 +1,7 @@
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>What only people read of a history: prompts and stack traces. They share the commit of the next result, or are written within a second.</summary>
 internal sealed partial class TaskHistory

@@ -1,9 +1,11 @@
 using System.Runtime.ExceptionServices;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>Runs the method of the task, and ends the attempt: with its result, or because the task sleeps, is held or starts over.</summary>
 internal sealed partial class TaskHistory

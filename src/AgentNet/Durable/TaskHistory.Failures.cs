@@ -1,7 +1,11 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Replay;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>What the end of the method shows: how far a failing task has come, cleanup that a retry would pass, and work that nothing has awaited.</summary>
 internal sealed partial class TaskHistory

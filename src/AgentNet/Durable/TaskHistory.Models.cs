@@ -1,7 +1,9 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Replay;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>What requests to models need. They are no operations, since their answers are streamed and have no place in the order.</summary>
 internal sealed partial class TaskHistory

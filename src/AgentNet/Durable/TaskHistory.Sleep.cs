@@ -1,8 +1,9 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>What decides when and how the task sleeps, beside its <see cref="OpenWaits"/>.</summary>
 internal sealed partial class TaskHistory

@@ -1,8 +1,9 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>What AgentNet.Testing needs to skip time and to crash an attempt.</summary>
 internal sealed partial class TaskHistory

@@ -1,7 +1,10 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Undo;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>
 /// What undos need. An attempt either does work and has an <see cref="UndoRecorder"/>, or undoes it with two histories: one replays the method for the

@@ -1,6 +1,7 @@
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>Values that have no place in the order: times and ids, and what is stored under a name.</summary>
 internal sealed partial class TaskHistory

@@ -1,4 +1,6 @@
-namespace AgentNet.History;
+using AgentNet.Durable.Recording;
+
+namespace AgentNet.Durable;
 
 /// <summary>The verdicts of the rules over calls. They are found by their keys, so a new rule changes nothing for a replay.</summary>
 internal sealed partial class TaskHistory

@@ -1,7 +1,8 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>Decides whether a mistake in the code holds its task.</summary>
 internal sealed partial class TaskHistory

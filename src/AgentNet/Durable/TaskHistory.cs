@@ -1,10 +1,15 @@
 using System.Diagnostics;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Replay;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Values;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>
 /// The history of a task during one attempt. It recognizes the operations that the code begins, runs those that are new, and records them, so that

@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable;
 
 /// <summary>Reads from a <see cref="Task"/> what no public API tells. If a runtime lacks a field, the code counts as correct.</summary>
 internal static class TaskInternals

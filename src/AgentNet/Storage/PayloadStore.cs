@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Security.Cryptography;
 using AgentNet.Agents;
-using AgentNet.Conversations;
 using AgentNet.Messages;
 using AgentNet.Sealing;
 using LinqToDB;
@@ -98,7 +97,7 @@ public sealed class PayloadStore(Database database, PayloadSeal? seal)
 
     /// <summary>
     /// Deletes the input of a task that was refused and does not exist. If another client has stored an input under the same id, that task may be
-    /// accepted at this moment, so the <see cref="PayloadCleaner"/> checks both later.
+    /// accepted at this moment, so the `PayloadCleaner` checks both later.
     /// </summary>
     public Task DeleteRefusedAsync(string taskId, CancellationToken cancellationToken = default) => database.WriteAsync(
         [Statement.MustChange($"DELETE FROM payload_owners WHERE owner = {taskId} AND writes = 1"), $"DELETE FROM payloads WHERE owner = {taskId}"],

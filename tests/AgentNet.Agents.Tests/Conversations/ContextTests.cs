@@ -1,5 +1,6 @@
 using System.Net;
-using AgentNet.Metering;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 

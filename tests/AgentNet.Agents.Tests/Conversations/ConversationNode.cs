@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AgentNet.AI.Exchanges;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -8,7 +9,7 @@ using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using static AgentNet.Exchanges.ExchangeUpdate;
+using static AgentNet.AI.Exchanges.ExchangeUpdate;
 
 namespace AgentNet.ReadyAgents.Tests.Conversations;
 

@@ -1,11 +1,13 @@
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.Messages;
-using AgentNet.Steps;
 using AgentNet.Storage;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;

@@ -1,6 +1,6 @@
 using AgentNet.Agents;
+using AgentNet.AI.Inspection;
 using AgentNet.Exchanges;
-using AgentNet.Steps;
 using AgentNet.Storage;
 using AgentNet.Tenants;
 using LinqToDB;

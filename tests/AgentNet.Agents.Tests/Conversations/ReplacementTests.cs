@@ -1,3 +1,4 @@
+using AgentNet.AI.Exchanges;
 using AgentNet.Exchanges;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;

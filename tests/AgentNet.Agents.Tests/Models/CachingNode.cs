@@ -1,4 +1,6 @@
 using System.ClientModel;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using AgentNet.Tasks;
 using Anthropic;

@@ -1,5 +1,8 @@
 using System.Text.Json.Nodes;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Requests;
 using AgentNet.Costs;
+using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;

@@ -1,5 +1,6 @@
 using System.Text.Json;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Requests;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 

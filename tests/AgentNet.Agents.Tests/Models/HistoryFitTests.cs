@@ -1,4 +1,5 @@
-using AgentNet.Metering;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Tests.Conversations;
 using Microsoft.Extensions.AI;

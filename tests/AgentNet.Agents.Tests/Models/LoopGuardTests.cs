@@ -1,5 +1,5 @@
-using AgentNet.ModelSteps;
-using AgentNet.ReadyAgents.Models;
+using AgentNet.AI.Requests.Tools;
+using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Models;
 
@@ -18,15 +18,15 @@ public sealed class LoopGuardTests
 
         void CallBoth(int answer)
         {
-            _guard.Check(answer, "search", "whales", "none");
-            _guard.Check(answer, "search", "fish", "none");
+            Check(answer, "search", "whales", "none");
+            Check(answer, "search", "fish", "none");
         }
     }
 
     [Fact]
     public void Equal_calls_in_one_answer_count_once()
     {
-        for (var call = 0; call < 20; call++) _guard.Check(1, "search", "whales", "none").ShouldBe("none");
+        for (var call = 0; call < 20; call++) Check(1, "search", "whales", "none").ShouldBe("none");
         _guard.Failure.ShouldBeNull();
     }
 
@@ -35,10 +35,13 @@ public sealed class LoopGuardTests
     {
         for (var answer = 1; answer <= 20; answer++)
         {
-            _guard.Check(answer, "status", "", "running");
-            if (answer % 4 == 0) _guard.Check(answer, "read", "", $"line {answer}");
+            Check(answer, "status", "", "running");
+            if (answer % 4 == 0) Check(answer, "read", "", $"line {answer}");
         }
 
         _guard.Failure.ShouldBeNull();
     }
+
+    private object? Check(int answer, string function, string query, string result) =>
+        _guard.Check(answer, new FunctionCallContent($"call-{answer}", function, new Dictionary<string, object?> { ["query"] = query }), result);
 }

@@ -1,9 +1,13 @@
 using System.ClientModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.Metering;
 using AgentNet.People;
 using AgentNet.ReadyAgents.Tests.Models.Servers;
 using AgentNet.Tasks;

@@ -1,6 +1,7 @@
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
-using AgentNet.Steps;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using AgentNet.History;
+using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Signals;

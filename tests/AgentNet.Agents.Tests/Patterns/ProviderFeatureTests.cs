@@ -1,4 +1,5 @@
-using AgentNet.ModelSteps;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Requests;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Tests.Models;
 using Microsoft.Agents.AI;

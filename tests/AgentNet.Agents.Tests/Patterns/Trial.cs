@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using AgentNet.History;
+using AgentNet.Durable;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 

@@ -1,12 +1,15 @@
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.ReadyAgents.Tests.Conversations;
-using AgentNet.Steps;
 using AgentNet.Storage;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using LinqToDB;
 using LinqToDB.Async;

@@ -1,6 +1,6 @@
+using AgentNet.AI.Inspection;
 using AgentNet.Messages;
 using AgentNet.ReadyAgents.Tests.Conversations;
-using AgentNet.Steps;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,8 +1,8 @@
 using System.Text.Json;
+using AgentNet.AI.Inspection;
 using AgentNet.Messages;
 using AgentNet.ReadyAgents.Tests.Conversations;
 using AgentNet.Retries;
-using AgentNet.Steps;
 using AgentNet.Storage;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AgentNet.Agents;
+using AgentNet.AI.Inspection;
 using AgentNet.Exchanges;
 using AgentNet.People;
 using AgentNet.Retries;

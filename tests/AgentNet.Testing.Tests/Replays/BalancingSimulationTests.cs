@@ -1,6 +1,6 @@
+using AgentNet.AI.Evaluation.Replays;
 using AgentNet.Balancing;
 using AgentNet.Messages;
-using AgentNet.Replays;
 using AgentNet.Tasks;
 
 namespace AgentNet.Testing.Tests.Replays;

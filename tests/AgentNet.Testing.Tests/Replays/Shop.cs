@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using AgentNet.AI.Evaluation.Replays;
 using AgentNet.Messages;
-using AgentNet.Replays;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
+using AgentNet.AI.Evaluation.Replays;
 using AgentNet.Costs;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.Replays;
 using AgentNet.Scores;
 using AgentNet.Storage;
 using AgentNet.Tenants;

@@ -3,6 +3,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
@@ -157,7 +158,7 @@ public sealed class FunctionUndoTests : SagaTest
         if (hasExpired) await ExpireAsync(trip);
         Network.Model.CallTool("mail").CallTool("book", new { what = "flight" }).Reply("Booked.");
 
-        var input = Definitions.ChatInput.Of("Book a trip.") with { Replaces = position };
+        var input = ChatInput.Of("Book a trip.") with { Replaces = position };
         var again = await Network.SubmitAsync<string>("desk", configure: task => (task.Agent, task.Input) = ("desk@ada", input.ToPayload()));
 
         (await again.ResultAsync()).ShouldBe("Booked.");

@@ -1,5 +1,5 @@
 using AgentNet.Agents;
-using AgentNet.Conversations;
+using AgentNet.AI.Conversations;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;

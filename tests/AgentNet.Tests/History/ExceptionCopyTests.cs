@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using AgentNet.History;
+using AgentNet.Durable.Values;
 using AgentNet.Messages;
 using Google.Protobuf;
 using static AgentNet.Tests.History.ValueComparerTests;

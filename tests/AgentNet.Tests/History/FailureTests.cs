@@ -1,5 +1,6 @@
 using System.Net;
-using AgentNet.History;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Values;
 using AgentNet.Messages;
 using AgentNet.Storage;
 

@@ -1,5 +1,5 @@
 using AgentNet.Agents;
-using AgentNet.History;
+using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tenants;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using AgentNet.History.Matching;
+using AgentNet.Durable.Matching;
 using AgentNet.Retries;
 
 namespace AgentNet.Tests.History;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
-using AgentNet.History;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Tenants;
 
 namespace AgentNet.Tests.History;

@@ -1,5 +1,4 @@
 using AgentNet.Agents;
-using AgentNet.Conversations;
 using AgentNet.Messages;
 using AgentNet.Retries;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using AgentNet.History;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tenants;

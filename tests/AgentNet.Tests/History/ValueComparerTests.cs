@@ -6,7 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using AgentNet.Agents;
-using AgentNet.History;
+using AgentNet.Durable.Values;
 
 namespace AgentNet.Tests.History;
 

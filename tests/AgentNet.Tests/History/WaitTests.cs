@@ -1,4 +1,4 @@
-using AgentNet.History;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Storage;
 

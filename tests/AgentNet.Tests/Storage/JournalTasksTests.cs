@@ -1,4 +1,4 @@
-using AgentNet.Conversations;
+using AgentNet.AI.Conversations;
 using AgentNet.Messages;
 using AgentNet.Storage;
 

@@ -1,9 +1,10 @@
 using System.Collections.Frozen;
+using AgentNet.Common.Text;
+using AgentNet.Language;
 using AngleSharp.Html;
 using AngleSharp.Html.Parser;
 using AngleSharp.Html.Parser.Tokens;
 using AngleSharp.Text;
-using AgentNet.Language;
 
 namespace AgentNet.ReadyAgents.Files.Formats;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Packaging;
 using System.Xml;
+using AgentNet.Common.Text;
 using AgentNet.Language;
 
 namespace AgentNet.ReadyAgents.Files.Formats;

@@ -1,4 +1,4 @@
-using AgentNet.Replays;
+using AgentNet.AI.Evaluation.Replays;
 
 namespace AgentNet.Cli.Commands.Replays;
 

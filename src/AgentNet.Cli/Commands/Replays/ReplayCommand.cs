@@ -1,7 +1,7 @@
 using System.CommandLine;
+using AgentNet.AI.Evaluation.Replays;
 using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Gateway.Tasks;
-using AgentNet.Replays;
 using Spectre.Console;
 
 namespace AgentNet.Cli.Commands.Replays;

@@ -2,8 +2,8 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using AgentNet.AI.Evaluation.Replays;
 using AgentNet.Gateway;
-using AgentNet.Replays;
 
 namespace AgentNet.Cli.Commands.Replays;
 

@@ -1,5 +1,5 @@
+using AgentNet.AI.Inspection;
 using AgentNet.Cli.Output;
-using AgentNet.Steps;
 
 namespace AgentNet.Cli.Commands.Tasks;
 

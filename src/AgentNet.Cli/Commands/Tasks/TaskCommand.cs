@@ -1,11 +1,13 @@
 using System.CommandLine;
 using System.Text;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Cli.Output;
+using AgentNet.Durable.Operations;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Messages;
 using AgentNet.Signals;
-using AgentNet.Steps;
 using AgentNet.Tasks;
 
 namespace AgentNet.Cli.Commands.Tasks;

@@ -1,3 +1,6 @@
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 

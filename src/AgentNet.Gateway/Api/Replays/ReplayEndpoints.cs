@@ -1,7 +1,7 @@
+using AgentNet.AI.Evaluation.Replays;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Tenants;
-using AgentNet.Replays;
 
 namespace AgentNet.Gateway.Replays;
 

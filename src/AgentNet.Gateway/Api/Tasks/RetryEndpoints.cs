@@ -1,7 +1,7 @@
+using AgentNet.AI.Inspection;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Tenants;
-using AgentNet.History;
 using AgentNet.Retries;
 using Microsoft.AspNetCore.Http.Features;
 

@@ -1,3 +1,4 @@
+using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Gateway.Access;
 using AgentNet.Scores;
 using AgentNet.Versions;

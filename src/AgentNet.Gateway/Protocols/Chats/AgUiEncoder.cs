@@ -1,3 +1,5 @@
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Exchanges;
 
 namespace AgentNet.Gateway.Chats;

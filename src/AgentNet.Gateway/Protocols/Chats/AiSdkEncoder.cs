@@ -1,3 +1,6 @@
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.Durable.Operations;
 using AgentNet.Exchanges;
 
 namespace AgentNet.Gateway.Chats;

@@ -1,3 +1,7 @@
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 
 namespace AgentNet.Gateway.Chats;

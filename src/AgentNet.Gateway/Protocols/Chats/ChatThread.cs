@@ -1,10 +1,13 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Gateway.Access;
 using AgentNet.People;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 

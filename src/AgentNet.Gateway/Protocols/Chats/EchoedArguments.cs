@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using AgentNet.Definitions;
 using AgentNet.People;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Gateway.Chats;

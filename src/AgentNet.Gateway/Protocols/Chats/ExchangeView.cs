@@ -1,4 +1,8 @@
 using System.Text.Json.Serialization;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
 using AgentNet.Exchanges;
 using AgentNet.People;
 using Microsoft.Extensions.AI;

@@ -1,3 +1,5 @@
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
 using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
-using AgentNet.History;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Requests;
+using AgentNet.Durable;
 using AgentNet.Storage;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Agents.AI.Workflows.Checkpointing;

@@ -1,6 +1,6 @@
 using AgentNet.Storage;
 
-namespace AgentNet.Conversations;
+namespace AgentNet.AI.Conversations;
 
 /// <summary>Adds the conversations of earlier releases to their table, and deletes the rows of those that an earlier release has forgotten.</summary>
 internal sealed class ConversationBackfill(ConversationStore store, StoreFormat format) : ILeaderJob

@@ -1,7 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Storage;
 
-namespace AgentNet.Conversations;
+namespace AgentNet.AI.Conversations;
 
 /// <summary>Deletes conversations that have been idle for longer than <see cref="AgentNetOptions.ForgetConversationsAfter"/>.</summary>
 internal sealed class ConversationCleaner(

@@ -1,9 +1,10 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
 using AgentNet.Exchanges;
 using AgentNet.Registry;
 using AgentNet.Storage;
 
-namespace AgentNet.Conversations;
+namespace AgentNet.AI.Conversations;
 
 internal static class ConversationHosting
 {

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
 using AgentNet.Exchanges;
-using AgentNet.Steps;
 using LinqToDB;
 using LinqToDB.Async;
 using Microsoft.Data.Sqlite;

@@ -1,7 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Tenants;
 
-namespace AgentNet.Conversations;
+namespace AgentNet.AI.Conversations;
 
 /// <summary>
 /// The tasks of which parts of the coordinator's journal have events. It can have them for longer than the table of tasks does. Parts can be added in

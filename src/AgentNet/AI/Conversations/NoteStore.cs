@@ -1,7 +1,7 @@
 using AgentNet.People;
 using AgentNet.Storage;
 
-namespace AgentNet.Conversations;
+namespace AgentNet.AI.Conversations;
 
 /// <summary>Stores the <see cref="Notebook"/> of each person.</summary>
 internal sealed class NoteStore(Database database, PayloadStore payloads)

@@ -1,6 +1,6 @@
 using AgentNet.Agents;
 
-namespace AgentNet.Conversations;
+namespace AgentNet.AI.Conversations;
 
 /// <summary>All notes of one person. They are one payload, so that a change and its limits need one condition.</summary>
 /// <param name="Calls">Hashes of the last calls that have changed a note. A call runs again if its node dies before its step is stored.</param>

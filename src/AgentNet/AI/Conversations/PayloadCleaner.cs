@@ -3,7 +3,7 @@ using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 
-namespace AgentNet.Conversations;
+namespace AgentNet.AI.Conversations;
 
 /// <summary>
 /// Deletes payloads of owners that do not exist: tasks that were refused, and tasks and conversations that were deleted while an attempt

@@ -1,4 +1,6 @@
 using System.Text;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
@@ -6,6 +8,7 @@ using AgentNet.People;
 using AgentNet.Registry;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 
 namespace AgentNet.Agents;

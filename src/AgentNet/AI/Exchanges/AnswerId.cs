@@ -1,8 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using AgentNet.Exchanges;
 using AgentNet.Tasks;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>The id of the message with a stored answer of a model. It is the same in each attempt.</summary>
 internal static class AnswerId

@@ -1,9 +1,12 @@
+using AgentNet.AI.Exchanges.Files;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>The capability that answers messages to a name: that of an agent with one capability, or of the capability itself.</summary>
 internal sealed record ChatTarget(string Name, AgentDescriptor Agent, Capability Capability)

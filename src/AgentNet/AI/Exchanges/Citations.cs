@@ -1,6 +1,7 @@
+using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>Providers attach citations to a text, to an empty one, or to a content that has nothing else.</summary>
 internal static class Citations

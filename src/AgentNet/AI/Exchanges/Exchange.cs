@@ -1,4 +1,6 @@
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Messages;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Exchanges;
@@ -26,6 +28,6 @@ public sealed record Exchange(
     /// <summary>Whether its conversation has no later exchange.</summary>
     internal bool IsNewest { get; init; }
 
-    /// <inheritdoc cref="Definitions.ChatInput.RequestId"/>
+    /// <inheritdoc cref="ChatInput.RequestId"/>
     internal string? RequestId { get; init; }
 }

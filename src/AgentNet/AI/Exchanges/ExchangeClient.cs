@@ -1,12 +1,15 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>Sends messages to an agent and follows its answers, on any node.</summary>
 internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup agents, ExchangeQuestions questions, StoreFormat format)

@@ -1,6 +1,7 @@
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>Says why an exchange has failed.</summary>
 internal static class ExchangeFailure

@@ -1,7 +1,12 @@
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.AI.Exchanges.Streaming;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.Exchanges;
 using AgentNet.Registry;
 using AgentNet.Storage;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 internal static class ExchangeHosting
 {

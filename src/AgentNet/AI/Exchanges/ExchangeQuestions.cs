@@ -1,7 +1,10 @@
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
+using AgentNet.Exchanges;
 using AgentNet.People;
 using AgentNet.Tasks;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>Finds the open questions of an exchange that the caller may answer, and the call that waits for each.</summary>
 internal sealed class ExchangeQuestions(InboxClient inbox, TaskClient tasks, TranscriptStore store, IQuestionSteps steps)

@@ -1,11 +1,16 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Streaming;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>What readers and writers of exchanges share. An exchange is a task, and its entries in the transcript of its conversation.</summary>
 internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files, TaskClient tasks, TurnReader turns, PayloadStore payloads, LiveAnswers live)

@@ -1,8 +1,11 @@
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Requests;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>
 /// What a reader of an answer learns next. An answer consists of steps, one for each answer of the model: <see cref="StepStarted"/>, reasoning and

@@ -1,7 +1,11 @@
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
+using AgentNet.Exchanges;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>
 /// Calls and their results. A function never waits for the stream of its agent, which may lag behind or hide the call: what cannot be shown yet is

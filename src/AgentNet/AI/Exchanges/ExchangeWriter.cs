@@ -1,10 +1,15 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges.Streaming;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>
 /// Writes the answer of one attempt: each finished message into the transcript, and the unfinished one to a <see cref="DraftPublisher"/>. Messages

@@ -1,4 +1,6 @@
-namespace AgentNet.Exchanges;
+using AgentNet.Exchanges;
+
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>Looks up questions in the history of a task, which belongs to a higher layer.</summary>
 internal interface IQuestionSteps

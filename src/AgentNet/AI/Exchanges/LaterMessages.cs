@@ -1,10 +1,13 @@
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>The messages that arrive in a conversation while its agent answers. They wait as tasks, through whatever door they have come.</summary>
 internal sealed class LaterMessages(ExchangeWriter own, CancellationToken stop)

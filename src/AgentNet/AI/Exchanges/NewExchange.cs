@@ -1,7 +1,9 @@
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
+using AgentNet.Tasks.Inputs;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>A task that is not submitted yet, with its messages. Its own input lacks their files, which would have to be copied as text.</summary>
 internal sealed record NewExchange(TaskRequest Request, ChatInput Input);

@@ -1,4 +1,6 @@
-namespace AgentNet.Exchanges;
+using AgentNet.Exchanges;
+
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>The name that a page gives to a conversation of its person.</summary>
 internal static class ThreadId

@@ -1,8 +1,12 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
+using AgentNet.Tasks.Inputs;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>What an attempt has of its conversation and its exchange. All parts are null for a task that answers no messages.</summary>
 internal sealed class TurnState(TaskContext context)

@@ -1,9 +1,13 @@
+using AgentNet.AI.Exchanges.Streaming;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges;
 
 /// <summary>
 /// The exchanges of a conversation that its session lacks, since only a completed turn stores one. Each turn remembers how far it has read the

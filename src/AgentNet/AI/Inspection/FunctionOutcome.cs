@@ -1,8 +1,10 @@
 using System.Text.Json.Serialization;
 using AgentNet.Definitions;
+using AgentNet.Durable.Recording;
 using AgentNet.People;
+using AgentNet.Tasks.Inputs;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>The stored result of a model's function, and what else the function has changed. Most have only a result, which is stored as it is.</summary>
 internal sealed record FunctionOutcome([property: JsonPropertyName(FunctionOutcome.Mark)] JsonElement Result)

@@ -1,13 +1,18 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.Definitions;
+using AgentNet.Durable;
+using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using AgentNet.Workflows;
 
-namespace AgentNet.History;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>Writes the history of a task as a <see cref="HistoryFile"/>.</summary>
 internal sealed class HistoryExporter(

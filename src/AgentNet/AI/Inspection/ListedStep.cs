@@ -1,8 +1,9 @@
-using AgentNet.History;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>A step before its content is read: what the history, the timeline and the sub-tasks have of it.</summary>
 internal sealed class ListedStep(int number, string kind, string name)

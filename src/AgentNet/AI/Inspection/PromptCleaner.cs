@@ -1,7 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Tasks;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>Deletes the prompts of conversations once no task can refer to them.</summary>
 internal sealed class PromptCleaner(PromptStore prompts, TaskClient tasks, AgentNetOptions options, TimeProvider clock) : ILeaderJob

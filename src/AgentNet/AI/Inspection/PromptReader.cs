@@ -1,11 +1,13 @@
 using System.Globalization;
+using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.Definitions;
+using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Storage;
+using AgentNet.Tasks.Inputs;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>Puts the prompts of one task together from their parts. See <see cref="PromptWriter"/>.</summary>
 /// <param name="owner">The conversation of the task, if it has one.</param>

@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using AgentNet.History;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Sealing;
 using AgentNet.Storage;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>
 /// Keeps the parts of prompts as payloads of their conversation, so that its turns share them, and they are sealed and forgotten with it. Parts are

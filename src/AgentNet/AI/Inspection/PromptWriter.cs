@@ -1,9 +1,10 @@
 using System.Globalization;
 using AgentNet.Agents;
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>Adds the prompts of one attempt to its history, without the parts that are stored already.</summary>
 internal sealed class PromptWriter(PromptStore store, TaskHistory history)

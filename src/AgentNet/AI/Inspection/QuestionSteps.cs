@@ -1,9 +1,10 @@
+using AgentNet.AI.Exchanges;
+using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>Finds the steps around a question. The id of a sub-task has the slot of its call, and so have the ids of the tasks below it.</summary>
 internal sealed class QuestionSteps(HistoryStore histories) : IQuestionSteps

@@ -1,12 +1,14 @@
 using System.Globalization;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>Returns what a task has done, with prompts, results and stack traces.</summary>
 internal sealed class StepClient(

@@ -1,7 +1,7 @@
+using AgentNet.AI.Exchanges;
 using AgentNet.Exchanges;
-using AgentNet.History;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 internal static class StepHosting
 {

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>Reads stored content, which may be of any kind.</summary>
 internal static class StepJson

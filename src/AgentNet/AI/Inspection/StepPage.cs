@@ -1,4 +1,6 @@
-namespace AgentNet.Steps;
+using AgentNet.AI.Requests;
+
+namespace AgentNet.AI.Inspection;
 
 /// <summary>What a task has done, with its content. See docs/ai/steps.md.</summary>
 /// <param name="IsRecording">The setting AgentNet:Tasks:RecordSteps of the node that answers.</param>

@@ -1,10 +1,11 @@
-using AgentNet.History;
+using AgentNet.AI.Requests;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>Reads the content of the steps of one task.</summary>
 internal sealed class StepReader(

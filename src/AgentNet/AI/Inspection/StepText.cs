@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using AgentNet.Messages;
 
-namespace AgentNet.Steps;
+namespace AgentNet.AI.Inspection;
 
 /// <summary>Turns a step into labelled texts, for the command and the dashboard. The texts are those of users, and are not escaped.</summary>
 internal static class StepText

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>Sends another model's request to its fallback, in a form that all providers accept. The other model can go on from the answer.</summary>
 internal sealed class FallbackClient(IChatClient client) : DelegatingChatClient(client)

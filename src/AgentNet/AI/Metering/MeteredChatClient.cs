@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>Counts the requests that tasks send through a client of the program's services, and keeps them within their budgets.</summary>
 /// <param name="entry">The entry of the settings under which the client is registered.</param>

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>Reserves a request and sends it. If its model is down, it does so again, for the fallback or after a wait.</summary>
 internal sealed class MeteredRequest(RequestSender sender, ModelMeter meter, ChatOptions? options)

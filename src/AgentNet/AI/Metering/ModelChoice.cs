@@ -1,6 +1,7 @@
+using AgentNet.AI.Requests;
 using AgentNet.Messages;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>The models that one request tries in turn, and what it does when none of them takes it now.</summary>
 internal sealed class ModelChoice(IEnumerable<ModelCandidate> candidates, long inputTokens, TimeProvider clock)

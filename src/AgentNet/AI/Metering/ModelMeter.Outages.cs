@@ -1,9 +1,10 @@
 using System.Net.Sockets;
+using AgentNet.AI.Inspection;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 using static AgentNet.Messages.ModelOutcome.Types;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>What a request does when its model is down or at its limit: it goes to the fallback, or waits. See docs/ai/outages.md.</summary>
 internal sealed partial class ModelMeter

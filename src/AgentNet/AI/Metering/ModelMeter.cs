@@ -1,7 +1,8 @@
+using AgentNet.AI.Exchanges;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>
 /// Counts one request to a model: reserves it, watches the answer, and reports the usage, also if the request fails or is stopped. Clients can wrap

@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>The prices of a million tokens of a model, from an entry of the section "Models".</summary>
 /// <param name="Key">The name of the entry.</param>

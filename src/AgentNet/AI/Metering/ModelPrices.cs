@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using AgentNet.AI.Inspection;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>The prices in the section "Models". They also apply in programs without the package that reads the rest of that section.</summary>
 internal sealed partial class ModelPrices(IConfiguration configuration)

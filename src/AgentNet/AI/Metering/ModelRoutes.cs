@@ -1,8 +1,9 @@
 using System.Globalization;
+using AgentNet.AI.Inspection;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>Finds the models that may answer a request, by the settings Fallback, Region and TokensPerMinute in the section "Models".</summary>
 internal sealed class ModelRoutes

@@ -3,7 +3,7 @@ using System.IO.Compression;
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>
 /// Estimates the tokens of a PDF, of which a model gets the text and a picture of each page. The size of the file says little about either. This only

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>Sends a request of the program's own code, which gets the answers and exceptions of its client as they are.</summary>
 internal sealed class PlainSender(

@@ -2,7 +2,7 @@ using System.Text;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>Gives calls ids that all providers accept.</summary>
 internal static class PortableIds

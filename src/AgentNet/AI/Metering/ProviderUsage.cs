@@ -1,6 +1,6 @@
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>Reads the usage for which Microsoft.Extensions.AI has no property.</summary>
 internal static class ProviderUsage

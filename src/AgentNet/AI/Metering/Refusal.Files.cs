@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace AgentNet;
+namespace AgentNet.AI.Metering;
 
 /// <summary>Refusals of one file, which say nothing about the context of the model.</summary>
 internal sealed partial class Refusal

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.RegularExpressions;
 
-namespace AgentNet;
+namespace AgentNet.AI.Metering;
 
 /// <summary>
 /// An error that a model's server has sent. Its status alone does not say what to do: 429 can mean a short wait, an account without credit, or a

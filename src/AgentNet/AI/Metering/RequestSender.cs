@@ -1,7 +1,7 @@
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>
 /// The last layer of a request, which hands it to the client of its model. The layers above store, count and retry all requests in the same way. What an

@@ -1,10 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
+using AgentNet.AI.Exchanges.Files;
 using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Metering;
+namespace AgentNet.AI.Metering;
 
 /// <summary>Estimates tokens from the length of texts, before a model has counted them or if it never does.</summary>
 internal static class TokenEstimate

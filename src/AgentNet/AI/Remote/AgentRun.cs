@@ -1,16 +1,20 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
 using AgentNet.Exchanges;
-using AgentNet.History.Operations;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Agents;
+namespace AgentNet.AI.Remote;
 
 /// <summary>One run of a <see cref="NetworkAgent"/>: a task, or a sub-task of the caller, whose answer arrives as updates.</summary>
 internal abstract class AgentRun(string name, TaskRequest request, TaskClient tasks) : ISubTaskFollower

@@ -1,12 +1,17 @@
 using System.Text;
+using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
-using static AgentNet.Exchanges.ExchangeUpdate;
+using static AgentNet.AI.Exchanges.ExchangeUpdate;
 
-namespace AgentNet.Agents;
+namespace AgentNet.AI.Remote;
 
 /// <summary>The run of an agent with a language model, whose answer is read from its exchange.</summary>
 internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient tasks, ExchangeClient exchanges) : AgentRun(name, exchange.Request, tasks)

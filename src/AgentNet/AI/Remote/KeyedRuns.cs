@@ -1,15 +1,20 @@
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.RegularExpressions;
+using AgentNet.Agents;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
-using AgentNet.History;
-using AgentNet.History.Operations;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Replay;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 
-namespace AgentNet.Agents;
+namespace AgentNet.AI.Remote;
 
 /// <summary>
 /// The runs of keyed agents during one attempt. A method that throws because it cannot use an answer needs a new one, as it gets from a model. So the

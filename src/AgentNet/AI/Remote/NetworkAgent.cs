@@ -1,10 +1,13 @@
 using System.Runtime.CompilerServices;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Remote;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
+using AgentNet.Durable;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;

@@ -1,7 +1,8 @@
+using AgentNet.Agents;
 using AgentNet.Tasks;
 using Microsoft.Agents.AI;
 
-namespace AgentNet.Agents;
+namespace AgentNet.AI.Remote;
 
 internal static class RemoteAgentHosting
 {

@@ -1,10 +1,14 @@
+using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Agents;
+namespace AgentNet.AI.Remote;
 
 /// <summary>Prepares the messages that a <see cref="NetworkAgent"/> sends.</summary>
 internal static class RunMessages

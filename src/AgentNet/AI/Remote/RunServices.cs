@@ -1,12 +1,15 @@
+using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Storage;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Agents;
+namespace AgentNet.AI.Remote;
 
 /// <summary>What a <see cref="NetworkAgent"/> needs to send more than text, and cannot take in its public constructor.</summary>
 internal sealed class RunServices(string name, ExchangeClient exchanges, AgentLookup agents, StoreFormat format, ILogger<NetworkAgent> logger)

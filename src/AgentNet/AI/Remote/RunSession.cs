@@ -1,6 +1,7 @@
+using AgentNet.Agents;
 using Microsoft.Agents.AI;
 
-namespace AgentNet.Agents;
+namespace AgentNet.AI.Remote;
 
 /// <summary>
 /// The session of a <see cref="NetworkAgent"/>, which is the random name of a conversation. A task creates another one in each replay, so the first

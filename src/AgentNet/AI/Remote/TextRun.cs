@@ -1,9 +1,10 @@
 using System.Text;
+using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Agents;
+namespace AgentNet.AI.Remote;
 
 /// <summary>The run of an agent without a language model. Its answer is its result, or in a stream those of its parts that are texts.</summary>
 internal sealed class TextRun(string name, TaskRequest request, TaskClient tasks) : AgentRun(name, request, tasks)

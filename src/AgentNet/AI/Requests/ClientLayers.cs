@@ -1,7 +1,7 @@
 using System.Reflection;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>Reads the layers of a chat client.</summary>
 internal static class ClientLayers

@@ -1,8 +1,10 @@
 using System.Runtime.CompilerServices;
-using AgentNet.Metering;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests.Tools;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>
 /// Stores each answer of a model as a step of the running task. It lies below the loop that calls functions, so in a replay that loop and all layers

@@ -1,4 +1,4 @@
-using AgentNet.ModelSteps;
+using AgentNet.AI.Requests;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet;

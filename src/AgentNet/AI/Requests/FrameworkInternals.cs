@@ -3,7 +3,7 @@ using System.Reflection;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>The two private fields without which a finished agent could not be made durable. Neither library offers another way.</summary>
 internal static class FrameworkInternals

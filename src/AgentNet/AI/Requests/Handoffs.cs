@@ -1,6 +1,6 @@
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>The calls with which a member of Agent Framework's handoff chooses the next member.</summary>
 internal static class Handoffs

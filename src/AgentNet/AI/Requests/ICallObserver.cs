@@ -1,6 +1,6 @@
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>Follows the function calls of a hosted agent and its members, also in a replay. Members call it from any thread.</summary>
 internal interface ICallObserver

@@ -1,8 +1,8 @@
-using AgentNet.Metering;
+using AgentNet.AI.Metering;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>What an agent that was added with AddAgent gets beyond stored steps: a conversation, approvals, and requests that fit its model.</summary>
 internal interface IModelHost

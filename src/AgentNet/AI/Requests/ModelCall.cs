@@ -1,8 +1,8 @@
-using AgentNet.History;
+using AgentNet.Durable;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>A function call in an answer of a model.</summary>
 /// <param name="answer">The number of that answer in its run.</param>

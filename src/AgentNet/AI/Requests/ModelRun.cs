@@ -1,9 +1,11 @@
 using System.Runtime.ExceptionServices;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.Exchanges;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>One run of an agent, whose requests are numbered. A request that code sends without an agent is a run of its own.</summary>
 /// <param name="prefix">Precedes the names of its steps.</param>

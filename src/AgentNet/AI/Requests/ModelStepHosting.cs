@@ -1,10 +1,10 @@
-using AgentNet.History;
-using AgentNet.Metering;
+using AgentNet.AI.Metering;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Sealing;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 internal static class ModelStepHosting
 {

@@ -1,14 +1,17 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
+using AgentNet.Durable.Values;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.Messages;
-using AgentNet.Steps;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>Adds each request to the history of the task as the model's client gets it, and its failure. See docs/ai/steps.md.</summary>
 internal sealed class PromptRecorder(TaskContext context)

@@ -1,8 +1,8 @@
-using AgentNet.History;
-using AgentNet.History.Operations;
-using AgentNet.Steps;
+using AgentNet.AI.Inspection;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>
 /// Stores each failure of a request from the program's own code as a failed step. So it follows the rules of steps: one that the code has caught

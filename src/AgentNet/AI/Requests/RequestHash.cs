@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using AgentNet.Definitions;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>Hashes what a model reads. Ids and times of messages are left out, since they differ in each attempt.</summary>
 internal static class RequestHash

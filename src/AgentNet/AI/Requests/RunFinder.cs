@@ -1,8 +1,9 @@
-using AgentNet.History;
+using AgentNet.AI.Inspection;
+using AgentNet.Durable.Warnings;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>Finds the run to which a request or a function call belongs.</summary>
 internal sealed class RunFinder(TaskModels models)

@@ -1,6 +1,10 @@
-using AgentNet.History;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
+using AgentNet.Durable;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Warnings;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>
 /// Gives each run the name that it had in earlier attempts. Runs are recognized by their content, since parallel ones may begin in any order. Their

@@ -1,4 +1,6 @@
-namespace AgentNet.ModelSteps;
+using AgentNet.AI.Requests.Tools;
+
+namespace AgentNet.AI.Requests;
 
 /// <summary>
 /// All that differs between the places in which an agent can run. A run gets its policy at its start. What is not listed here holds everywhere: stored

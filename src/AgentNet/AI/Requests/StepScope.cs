@@ -1,7 +1,7 @@
-using AgentNet.History;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>The place in a task at which agents run. Its name precedes those of their steps, since a replay may skip the whole place.</summary>
 internal static class StepScope

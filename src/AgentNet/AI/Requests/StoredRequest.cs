@@ -1,10 +1,15 @@
 using System.Runtime.CompilerServices;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.Definitions;
-using AgentNet.History;
-using AgentNet.Metering;
+using AgentNet.Durable;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Warnings;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>One request to a model. Its answer is stored before any of its functions runs, and a replay gets that answer.</summary>
 internal sealed class StoredRequest(TaskModels models, DurableChatClient client, IReadOnlyList<ChatMessage> messages, ChatOptions? options, bool isStreaming)

@@ -1,11 +1,15 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
-using AgentNet.History;
-using AgentNet.Metering;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
+using AgentNet.AI.Requests.Tools;
+using AgentNet.Durable;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Warnings;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests;
 
 /// <summary>What all agents and requests to models share during one attempt at a task.</summary>
 internal sealed class TaskModels

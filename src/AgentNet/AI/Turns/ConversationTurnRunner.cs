@@ -1,16 +1,22 @@
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Remote;
+using AgentNet.AI.Requests;
 using AgentNet.Contexts;
 using AgentNet.Definitions;
+using AgentNet.Durable;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.Running;
 using AgentNet.Storage;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Turns;
+namespace AgentNet.AI.Turns;
 
 /// <summary>Makes an attempt a turn of its conversation: opens the exchange, runs the method, and remembers the answer.</summary>
 internal sealed class ConversationTurnRunner(

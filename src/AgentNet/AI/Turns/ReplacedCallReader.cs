@@ -1,11 +1,14 @@
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Turns;
+namespace AgentNet.AI.Turns;
 
 /// <summary>
 /// Collects the <see cref="ReplacedCalls"/> of an exchange. Transcripts have the calls of agents and their members for good. The histories of the

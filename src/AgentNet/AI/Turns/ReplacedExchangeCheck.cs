@@ -1,10 +1,12 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Retries;
 using AgentNet.Tenants;
 
-namespace AgentNet.Turns;
+namespace AgentNet.AI.Turns;
 
 /// <summary>Refuses the retry of a message that its sender has sent again or edited, since both answers would have their effects.</summary>
 internal sealed class ReplacedExchangeCheck(TranscriptStore transcripts) : IRetryCheck

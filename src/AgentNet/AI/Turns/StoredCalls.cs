@@ -1,16 +1,17 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
-using AgentNet.History;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.People;
-using AgentNet.Steps;
 using AgentNet.Storage;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Turns;
+namespace AgentNet.AI.Turns;
 
 /// <summary>
 /// Reads the finished function calls of a task from its history. Unlike a transcript, that has the calls of all agents: also of those inside a function,

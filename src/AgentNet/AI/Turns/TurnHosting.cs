@@ -2,7 +2,7 @@ using AgentNet.Contexts;
 using AgentNet.Retries;
 using AgentNet.Running;
 
-namespace AgentNet.Turns;
+namespace AgentNet.AI.Turns;
 
 internal static class TurnHosting
 {

@@ -1,10 +1,12 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
-namespace AgentNet.Turns;
+namespace AgentNet.AI.Turns;
 
 /// <summary>Stores the completed turns of conversations.</summary>
 internal sealed class TurnMemory(

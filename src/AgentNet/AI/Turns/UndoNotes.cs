@@ -1,13 +1,16 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Requests;
 using AgentNet.Definitions;
+using AgentNet.Durable.Undo;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.Messages;
-using AgentNet.ModelSteps;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Turns;
+namespace AgentNet.AI.Turns;
 
 /// <summary>Marks the calls in a transcript that were undone, so that neither the person nor the next answer takes them for done.</summary>
 internal sealed class UndoNotes(TaskContext context, StoredCalls calls) : IUndoObserver

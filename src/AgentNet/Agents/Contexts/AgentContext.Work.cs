@@ -1,5 +1,5 @@
 using AgentNet.CallRules;
-using AgentNet.History;
+using AgentNet.Durable;
 using AgentNet.Messages;
 
 namespace AgentNet;

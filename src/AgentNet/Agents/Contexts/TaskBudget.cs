@@ -1,4 +1,5 @@
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;

@@ -1,5 +1,6 @@
 using AgentNet.Agents;
-using AgentNet.History.Operations;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
 using AgentNet.Tasks;
 
 namespace AgentNet;

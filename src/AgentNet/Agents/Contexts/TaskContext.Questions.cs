@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
-using AgentNet.History.Operations;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;

@@ -2,8 +2,9 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using AgentNet.Agents;
-using AgentNet.History.Matching;
-using AgentNet.History.Operations;
+using AgentNet.Durable;
+using AgentNet.Durable.Matching;
+using AgentNet.Durable.Operations;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 

@@ -1,4 +1,5 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 
 namespace AgentNet;

@@ -1,5 +1,6 @@
 using AgentNet.CallRules;
-using AgentNet.History.Operations;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 using AgentNet.People;
 

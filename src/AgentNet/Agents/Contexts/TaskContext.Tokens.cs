@@ -1,4 +1,4 @@
-using AgentNet.History;
+using AgentNet.Durable;
 using AgentNet.People;
 
 namespace AgentNet;

@@ -1,8 +1,8 @@
 using AgentNet.Agents;
 using AgentNet.Audit;
 using AgentNet.Contexts;
+using AgentNet.Durable;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.People;

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using AgentNet.Agents;
-using AgentNet.History;
-using AgentNet.History.Operations;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
 using AgentNet.Storage;
 
 namespace AgentNet;

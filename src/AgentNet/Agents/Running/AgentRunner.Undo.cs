@@ -1,5 +1,6 @@
 using AgentNet.Definitions;
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Undo;
 using AgentNet.Messages;
 using AgentNet.Running;
 

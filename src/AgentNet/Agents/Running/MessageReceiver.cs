@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using AgentNet.Agents;
-using AgentNet.History;
+using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Running;

@@ -1,7 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Contexts;
 using AgentNet.Definitions;
-using AgentNet.History;
+using AgentNet.Durable.Undo;
 using AgentNet.Messages;
 
 namespace AgentNet.Running;

@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Sealing;
+using AgentNet.Tasks.Inputs;
 
 namespace AgentNet;
 

@@ -1,4 +1,6 @@
-namespace AgentNet.Language;
+using AgentNet.Language;
+
+namespace AgentNet.Common.Text;
 
 /// <summary>Maps accented Latin and Greek letters to plain ones, so that "Muller" finds "Müller". .NET itself cannot do this in invariant globalization mode.</summary>
 internal static class Diacritics

@@ -1,4 +1,6 @@
-namespace AgentNet.Language;
+using AgentNet.Language;
+
+namespace AgentNet.Common.Text;
 
 /// <summary>One or more sentences of a text: their position, and the line (from 1) on which they begin.</summary>
 internal readonly record struct Excerpt(int Start, int Length, int Line)

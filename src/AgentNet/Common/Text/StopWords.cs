@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
+using AgentNet.Language;
 
-namespace AgentNet.Language;
+namespace AgentNet.Common.Text;
 
 /// <summary>The function words of a language, such as "the" and "of": they say nothing about a text's subject, and much about its language.</summary>
 internal sealed class StopWords

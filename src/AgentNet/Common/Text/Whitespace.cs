@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
+using AgentNet.Language;
 
-namespace AgentNet.Language;
+namespace AgentNet.Common.Text;
 
 internal static partial class Whitespace
 {

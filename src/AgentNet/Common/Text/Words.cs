@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
+using AgentNet.Language;
 
-namespace AgentNet.Language;
+namespace AgentNet.Common.Text;
 
 /// <summary>The position of a word in its text.</summary>
 internal readonly record struct Word(int Start, int Length);

@@ -1,6 +1,7 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Scheduling;
 
-namespace AgentNet.History.Matching;
+namespace AgentNet.Durable.Matching;
 
 /// <summary>
 /// The last thing that a branch of the code has done: it began an operation, took a value or received an outcome. Positions show which of two

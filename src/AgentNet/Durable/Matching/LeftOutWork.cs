@@ -1,7 +1,9 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Replay;
 using AgentNet.Messages;
 
-namespace AgentNet.History.Matching;
+namespace AgentNet.Durable.Matching;
 
 /// <summary>
 /// The calls and steps of earlier attempts that this one has not reached. If the build that began them leaves them out and begins other work, that is no

@@ -1,4 +1,5 @@
 using AgentNet;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
 [assembly: ErrorCode("uses-ambiguous", 200, "Only their order tells several steps, ids or calls apart, and that order can differ from run to run",
@@ -9,7 +10,7 @@ using AgentNet.Messages;
     "Give what is new a name of its own, as in context.NewGuid(\"audit\"), and keep a call of NewGuid whose id is no longer needed. "
     + "The task then goes on by itself. If the earlier ones have kept their places, use `agentnet retry ID --reuse`.")]
 
-namespace AgentNet.History.Matching;
+namespace AgentNet.Durable.Matching;
 
 /// <summary>The warnings about operations that a replay cannot recognize with certainty.</summary>
 internal static class MatchWarnings

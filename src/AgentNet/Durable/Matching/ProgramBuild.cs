@@ -5,7 +5,7 @@ using System.Reflection.PortableExecutable;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace AgentNet.History.Matching;
+namespace AgentNet.Durable.Matching;
 
 /// <summary>Identifies the code of this process. A method that takes another way in the same build has not been updated.</summary>
 internal static class ProgramBuild

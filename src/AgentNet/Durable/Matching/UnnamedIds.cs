@@ -1,6 +1,7 @@
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 
-namespace AgentNet.History.Matching;
+namespace AgentNet.Durable.Matching;
 
 /// <summary>
 /// Notices that an update has added or removed an id without a name, so that the others move. Each stored id belongs before the operation that followed

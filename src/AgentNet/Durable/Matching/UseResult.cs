@@ -1,4 +1,4 @@
-namespace AgentNet.History.Matching;
+namespace AgentNet.Durable.Matching;
 
 /// <summary>What earlier attempts have left for an operation. Equal operations with the same result can be swapped without harm.</summary>
 /// <param name="Content">Null if it cannot be compared, like a failure or a large result.</param>

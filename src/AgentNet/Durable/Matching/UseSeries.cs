@@ -1,4 +1,6 @@
-namespace AgentNet.History.Matching;
+using AgentNet.Durable.Recording;
+
+namespace AgentNet.Durable.Matching;
 
 /// <summary>The equal operations of a method or step. A replay gives them their stored outcomes in the order of their arrival.</summary>
 internal sealed class UseSeries

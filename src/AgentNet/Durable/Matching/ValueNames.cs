@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.History.Matching;
+namespace AgentNet.Durable.Matching;
 
 /// <summary>The names under which the history stores the times and ids of TaskContext.</summary>
 internal static class ValueNames

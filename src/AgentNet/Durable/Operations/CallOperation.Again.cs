@@ -1,7 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Tenants;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>Calls whose sub-task has ended and no longer counts, since its answer was rejected or its work taken back. Another one continues it.</summary>
 internal sealed partial class CallOperation

@@ -2,7 +2,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tenants;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>The rules over a call. Its approval is a part of this operation, so the history has the same operations with and without rules.</summary>
 internal sealed partial class CallOperation

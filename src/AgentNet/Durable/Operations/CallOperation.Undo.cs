@@ -1,8 +1,9 @@
+using AgentNet.Durable.Undo;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>Calls that are undone, and calls that an undo makes.</summary>
 internal sealed partial class CallOperation

@@ -1,10 +1,12 @@
 using AgentNet.Agents;
+using AgentNet.Durable.Values;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>A sub-task. Its id follows from the call, so an attempt that lacks the entry finds the same sub-task.</summary>
 internal sealed partial class CallOperation : Operation

@@ -1,7 +1,8 @@
 using System.Globalization;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>A wait for a time. It is recognized by its name, or else by its length.</summary>
 internal sealed class DelayOperation : WaitOperation

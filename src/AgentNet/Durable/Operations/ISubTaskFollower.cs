@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>Submits the sub-task of a call in its own way, and reads more of it than its result, as the run of a keyed agent does.</summary>
 internal interface ISubTaskFollower

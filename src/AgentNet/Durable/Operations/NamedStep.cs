@@ -1,8 +1,10 @@
 using System.Text;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>A step that runs once for its name, or at each use.</summary>
 internal sealed class NamedStep<T> : StepOperation

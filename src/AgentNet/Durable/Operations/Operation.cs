@@ -1,10 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
-using AgentNet.History.Matching;
+using AgentNet.Durable.Matching;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Values;
 using AgentNet.Messages;
 using AgentNet.Schemas;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>A call, step or wait that the code has begun in this attempt. The <see cref="TaskHistory"/> changes its state, under its lock.</summary>
 internal abstract class Operation(OperationKind kind, string name, string identity = "")

@@ -1,6 +1,8 @@
+using AgentNet.Durable.Values;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>How an operation has ended: its entry for the history, and what the code gets.</summary>
 internal sealed record Outcome(OperationEnded End, object? Value, Exception? Error = null)

@@ -1,6 +1,7 @@
+using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>A step that ends with the first of its branches. The others get no more outcomes, and their sub-tasks are cancelled.</summary>
 internal sealed class RaceOperation<T>(string name, Func<Task<T>>[] branches) : StepOperation(OperationKind.Race, name, typeof(T))

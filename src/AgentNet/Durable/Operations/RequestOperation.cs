@@ -1,6 +1,7 @@
+using AgentNet.Durable.Values;
 using AgentNet.Messages;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>A request to the network whose answer the history keeps: a signal that is sent, or the result of another task.</summary>
 /// <param name="hash">Equal for equal requests.</param>

@@ -1,8 +1,9 @@
 using AgentNet.Agents;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Signals;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>A wait for a signal. It first only looks for one, since the history decides which of several waits ends.</summary>
 internal sealed class SignalWait : WaitOperation

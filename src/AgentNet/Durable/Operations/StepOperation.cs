@@ -1,7 +1,10 @@
 using AgentNet.Agents;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Values;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>Code of the task whose result is stored. The operations inside it are left out of a replay once it has ended.</summary>
 internal abstract class StepOperation(OperationKind kind, string name, Type resultType) : Operation(kind, name)

@@ -1,7 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Tasks;
 
-namespace AgentNet.History.Operations;
+namespace AgentNet.Durable.Operations;
 
 /// <summary>A wait for a time or a signal. It ends only when the code has received all other outcomes, and lets the task sleep.</summary>
 internal abstract class WaitOperation(OperationKind kind, string name, string identity) : Operation(kind, name, identity)

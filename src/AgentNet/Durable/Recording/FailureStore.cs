@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text;
-using AgentNet.History;
+using AgentNet.Durable.Values;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>Stores the exception that has ended an attempt as a payload of its task, since not every task has a history.</summary>
 internal sealed class FailureStore(Database database, PayloadStore payloads, ILogger<FailureStore> logger)

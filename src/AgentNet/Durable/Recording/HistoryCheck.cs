@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>
 /// Keeps an attempt from adding to a history whose end the database has lost in a failover. Its next row would refer to entries and signals that are

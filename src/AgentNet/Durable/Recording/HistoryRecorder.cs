@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using AgentNet.Agents;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Replay;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>Adds the entries of an attempt, and knows which must be stored before an effect begins. Used under the lock of its history.</summary>
 internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)

@@ -2,7 +2,7 @@ using System.Globalization;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>
 /// Stores the history of a task as named payloads, beside the results of its steps. So it is sealed and deleted with them.

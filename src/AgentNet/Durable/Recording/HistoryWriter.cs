@@ -1,7 +1,8 @@
-using AgentNet.History.Matching;
+using AgentNet.Durable.Matching;
+using AgentNet.Durable.Values;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>
 /// Stores the entries of an attempt in their order. All that are ready share one commit. Rows are numbered without gaps, so of two attempts that run at

@@ -1,6 +1,7 @@
+using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>A place in the order of a history: the beginning of an operation, or its outcome.</summary>
 internal readonly record struct Mark(RecordedOperation Operation, OperationEnded? End = null)

@@ -1,4 +1,4 @@
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>A payload that is stored together with entries of a history, such as the result of a step.</summary>
 /// <param name="MustBeNew">Whether an existing value of this name shows that another attempt was faster.</param>

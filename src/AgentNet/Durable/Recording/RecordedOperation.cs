@@ -1,7 +1,7 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>What the history knows of one call, step or wait.</summary>
 internal sealed class RecordedOperation(int number, OperationBegun begun, RecordedOperation? parent)

@@ -1,4 +1,4 @@
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>The names of the payloads in which a task keeps results. Released versions read them too.</summary>
 internal static class Slots

@@ -1,7 +1,9 @@
 using System.Globalization;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Undo;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>The history as people see it, and what a retry of the failed task keeps of it.</summary>
 internal sealed partial class StoredHistory

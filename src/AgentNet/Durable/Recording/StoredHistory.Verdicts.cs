@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>The verdicts of the rules over calls.</summary>
 internal sealed partial class StoredHistory

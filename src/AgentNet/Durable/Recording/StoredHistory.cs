@@ -1,6 +1,8 @@
+using AgentNet.Durable.Undo;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Recording;
 
 /// <summary>What earlier attempts of a task have stored: its operations, their order, and values by name.</summary>
 internal sealed partial class StoredHistory

@@ -1,7 +1,8 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Replay;
 
 /// <summary>
 /// Finds the calls and steps that the code begins in a catch or finally block. By their order alone, they look like the next ones of a parallel branch.

@@ -1,10 +1,12 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Replay;
 
 /// <summary>
 /// Takes questions for which the code no longer waits out of the inbox, so that no answer is accepted and then ignored: those that an update has

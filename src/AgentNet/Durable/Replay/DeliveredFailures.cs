@@ -1,7 +1,9 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Values;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Replay;
 
 /// <summary>Decides which failures are tried again when an attempt fails. Used under the lock of its history.</summary>
 internal sealed class DeliveredFailures(TaskHistory history)

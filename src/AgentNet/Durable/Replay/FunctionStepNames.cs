@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Replay;
 
 /// <summary>Keeps apart the steps inside the functions of a model, the executors of a workflow and undos, which may be called any number of times.</summary>
 internal sealed partial class FunctionStepNames

@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Replay;
 
 /// <summary>What an operation is recognized by. Equal ones are recognized in the order of their beginnings.</summary>
 /// <param name="Parent">The step around a delay or value, since these have little else to tell them apart. 0 for other operations.</param>

@@ -1,9 +1,12 @@
 using System.Diagnostics;
-using AgentNet.History.Matching;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Matching;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Values;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Replay;
 
 /// <summary>Recognizes the operations of earlier attempts, and goes on when the code departs from them. Used under the lock of its history.</summary>
 /// <param name="version">Changes with the code of the task.</param>

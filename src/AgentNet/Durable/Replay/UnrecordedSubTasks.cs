@@ -1,9 +1,12 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Values;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Replay;
 
 /// <summary>
 /// The sub-tasks that the history lacks: those of the last second before a crash, and those that an earlier version has submitted. A call that repeats

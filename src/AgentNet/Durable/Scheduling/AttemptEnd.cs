@@ -1,8 +1,9 @@
 using System.Diagnostics;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>Whether and how an attempt has ended, and what its code gets afterwards. Used under the lock of its history.</summary>
 internal sealed class AttemptEnd(TaskHistory history)

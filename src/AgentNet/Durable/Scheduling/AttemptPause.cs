@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>The end of an attempt after which its task goes on, at no cost in retries.</summary>
 /// <param name="Until">When the next attempt starts at the latest.</param>

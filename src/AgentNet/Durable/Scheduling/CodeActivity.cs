@@ -1,4 +1,4 @@
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>What the code of a task is doing, and when it last did anything. Used under the lock of its history.</summary>
 internal sealed class CodeActivity(TaskHistory history, TimeProvider stopwatch)

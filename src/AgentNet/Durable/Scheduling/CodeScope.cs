@@ -1,7 +1,7 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>The code that is running: the method of a task, one of its steps, or one branch of a race.</summary>
 /// <param name="stop">Cancelled when the outcomes of its operations are no longer needed.</param>

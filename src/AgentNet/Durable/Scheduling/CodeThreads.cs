@@ -1,6 +1,6 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>
 /// The threads that have begun an operation or received an outcome, and are still in the code of the task. The next outcome waits for them, so that

@@ -1,9 +1,11 @@
 using System.Diagnostics;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Values;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>Ends the wait whose time or signal came first, and lets the task sleep when its code only waits. Used under the lock of its history.</summary>
 internal sealed class OpenWaits(TaskHistory history)

@@ -1,9 +1,9 @@
 using System.Diagnostics;
-using AgentNet.History.Matching;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Matching;
+using AgentNet.Durable.Operations;
 using AgentNet.Tenants;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>Hands outcomes to the code, one at a time, and runs the timer and the background work of a history.</summary>
 internal sealed class OutcomePump(TaskHistory history)

@@ -1,9 +1,11 @@
 using System.Diagnostics;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Values;
 using AgentNet.Messages;
 using AgentNet.People;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>
 /// Decides which outcome the code gets next: first those of earlier attempts in their order, then new ones as they arrive. Used under the lock of its history.

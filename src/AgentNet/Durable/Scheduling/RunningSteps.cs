@@ -1,7 +1,7 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>
 /// The steps that an attempt finishes before it fails or moves to another node, since the next attempt would run them again. Used under the lock of its

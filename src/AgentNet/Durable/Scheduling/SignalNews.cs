@@ -1,7 +1,7 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
 using AgentNet.Tenants;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Scheduling;
 
 /// <summary>Lets the waits of an attempt that is awake look for their signals as soon as one is sent.</summary>
 internal sealed class SignalNews(TaskHistory history)

@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Undo;
 
 /// <summary>Follows the undos of a task.</summary>
 internal interface IUndoObserver

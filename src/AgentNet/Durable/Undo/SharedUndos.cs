@@ -1,11 +1,12 @@
 using System.Text;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Undo;
 
 /// <summary>
 /// Sub-tasks that are a part of their parent's work, as the keyed member of a team is. Their undos stay valid until the parent has completed. The parent

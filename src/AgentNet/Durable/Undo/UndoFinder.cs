@@ -1,7 +1,10 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Undo;
 
 /// <summary>
 /// Gets the code of undos, which cannot be stored. It replays the method until that has named all of them. Nothing new runs, and nothing is stored.

@@ -1,7 +1,8 @@
 using AgentNet.Agents;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Undo;
 
 /// <summary>Reads from a stored history which work has an undo, and how far the undos are.</summary>
 internal sealed class UndoLog

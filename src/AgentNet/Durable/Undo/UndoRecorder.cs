@@ -1,9 +1,11 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Scheduling;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Undo;
 
 /// <summary>
 /// Makes sure that steps, and calls with an undo, are known before they begin, and that their outcomes are stored even if their attempt has ended. An

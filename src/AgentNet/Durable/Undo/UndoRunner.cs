@@ -1,7 +1,9 @@
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Undo;
 
 /// <summary>
 /// Runs the undos of a task, the last one first. Each is a step in a history of their own, so it runs once and may use calls, steps and waits.

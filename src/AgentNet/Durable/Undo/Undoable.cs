@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Undo;
 
 /// <summary>A step or call with an undo, as the history knows it.</summary>
 /// <param name="Result">Null until its undo has ended.</param>

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Values;
 
 /// <summary>
 /// Stores an exception with its type, message, fields, data and inner exceptions, since catch clauses look at these, and throws the same one in a replay.

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Values;
 
 /// <summary>Finds the fields in which two JSON values differ, from hashes of the fields alone.</summary>
 internal static class JsonFields

@@ -6,7 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 using AgentNet.Agents;
 using AgentNet.Schemas;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Values;
 
 /// <summary>Reads the results of steps and calls back from JSON, also into entities that hide their setters and constructors.</summary>
 internal static class ResultJson

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Values;
 
 /// <summary>Writes an exception for people who look at the steps of a task.</summary>
 internal static class StackText

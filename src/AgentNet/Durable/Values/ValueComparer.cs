@@ -4,7 +4,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Values;
 
 /// <summary>
 /// Compares a value with its copy from the history, field by field and at any depth. This finds what a comparison of JSON cannot: types, fields and

@@ -1,4 +1,4 @@
-namespace AgentNet.History;
+namespace AgentNet.Durable.Warnings;
 
 /// <summary>A mistake in the code of a task. See <see cref="CodeWarnings"/>.</summary>
 /// <param name="Subject">The capability or step that it is about.</param>

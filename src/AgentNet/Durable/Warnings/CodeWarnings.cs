@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Warnings;
 
 /// <summary>The mistakes that the network can see in the code of a task, each with its remedy. They name fields, never their values.</summary>
 internal static class CodeWarnings

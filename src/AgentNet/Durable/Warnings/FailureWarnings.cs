@@ -9,7 +9,7 @@ using AgentNet;
     "An open call is cancelled, and the outcome of a step or a failure is lost. Await each one: use foreach or Task.WhenAll instead of List.ForEach(async ...) and async void. "
     + "For a race whose losers may be dropped, use context.FirstAsync.")]
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Warnings;
 
 /// <summary>The mistakes that show when a step fails or the method ends.</summary>
 internal static class FailureWarnings

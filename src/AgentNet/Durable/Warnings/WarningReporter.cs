@@ -1,9 +1,10 @@
 using System.Diagnostics;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 
-namespace AgentNet.History;
+namespace AgentNet.Durable.Warnings;
 
 /// <summary>Reports the mistakes in the code of a task, and holds the task for them. Used under the lock of its history.</summary>
 internal sealed class WarningReporter(TaskHistory history)

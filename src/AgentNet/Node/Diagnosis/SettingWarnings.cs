@@ -1,5 +1,7 @@
 using AgentNet.Agents;
-using AgentNet.Metering;
+using AgentNet.AI.Evaluation.Scores;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
 using AgentNet.Scores;
 
 namespace AgentNet.Diagnosis;

@@ -1,3 +1,4 @@
+using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Scores;

@@ -1,5 +1,5 @@
 using AgentNet.Agents;
-using AgentNet.History;
+using AgentNet.Durable.Undo;
 using AgentNet.Messages;
 using AgentNet.Tenants;
 

@@ -1,5 +1,7 @@
-using AgentNet.History;
-using AgentNet.History.Matching;
+using AgentNet.Durable.Matching;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Undo;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Storage;

@@ -1,4 +1,4 @@
-using AgentNet.History;
+using AgentNet.Durable.Recording;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 

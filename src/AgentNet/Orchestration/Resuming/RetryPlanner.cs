@@ -1,5 +1,6 @@
 using AgentNet.Agents;
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Storage;

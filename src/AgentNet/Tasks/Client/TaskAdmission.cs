@@ -8,6 +8,7 @@ using AgentNet.Registry;
 using AgentNet.Resources;
 using AgentNet.Schemas;
 using AgentNet.Storage;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using AgentNet.Workflows;
 using AgentNet.Zones;

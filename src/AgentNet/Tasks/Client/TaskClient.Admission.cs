@@ -3,6 +3,7 @@ using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Storage;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 
 namespace AgentNet.Tasks;

@@ -1,9 +1,10 @@
 using AgentNet.Agents;
+using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Definitions;
+namespace AgentNet.Tasks.Inputs;
 
 /// <summary>
 /// An input that consists of messages. Its content type tells it from other inputs. The method of the capability gets only the text, so its schema

@@ -1,4 +1,6 @@
-namespace AgentNet.Definitions;
+using AgentNet.Definitions;
+
+namespace AgentNet.Tasks.Inputs;
 
 /// <summary>
 /// Marks an exchange that code has begun instead of the person. Its text is a payload of the conversation, and no part of its task: the person can read

@@ -1,4 +1,5 @@
 using System.Globalization;
+using AgentNet.Common.Text;
 using AgentNet.Language;
 using AgentNet.Messages;
 using AgentNet.Storage;

@@ -1,5 +1,5 @@
-using AgentNet.History;
-using AgentNet.History.Operations;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 
 namespace AgentNet.Workers.Operations;

@@ -1,4 +1,5 @@
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 
 namespace AgentNet.Workers.Operations;

@@ -1,4 +1,4 @@
-using AgentNet.History;
+using AgentNet.Durable.Warnings;
 
 namespace AgentNet.Workers.Operations;
 

@@ -1,4 +1,7 @@
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;

@@ -1,6 +1,10 @@
 using System.Collections.Concurrent;
 using AgentNet.Audit;
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
+using AgentNet.Durable.Values;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;

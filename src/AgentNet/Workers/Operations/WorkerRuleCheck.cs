@@ -1,5 +1,5 @@
 using AgentNet.CallRules;
-using AgentNet.History;
+using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;

@@ -1,6 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Audit;
-using AgentNet.History;
+using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Signals;

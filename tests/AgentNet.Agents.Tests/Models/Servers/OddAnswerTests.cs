@@ -1,5 +1,5 @@
 using System.Text.Json;
-using AgentNet.ModelSteps;
+using AgentNet.AI.Requests;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 

@@ -1,3 +1,4 @@
+using AgentNet.AI.Metering;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 

@@ -1,3 +1,4 @@
+using AgentNet.AI.Metering;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;

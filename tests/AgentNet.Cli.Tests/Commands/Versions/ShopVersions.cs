@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Durable.Operations;
 using AgentNet.Scores;
 using AgentNet.Tasks;
 using Microsoft.AspNetCore.Builder;

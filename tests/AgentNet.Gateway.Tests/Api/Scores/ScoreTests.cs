@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Gateway.Tests.People;
 using AgentNet.Scores;
 using Microsoft.Extensions.DependencyInjection;

@@ -2,6 +2,8 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Inspection;
 using AgentNet.Exchanges;
 using AgentNet.Gateway.Connections;
 

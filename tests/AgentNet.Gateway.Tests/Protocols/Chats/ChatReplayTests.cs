@@ -1,6 +1,6 @@
+using AgentNet.AI.Evaluation.Replays;
 using AgentNet.Messages;
 using AgentNet.People;
-using AgentNet.Replays;
 using AgentNet.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 using static AgentNet.Gateway.Tests.Chats.ChatPage;

@@ -1,6 +1,6 @@
+using AgentNet.AI.Evaluation.Replays;
+using AgentNet.AI.Inspection;
 using AgentNet.Messages;
-using AgentNet.Replays;
-using AgentNet.Steps;
 using AgentNet.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 

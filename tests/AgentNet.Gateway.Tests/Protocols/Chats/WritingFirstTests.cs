@@ -1,11 +1,13 @@
 using System.Text.Json.Nodes;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Signals;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 using static AgentNet.Gateway.Tests.Chats.ChatPage;

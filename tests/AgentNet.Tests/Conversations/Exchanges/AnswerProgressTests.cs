@@ -1,6 +1,8 @@
+using AgentNet.AI.Exchanges.Streaming;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
-using static AgentNet.Exchanges.ExchangeUpdate;
+using static AgentNet.AI.Exchanges.ExchangeUpdate;
 
 namespace AgentNet.Tests.Exchanges;
 

@@ -1,4 +1,4 @@
-using AgentNet.History;
+using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.Signals;
 using AgentNet.Tasks;

@@ -1,3 +1,4 @@
+using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Scores;
 using AgentNet.Tasks;
 using AgentNet.Tenants;

@@ -1,9 +1,10 @@
+using AgentNet.AI.Inspection;
 using AgentNet.Balancing;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
 
-namespace AgentNet.Replays;
+namespace AgentNet.AI.Evaluation.Replays;
 
 /// <summary>Compares a balancing strategy with the present one, over the completed tasks of a capability and the agents that it has now.</summary>
 internal sealed class BalancingComparer(TaskClient tasks, AgentRegistry registry, AgentNetOptions options, IServiceProvider services, TimeProvider clock)

@@ -1,6 +1,6 @@
 using AgentNet.Balancing;
 
-namespace AgentNet.Replays;
+namespace AgentNet.AI.Evaluation.Replays;
 
 /// <summary>What was recorded for the tasks of a capability, beside simulations of two strategies. See docs/ai/replay.md.</summary>
 /// <param name="LeftOut">The tasks for which no strategy had a free choice, such as turns of conversations.</param>

@@ -4,7 +4,7 @@ using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.Replays;
+namespace AgentNet.AI.Evaluation.Replays;
 
 /// <summary>Starts replays of the current tenant's tasks, and reads their results.</summary>
 internal sealed class ReplayClient(TaskClient tasks, ReplayRecords records, AgentRegistry registry, DescriptorStore descriptors, TimeProvider clock)

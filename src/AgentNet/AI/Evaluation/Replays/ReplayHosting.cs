@@ -1,4 +1,4 @@
-namespace AgentNet.Replays;
+namespace AgentNet.AI.Evaluation.Replays;
 
 internal static class ReplayHosting
 {

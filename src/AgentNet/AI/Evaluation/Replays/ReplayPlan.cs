@@ -1,4 +1,4 @@
-namespace AgentNet.Replays;
+namespace AgentNet.AI.Evaluation.Replays;
 
 /// <summary>The tasks of a replay, and what it changes. It is not the input of the replay's task, which clients could submit and read.</summary>
 internal sealed record ReplayPlan(string Capability)

@@ -2,8 +2,9 @@ using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 
-namespace AgentNet.Replays;
+namespace AgentNet.AI.Evaluation.Replays;
 
 /// <summary>
 /// Keeps the result for each task as a payload of that task, so that it is sealed, expires and is forgotten with it. Ids include their tenant. The

@@ -1,7 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Scores;
 
-namespace AgentNet.Replays;
+namespace AgentNet.AI.Evaluation.Replays;
 
 /// <summary>The result of a replay so far. See docs/ai/replay.md.</summary>
 /// <param name="Id">The id of the task that does the replay.</param>

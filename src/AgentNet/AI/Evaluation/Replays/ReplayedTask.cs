@@ -1,6 +1,7 @@
+using AgentNet.Durable.Operations;
 using AgentNet.Scores;
 
-namespace AgentNet.Replays;
+namespace AgentNet.AI.Evaluation.Replays;
 
 /// <summary>A stored task beside its replay.</summary>
 /// <param name="Reason">Why it was not compared, or why it lacks scores.</param>

@@ -1,6 +1,7 @@
+using AgentNet.Scores;
 using AgentNet.Storage;
 
-namespace AgentNet.Scores;
+namespace AgentNet.AI.Evaluation.Scores;
 
 /// <summary>Deletes the scores of expired tasks.</summary>
 internal sealed class ScoreCleaner(ScoreStore scores, Database database, AgentNetOptions options) : ILeaderJob

@@ -1,7 +1,10 @@
+using AgentNet.AI.Evaluation.Scores;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 
 namespace AgentNet.Scores;

@@ -1,4 +1,6 @@
-namespace AgentNet.Scores;
+using AgentNet.Scores;
+
+namespace AgentNet.AI.Evaluation.Scores;
 
 internal static class ScoreHosting
 {

@@ -1,8 +1,9 @@
 using AgentNet.Messages;
+using AgentNet.Scores;
 using AgentNet.Storage;
 using LinqToDB.Mapping;
 
-namespace AgentNet.Scores;
+namespace AgentNet.AI.Evaluation.Scores;
 
 /// <summary>Keeps one score for each task and name. Its rows have no content, and name no person.</summary>
 internal sealed class ScoreStore(Database database)

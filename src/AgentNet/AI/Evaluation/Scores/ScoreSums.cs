@@ -1,4 +1,6 @@
-namespace AgentNet.Scores;
+using AgentNet.Scores;
+
+namespace AgentNet.AI.Evaluation.Scores;
 
 /// <summary>The scores with one name that one version of a program has got for a capability.</summary>
 /// <param name="Version">AgentNet:Version of the program, as its attempts record it.</param>

@@ -1,6 +1,7 @@
+using AgentNet.Scores;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Scores;
+namespace AgentNet.AI.Evaluation.Scores;
 
 /// <summary>Code or a model that scores the answers of one capability.</summary>
 internal sealed record Scorer(string Capability, Scorer.Function ScoreAsync)

@@ -1,8 +1,10 @@
 using System.Globalization;
+using AgentNet.AI.Inspection;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Files;
 
 /// <summary>Refuses files that an agent cannot take, in words that a page can show to the person who sent them.</summary>
 internal static class FileRules

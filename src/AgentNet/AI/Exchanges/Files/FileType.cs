@@ -1,7 +1,8 @@
 using System.Net.Http.Headers;
 using System.Runtime.InteropServices;
+using AgentNet.Exchanges;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Files;
 
 /// <summary>
 /// Recognizes a file by its content. Browsers derive the type from the name and the installed programs: on Windows, a CSV file is

@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.Exchanges;
 using AgentNet.Storage;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Files;
 
 /// <summary>Stores each file of a conversation once, under its hash. Inputs, sessions and transcripts contain only a reference to it.</summary>
 internal sealed class MessageFiles(Database database, PayloadStore payloads)

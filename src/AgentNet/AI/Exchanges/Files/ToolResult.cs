@@ -1,11 +1,14 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Unicode;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Files;
 
 /// <summary>
 /// Reads results of tools that consist of parts: contents of Microsoft.Extensions.AI, the JSON that steps and sessions make of these, and the blocks

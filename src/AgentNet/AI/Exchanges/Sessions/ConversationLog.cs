@@ -1,7 +1,9 @@
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Sessions;
 
 /// <summary>
 /// The messages of a conversation as its model reads them, numbered from 0. Each turn appends those that are new in its session, as a <see cref="Delta"/>

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using AgentNet.Exchanges;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Sessions;
 
 /// <summary>
 /// Writes content as its difference from a source, such as the transcript of one exchange. A delta is the number of the source, a checksum of the content,

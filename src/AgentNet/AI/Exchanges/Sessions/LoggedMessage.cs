@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using AgentNet.Exchanges;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Sessions;
 
 /// <summary>A message of a <see cref="ConversationLog"/>. Once a session has parsed it, later turns use that object again.</summary>
 internal sealed class LoggedMessage(int number, byte[] json)

@@ -1,6 +1,7 @@
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Sessions;
 
 /// <summary>Keeps the messages of the sessions that this node has stored last, so that their next turns read and parse nothing again.</summary>
 internal sealed class MessageCache(TimeProvider clock)

@@ -1,7 +1,9 @@
 using System.Globalization;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.Tasks.Inputs;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Sessions;
 
 /// <summary>
 /// Moves the lists of messages in the JSON of a session to the <see cref="ConversationLog"/> and back. Each list stays as an empty array, and one property

@@ -1,8 +1,10 @@
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Sessions;
 
 /// <summary>The messages of a session during one attempt: those that it has from the <see cref="ConversationLog"/>, and those that it appends.</summary>
 internal sealed class SessionMessages(ConversationLog log, MessageCache cache, string conversation, IReadOnlyList<ConversationTurn> turns)

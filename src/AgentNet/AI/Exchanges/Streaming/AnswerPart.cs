@@ -1,8 +1,10 @@
 using System.Text.Json.Serialization;
 using AgentNet.Agents;
+using AgentNet.AI.Requests;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>
 /// A piece of the message that an agent is writing. One without text says that more entries are stored. A reader gets the same text twice, in pieces

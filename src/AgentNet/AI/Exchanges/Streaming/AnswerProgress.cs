@@ -1,7 +1,11 @@
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
+using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
-using static AgentNet.Exchanges.ExchangeUpdate;
+using static AgentNet.AI.Exchanges.ExchangeUpdate;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>
 /// Turns the entries and parts of an answer into updates for one reader. Entries are final. Parts are a draft of the next entry, which another

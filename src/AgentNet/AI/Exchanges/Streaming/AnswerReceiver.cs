@@ -1,8 +1,9 @@
 using System.Threading.Channels;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>
 /// Gets the pieces of the answers that are read on this node. It asks all nodes, since the coordinator learns only after the first words where a

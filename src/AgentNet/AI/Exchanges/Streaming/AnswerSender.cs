@@ -1,8 +1,9 @@
 using System.Threading.Channels;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Wire;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>Keeps the drafts that this node writes, and sends their pieces to the nodes that follow them. Pieces of the same moment share a message.</summary>
 internal sealed class AnswerSender : ReceiveActor, IWithTimers

@@ -1,6 +1,7 @@
 using System.Text;
+using AgentNet.Exchanges;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>The reasoning and the text of a message that is being written.</summary>
 internal sealed class Draft

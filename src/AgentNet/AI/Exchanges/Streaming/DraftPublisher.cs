@@ -1,4 +1,7 @@
-namespace AgentNet.Exchanges;
+using AgentNet.AI.Requests;
+using AgentNet.Exchanges;
+
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>Publishes the message that an attempt is writing: each piece at once to its readers, and several together as a stored part of the result.</summary>
 /// <param name="store">Makes a part an event of the task.</param>

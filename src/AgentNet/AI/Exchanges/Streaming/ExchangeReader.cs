@@ -1,13 +1,17 @@
 using System.Runtime.CompilerServices;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
-using static AgentNet.Exchanges.ExchangeUpdate;
+using static AgentNet.AI.Exchanges.ExchangeUpdate;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>Follows one answer. Finished messages come from the transcript, and the one that is being written from its writer and the task's events.</summary>
 internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestions asked, string taskId)

@@ -1,4 +1,7 @@
-namespace AgentNet.Exchanges;
+using AgentNet.AI.Requests;
+using AgentNet.Exchanges;
+
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>Puts the parts of an answer together, and keeps the last message of its newest writer.</summary>
 internal sealed class LatestDraft

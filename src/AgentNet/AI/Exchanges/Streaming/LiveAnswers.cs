@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>
 /// Carries each token from its writer to its readers on any node, without the coordinator and the store. Pieces can be lost: the stored parts and the

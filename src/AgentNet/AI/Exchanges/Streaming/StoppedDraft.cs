@@ -1,9 +1,12 @@
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>
 /// Recovers the unfinished text of a stopped exchange from its writer, or else from the events of its task. Its attempt stores that text too, but only

@@ -1,6 +1,7 @@
+using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>
 /// The state of a call that does not follow from the order of the messages: calls overlap, or the agent has not streamed this one yet, and perhaps

@@ -1,6 +1,8 @@
+using AgentNet.AI.Exchanges.Streaming;
+using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>
 /// The messages that earlier attempts have stored, and that the replay has not passed yet. Only the answers of models keep their ids in a replay, so

@@ -1,4 +1,6 @@
-namespace AgentNet.Exchanges;
+using AgentNet.Exchanges;
+
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>
 /// What the transcript of a team shows of a keyed member's call that a person has edited. It travels as the raw representation of the result, whose

@@ -1,4 +1,7 @@
-namespace AgentNet.Exchanges;
+using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.Exchanges;
+
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>Shortens the JSON of a <see cref="TranscriptEntry"/>, much of which is always the same. A compressor would take more time.</summary>
 internal static class EntryPacking

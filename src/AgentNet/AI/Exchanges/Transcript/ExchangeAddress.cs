@@ -1,6 +1,7 @@
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>Where a <see cref="TranscriptStore"/> keeps an exchange. Unlike the id of its task, this stays valid after the task has expired.</summary>
 internal sealed record ExchangeAddress(string Owner, long Position)

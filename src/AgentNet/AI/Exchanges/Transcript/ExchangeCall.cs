@@ -1,9 +1,10 @@
 using System.Text;
+using AgentNet.Exchanges;
 using AgentNet.People;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>What the entries of an exchange say about one call of a function.</summary>
 internal sealed class ExchangeCall(string key, FunctionCallContent content)

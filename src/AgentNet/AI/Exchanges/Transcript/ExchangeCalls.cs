@@ -1,6 +1,7 @@
+using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>Follows the calls of an exchange through its entries. Without a <see cref="CallNote"/>, the calls of a message run one after the other.</summary>
 internal sealed class ExchangeCalls

@@ -1,7 +1,8 @@
+using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>
 /// Completes the transcript of a team from those of its keyed members. A team copies their calls only while it runs, so its transcript lacks what they

@@ -1,8 +1,11 @@
+using AgentNet.AI.Exchanges.Files;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>
 /// Compares the calls of a keyed member with their copies in the transcript of its team. The team has given each call another id, but has kept the id

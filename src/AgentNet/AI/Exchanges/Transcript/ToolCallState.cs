@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Exchanges;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>How a call of a function has ended.</summary>
 internal enum ToolCallState

@@ -1,4 +1,7 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
 using AgentNet.Messages;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;

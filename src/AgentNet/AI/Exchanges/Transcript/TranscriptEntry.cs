@@ -1,8 +1,10 @@
 using System.Globalization;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>A row of a transcript. The first one of an exchange has its input, and each later one a finished message of the answer.</summary>
 internal sealed record TranscriptEntry(IReadOnlyList<ChatMessage> Messages)
@@ -15,13 +17,13 @@ internal sealed record TranscriptEntry(IReadOnlyList<ChatMessage> Messages)
     /// <summary>Only in the first entry, in milliseconds since 1970.</summary>
     public long SentAt { get; init; }
 
-    /// <inheritdoc cref="Definitions.ChatInput.Replaces"/>
+    /// <inheritdoc cref="ChatInput.Replaces"/>
     public long? Replaces { get; init; }
 
-    /// <inheritdoc cref="Definitions.ChatInput.SharesCalls"/>
+    /// <inheritdoc cref="ChatInput.SharesCalls"/>
     public bool? SharesCalls { get; init; }
 
-    /// <inheritdoc cref="Definitions.ChatInput.RequestId"/>
+    /// <inheritdoc cref="ChatInput.RequestId"/>
     public string? RequestId { get; init; }
 
     /// <summary>Only in the first entry of an exchange that the agent begins.</summary>

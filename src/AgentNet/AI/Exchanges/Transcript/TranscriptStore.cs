@@ -1,12 +1,16 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.Definitions;
+using AgentNet.Exchanges;
 using AgentNet.Sealing;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 
-namespace AgentNet.Exchanges;
+namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>
 /// Keeps transcripts as payloads of their conversations, so that they are sealed, backed up and forgotten with them. An exchange outside of a

@@ -1,8 +1,9 @@
 using AgentNet.Definitions;
 using AgentNet.People;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Says who approves the calls of a function, what they are asked, and which parameters they may change.</summary>
 internal sealed class AddressedFunction(AIFunction function, Addressee to, string? question, string[] editable) : DelegatingAIFunction(function)

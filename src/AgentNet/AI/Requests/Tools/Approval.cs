@@ -1,12 +1,15 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
 using AgentNet.Definitions;
+using AgentNet.Durable;
 using AgentNet.Exchanges;
-using AgentNet.History;
 using AgentNet.People;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Asks a person whether a call may run, and tells the model what they have decided.</summary>
 internal static class Approval

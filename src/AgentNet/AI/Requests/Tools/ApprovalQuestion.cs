@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using AgentNet.Agents;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Writes the question with which a person is asked to approve a call.</summary>
 internal static partial class ApprovalQuestion

@@ -1,10 +1,11 @@
 using System.Globalization;
-using AgentNet.History;
+using AgentNet.AI.Inspection;
+using AgentNet.AI.Metering;
+using AgentNet.Durable;
 using AgentNet.People;
-using AgentNet.Steps;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>A function that asks a person for approval before each call. The framework sees a plain one, so its loop waits instead of ending.</summary>
 internal sealed class ApprovedFunction(AIFunction function, TaskContext context) : DelegatingAIFunction(function)

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Fills in the parameter of a function that takes the <see cref="TaskContext"/>, and hides that parameter from the model.</summary>
 internal sealed class ContextFunction : DelegatingAIFunction

@@ -3,7 +3,7 @@ using System.Text;
 using AgentNet.Agents;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>
 /// Gives a function a name and a schema that every model server accepts. A server refuses the whole request if it does not accept one function.

@@ -1,9 +1,9 @@
 using System.Collections;
-using AgentNet.Steps;
+using AgentNet.AI.Inspection;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Watches what a function changes in its agent, so that a replay can make the same changes without running it.</summary>
 internal sealed class FunctionEffects(FunctionInvocationContext invocation)

@@ -1,6 +1,7 @@
+using AgentNet.AI.Inspection;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Makes each function of a loop a step of the running task. The program's own invoker runs inside that step.</summary>
 internal sealed class FunctionHook(FunctionInvokingChatClient loop)

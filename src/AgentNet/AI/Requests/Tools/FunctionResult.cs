@@ -1,10 +1,12 @@
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
+using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
-using AgentNet.History;
-using AgentNet.Steps;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Converts the result of a function to its stored form and back, so that the model reads the same the first time and in a replay.</summary>
 internal static class FunctionResult

@@ -1,12 +1,14 @@
 using System.Runtime.InteropServices;
 using AgentNet.CallRules;
 using AgentNet.Definitions;
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Recording;
 using AgentNet.People;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Applies the rules over calls to one call of a function. Those of capabilities are checked with their sub-tasks.</summary>
 internal readonly struct FunctionRules(TaskContext context, ModelCall call)

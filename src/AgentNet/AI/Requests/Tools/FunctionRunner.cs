@@ -1,13 +1,12 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
-using AgentNet.History;
-using AgentNet.History.Operations;
 using AgentNet.Messages;
-using AgentNet.Steps;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>
 /// The first layer of a tool call. It adds the call and its result to the transcript, answers the calls that must not run, and ends loops. The next

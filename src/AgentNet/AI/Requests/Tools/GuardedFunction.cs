@@ -1,13 +1,14 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
+using AgentNet.Durable;
 using AgentNet.Exchanges;
-using AgentNet.History;
-using AgentNet.History.Operations;
 using AgentNet.Messages;
-using AgentNet.Steps;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>The last layer of a tool call. It enforces the verdict, asks for approvals, runs the function, and tells the model if that fails.</summary>
 internal sealed class GuardedFunction(TaskModels models, ModelCall call, FunctionInvocationContext invocation, FunctionHook hook)

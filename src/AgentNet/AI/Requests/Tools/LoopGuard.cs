@@ -1,10 +1,13 @@
 using System.Text;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
 using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Detects a model that repeats its calls although their results stay the same.</summary>
 internal sealed class LoopGuard

@@ -1,12 +1,17 @@
 using System.Runtime.InteropServices;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
+using AgentNet.Durable.Operations;
 using AgentNet.Exchanges;
-using AgentNet.History.Operations;
 using AgentNet.Messages;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>A capability of the network as a function for a model. Each call is a sub-task.</summary>
 /// <param name="waitForAgent">Waits until an agent offers the capability, and returns its description then, or null.</param>

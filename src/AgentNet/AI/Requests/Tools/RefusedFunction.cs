@@ -1,7 +1,7 @@
 using AgentNet.Agents;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Takes the place of a function that the task may not use. Each call is refused, and the model can go on without it.</summary>
 /// <param name="allowedAs">The name that would have to be in the task's list.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Takes the place of a function that an update has removed, so that the loop asks for the stored result of a finished call.</summary>
 internal sealed class RemovedFunction(string name) : AIFunction

@@ -1,13 +1,15 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
 using AgentNet.Definitions;
+using AgentNet.Durable;
+using AgentNet.Durable.Operations;
+using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
-using AgentNet.History;
-using AgentNet.History.Operations;
 using AgentNet.Messages;
-using AgentNet.Steps;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>The second layer of a tool call. It gets the verdict of the rules, and runs the next layer as a step, so that a replay does not repeat it.</summary>
 /// <param name="keep">Gets the result of a function that has finished although its attempt was cancelled.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>Applies a task to the tools of a run: what it may use, who approves calls, and its context as a parameter. This is idempotent.</summary>
 internal readonly struct ToolRules(TaskContext context, ModelRun run)

@@ -1,6 +1,7 @@
+using AgentNet.Durable;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>A function whose work is a step with an undo. Approvals and middleware stay outside of that step, so a replay can pass them again.</summary>
 internal sealed class UndoableFunction(AIFunction function, Func<JsonElement, AIFunctionArguments, Task> undo) : DelegatingAIFunction(function)

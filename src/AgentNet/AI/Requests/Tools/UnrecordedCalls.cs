@@ -1,12 +1,15 @@
 using System.Runtime.CompilerServices;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
 using AgentNet.Caps;
+using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ModelSteps;
+namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>
 /// Guards the agents of work without a history: a method that takes no <see cref="TaskContext"/>, and the handler of a message. Rules, the list `only`

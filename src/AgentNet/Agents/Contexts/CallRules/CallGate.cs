@@ -1,5 +1,6 @@
 using AgentNet.Agents;
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Replay;
 using AgentNet.Messages;
 
 namespace AgentNet.CallRules;

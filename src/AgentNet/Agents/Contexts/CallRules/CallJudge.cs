@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.Audit;
-using AgentNet.History;
+using AgentNet.Durable;
+using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tenants;
