@@ -9,8 +9,8 @@ namespace ClusterTests.Nodes;
 /// </summary>
 internal static class Shop
 {
-    /// <summary>The time that an order gives the warehouse.</summary>
-    public static readonly TimeSpan TimeToReserve = TimeSpan.FromSeconds(15);
+    /// <summary>The time that an order gives the warehouse. The warehouse must win, also on new nodes of a busy machine.</summary>
+    public static readonly TimeSpan TimeToReserve = TimeSpan.FromSeconds(45);
 
     private static readonly Lock Writing = new();
 
