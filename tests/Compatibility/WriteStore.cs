@@ -8,7 +8,6 @@
 using System.IO.Compression;
 using System.Runtime.CompilerServices;
 using AgentNet;
-using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Data.Sqlite;

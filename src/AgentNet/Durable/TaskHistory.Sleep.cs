@@ -1,7 +1,6 @@
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
-using AgentNet.Storage;
 
 namespace AgentNet.Durable;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.IO.Compression;
-using AgentNet.Agents;
 using AgentNet.People;
 using AgentNet.Signals;
 using AgentNet.Storage;

@@ -1,7 +1,6 @@
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.People;
-using AgentNet.Storage;
 
 namespace AgentNet.Tests.History;
 

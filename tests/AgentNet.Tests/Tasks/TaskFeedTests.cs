@@ -148,7 +148,7 @@ public sealed class TaskFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task A_paused_feed_reads_the_turns_that_an_earlier_coordinator_sends_anyway()
+    public async Task A_paused_feed_reads_the_turns_that_arrive_anyway()
     {
         _results.UseRelay(new RelayClient(ActorRefs.Nobody, ActorRefs.Nobody));
         var result = ResultOf("a");

@@ -30,7 +30,7 @@ internal sealed record ChatTarget(string Name, AgentDescriptor Agent, Capability
         input = input with { Messages = [.. input.Messages.Select(message => FileRules.Recognize(message, Capability))] };
         FileRules.Check(input.Messages, Capability);
         if (!sendsMessages && input.Messages.Any(message => message.Contents.Any(content => content is DataContent or UriContent or HostedFileContent)))
-            throw new AgentNetException("update-unfinished", "Files cannot be sent while the network is being updated. Try again later.");
+            throw new AgentNetException("file-unsupported", "This agent cannot read files. Send only text.");
 
         var request = new TaskRequest
         {

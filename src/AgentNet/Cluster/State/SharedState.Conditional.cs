@@ -1,7 +1,6 @@
 using System.Data.Common;
 using AgentNet.Messages;
 using AgentNet.Replication;
-using AgentNet.Storage;
 using Akka.DistributedData;
 
 namespace AgentNet.State;

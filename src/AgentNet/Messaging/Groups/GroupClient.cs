@@ -68,9 +68,7 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
         }
         while (page.IsCut && groups.Count < limit);
 
-        // A manager of an earlier version answers with all groups of all tenants, in any order.
-        var found = groups.Where(group => tenant.Includes(group.Id) && string.CompareOrdinal(group.Id, after) > 0);
-        return [.. found.OrderBy(group => group.Id, StringComparer.Ordinal).Take(limit).Select(tenant.Leave)];
+        return [.. groups.Take(limit).Select(tenant.Leave)];
     }
 
     /// <summary>Sends a message to all members but the sender, and waits for their replies. The reply of a member that failed has a <see cref="AgentReply.Problem"/>.</summary>

@@ -1,5 +1,3 @@
-using AgentNet.Storage;
-
 namespace AgentNet.Groups;
 
 internal static class GroupHosting

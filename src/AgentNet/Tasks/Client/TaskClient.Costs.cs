@@ -1,5 +1,4 @@
 using AgentNet.Messages;
-using AgentNet.Storage;
 
 namespace AgentNet.Tasks;
 

@@ -1,7 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Schemas;
-using AgentNet.Storage;
 using AgentNet.Tenants;
 
 namespace AgentNet.Tasks;

@@ -1,4 +1,3 @@
-using AgentNet.Storage;
 using AgentNet.Versions;
 using Akka.Event;
 

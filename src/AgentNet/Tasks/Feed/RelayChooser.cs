@@ -1,6 +1,5 @@
 using AgentNet.Joining;
 using AgentNet.Messages;
-using AgentNet.Storage;
 using Akka.Event;
 
 namespace AgentNet.Tasks;

@@ -1,6 +1,5 @@
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
-using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 

@@ -1,7 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Retries;
-using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using AgentNet.Workers;
