@@ -56,6 +56,21 @@ internal static class OldReleaseStory
     public static Task ExpectOldBuildRefusedAsync(Stage stage, NodeProcess node, string old) =>
         TryBuildAsync(stage, node, old, "Use the build that wrote it");
 
+    /// <summary>
+    /// Starts 0.2b beside nodes whose store is in the schema "agentnet". Without a search path, it creates an empty store and tries to join, so the
+    /// network must remove it.
+    /// </summary>
+    public static async Task ExpectOldBuildRefusedInSchemaAsync(Stage stage, NodeProcess node)
+    {
+        var old = await stage.GetBuildAsync(EarlierBuild.WithoutHistory);
+        await TryBuildAsync(stage, node, old, "ClusterDowningReason");
+        var logs = stage.Cluster.Nodes.Select(other => File.ReadAllText(other.Log));
+        stage.Expect(logs.Any(log => log.Contains("release-too-old")), "No node has logged why the old one was removed.");
+
+        node.Program = [.. node.Program, "--AgentNet:Database", $"{stage.Cluster.Store.Database};Search Path=agentnet"];
+        await ExpectOldBuildRefusedAsync(stage, node, old);
+    }
+
     /// <summary>Restarts a node with a build that must end with a refusal, and then with its own again. Returns the log of the attempt.</summary>
     private static async Task<string> TryBuildAsync(Stage stage, NodeProcess node, string build, string refusal)
     {

@@ -38,8 +38,7 @@ internal static class UpgradeStory
         var guarded = Refund(stage, "guarded");
         await RunAsync(stage, whileRolledBack: async () =>
         {
-            var old = await stage.GetBuildAsync(EarlierBuild.WithoutHistory);
-            await OldReleaseStory.ExpectOldBuildRefusedAsync(stage, stage.Cluster.Nodes[^1], old);
+            await OldReleaseStory.ExpectOldBuildRefusedInSchemaAsync(stage, stage.Cluster.Nodes[^1]);
 
             var updated = stage.Cluster.Nodes[1];
             await stage.Client.SubmitAsync(guarded, only: updated);

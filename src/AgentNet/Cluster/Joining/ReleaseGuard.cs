@@ -4,7 +4,8 @@ namespace AgentNet.Joining;
 
 /// <summary>
 /// Checks the releases of all members. A node that finds an old one when it joins leaves again: the <see cref="ReleaseProbe"/> has not seen all of
-/// them. Otherwise it raises the store to <see cref="Formats.Oldest"/>, and from then on removes old nodes, which had opened the store before.
+/// them. Otherwise it raises the store to <see cref="Formats.Oldest"/>, and from then on removes old nodes that join: they
+/// have opened the store before that, or use another one.
 /// </summary>
 internal sealed class ReleaseGuard : ReceiveActor
 {
