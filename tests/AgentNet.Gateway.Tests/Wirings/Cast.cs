@@ -13,16 +13,19 @@ internal sealed class Cast(IChatClient model, IServiceProvider services)
 
     private static readonly AIFunction Refund = CreateTool("refund");
 
+    private static readonly AIFunction Transfer = CreateTool("transfer").ApprovedBy(Addressee.Role("staff"));
+
     // The node has a rule that refuses delete_account, and guards refund after untrusted content.
     private static readonly AITool[] Tools =
     [
         CreateTool("look"),
         CreateTool("pay"),
         CreateTool("delete_account"),
-        CreateTool("transfer").ApprovedBy(Addressee.Role("staff")),
+        Transfer,
         CreateTool("book").WithUndo<int>(order => Task.FromResult(Cell.Of(order).AddEffect("cancel"))),
         AIFunctionFactory.Create(() => Mail, "read_mail").Untrusted(),
         AIFunctionFactory.Create(ReadTicketsAsync, "read_tickets"),
+        AIFunctionFactory.Create(Charge, "charge"),
         Refund,
     ];
 
@@ -34,7 +37,7 @@ internal sealed class Cast(IChatClient model, IServiceProvider services)
 
     private AIAgent Desk => CreateAgent("desk", Refund);
 
-    public AIAgent Closer(params AITool[] tools) => CreateAgent("closer", [Refund, .. tools]);
+    public AIAgent Closer(params AITool[] tools) => CreateAgent("closer", [Refund, Transfer, .. tools]);
 
     public AIAgent Handoff(AIAgent member)
     {
@@ -59,6 +62,14 @@ internal sealed class Cast(IChatClient model, IServiceProvider services)
 
     private static async Task<int> ReadTicketsAsync(int order, TaskContext context) =>
         Cell.Of(order).AddEffect(await context.GetTokenAsync("tickets"));
+
+    /// <summary>Its first run in each answer has an effect, but no result.</summary>
+    private static int Charge(int order, TaskContext context)
+    {
+        var cell = Cell.Of(order);
+        cell.AddEffect(context.IdempotencyKey);
+        return cell.Effects.Count % 2 == 0 ? order : throw new TaskPostponedException(TimeSpan.FromMilliseconds(10), "The bank is busy.");
+    }
 
     private ChatClientAgent CreateAgent(string name, params AITool[] tools) =>
         model.AsAIAgent($"You are the {name}.", name, $"The {name}.", tools);

@@ -73,6 +73,13 @@ internal sealed partial class Cell
         await SettleAsync(id => id == TaskId);
     }
 
+    public async Task StopAsync()
+    {
+        _log.Enqueue("the customer stops the answer");
+        await StopWaitingAnswersAsync();
+        await SettleAsync(id => id == TaskId);
+    }
+
     /// <summary>Retries a task as an operator.</summary>
     public async Task RetryAsync(string taskId, RetryOptions? options = null)
     {

@@ -22,7 +22,7 @@ internal sealed class Model : IChatClient
         if (cell.Quirk == Quirk.FailsAtStart) await FinishAsync(prompt, cell, fails: true);
         if (isSubject && cell.PromptsOfSubject.Count >= Endless) throw Failure();
 
-        var call = FindOwnCall(prompt, cell) ?? FindHandover(prompt, cell);
+        var call = FindOwnCall(prompt, cell) ?? FindHandover(prompt, cell) ?? await FindLastCallAsync(prompt, cell);
         var failsAtEnd = prompt.Agent == cell.Wiring.Last && cell.Quirk is Quirk.FailsAtEnd or Quirk.FailsOnce;
         if (call is null) await FinishAsync(prompt, cell, failsAtEnd);
         else cell.AddCall(prompt.Agent, call.Name);
@@ -74,6 +74,13 @@ internal sealed class Model : IChatClient
         // A real model words its request anew in each answer.
         var parameter = tool.JsonSchema.GetProperty("properties").EnumerateObject().First().Name;
         return Call(prompt, tool.Name, (parameter, $"{prompt.Request} This is wording {cell.MessageCount}."));
+    }
+
+    private static async Task<FunctionCallContent?> FindLastCallAsync(Prompt prompt, Cell cell)
+    {
+        if (cell.Quirk != Quirk.WaitsAtEnd || prompt.Agent != cell.Wiring.Last) return null;
+        if (cell.Wiring.IsConcurrent) await cell.UntilSubjectEndsAsync();
+        return Call(prompt, "transfer", ("order", prompt.Order));
     }
 
     /// <summary>Ends the part of an agent. A failure never overtakes the subject, so that each run sees the same.</summary>

@@ -14,6 +14,9 @@ internal enum Quirk
     /// <summary>The last request fails once, so that the attempt is retried.</summary>
     FailsOnce,
 
+    /// <summary>The last agent ends with a call that needs an approval.</summary>
+    WaitsAtEnd,
+
     /// <summary>The subject makes the same call again and again.</summary>
     Repeats,
 

@@ -100,6 +100,46 @@ internal static class Scenarios
         cell.Expect(cell.CountEffects("cancel") == 1, "The call is undone twice.");
     }
 
+    public static async Task UndoOnStopAsync(Cell cell)
+    {
+        cell.Quirk = Quirk.WaitsAtEnd;
+        await cell.AskAsync("book");
+        cell.ExpectState("paused");
+
+        await cell.StopAsync();
+
+        cell.ExpectState("cancelled");
+        cell.Expect(cell.CountEffects("cancel") == 1, "The call is not undone exactly once.");
+    }
+
+    public static async Task RedoAsync(Cell cell)
+    {
+        await FailAfterAsync(cell, "book");
+        cell.Quirk = Quirk.FailsAtEnd;
+
+        await cell.RegenerateAsync();
+        cell.Expect(cell.CountEffects("book") == 2, "Try again takes the undone call for a completed one.");
+        cell.Expect(cell.CountEffects("cancel") == 2, "The second call is not undone exactly once.");
+
+        cell.Quirk = Quirk.None;
+        await cell.RetryAsync(cell.TaskId, new RetryOptions { Confirm = true });
+
+        cell.ExpectState("completed");
+        cell.Expect(cell.CountEffects("book") == 3, "The retry does not make the undone call exactly once.");
+        cell.Expect(cell.CountEffects("cancel") == 2, "The completed answer is undone.");
+    }
+
+    public static async Task KeyAsync(Cell cell)
+    {
+        await CompleteAsync(cell, "charge");
+        await CompleteAsync(cell, "charge");
+
+        var keys = cell.Effects.GroupBy(effect => effect.Message, effect => effect.Name).ToList();
+        cell.Expect(keys.Count == 2 && keys.All(runs => runs.Count() == 2), "The function does not run twice in each answer.");
+        cell.Expect(keys.All(runs => runs.Distinct().Count() == 1), "The key changes when the function runs again.");
+        cell.Expect(keys[0].First() != keys[1].First(), "Two calls have the same key.");
+    }
+
     public static async Task RegenerateAsync(Cell cell)
     {
         await CompleteAsync(cell);
