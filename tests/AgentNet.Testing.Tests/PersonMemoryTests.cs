@@ -151,15 +151,14 @@ public sealed class PersonMemoryTests
     }
 
     [Fact]
-    public async Task A_team_is_refused()
+    public async Task The_members_of_a_team_keep_notes()
     {
         await using var network = await TestNetwork.StartAsync(net => AddSupport(net, agent => AgentWorkflowBuilder.BuildSequential(agent).AsAIAgent()));
+        network.Model.CallTool(Write, Diet).Reply("Noted.");
 
-        (await Should.ThrowAsync<Exception>(() => SayAsync(network, "a"))).Message.ShouldContain("cannot have Memory=person");
+        await SayAsync(network, "a");
 
-        var team = AgentWorkflowBuilder.BuildSequential(network.Model.AsAIAgent(name: "support")).AsAIAgent(name: "team");
-        (await Should.ThrowAsync<Exception>(() => TestNetwork.StartAsync(net => net.AddAgent(team, options => options.Memory = MemoryScope.Person))))
-            .Message.ShouldContain("team cannot have Memory=person");
+        (await ListAsync(network)).Single().Text.ShouldBe("tea");
     }
 
     [Fact]

@@ -15,13 +15,12 @@ public sealed class UnusualCallTests
 
     private AIFunction Refund => AIFunctionFactory.Create((int amount) => _refunds.Add(amount), "refund");
 
-    [Theory]
-    [InlineData("""{ "Amount": 5, "amount": 5000 }""")]
-    [InlineData("""{ "amount": 5000, "Amount": 5 }""")]
-    public async Task A_rule_judges_the_argument_that_the_function_reads(string arguments)
+    [Fact]
+    public async Task A_rule_is_not_misled_by_an_argument_that_the_function_ignores()
     {
-        var model = new ScriptedModel().CallTool("refund", JsonSerializer.Deserialize<JsonElement>(arguments)).Reply("No.");
-        await using var network = await StartAsync(net => net.AddAgent(model.AsAIAgent(name: "run", tools: [Refund])));
+        var refund = AIFunctionFactory.Create((int amount = 5000) => _refunds.Add(amount), "refund");
+        var model = new ScriptedModel().CallTool("refund", JsonElement.Parse("""{ "Amount": 5 }""")).Reply("No.");
+        await using var network = await StartAsync(net => net.AddAgent(model.AsAIAgent(name: "run", tools: [refund])));
 
         (await (await network.SubmitAsync<string>("run", "Refund.")).ResultAsync()).ShouldBe("No.");
 

@@ -113,6 +113,7 @@ internal sealed partial class Cell
         _log.Enqueue($"the customer {action}: {body["messages"]![0]!["content"]}");
         _lastBody = body;
         MessageCount++;
+        HasSubjectAnswered = false;
         Prompts.Clear();
         var response = await Page.PostAsync(ChatPage.AiSdk, body);
         if (response.Status != 200)

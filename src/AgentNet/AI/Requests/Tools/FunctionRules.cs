@@ -19,8 +19,9 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
     public static JsonElement ToJson(AIFunction function, IEnumerable<KeyValuePair<string, object?>> arguments)
     {
         var parameters = ApprovalQuestion.ParametersOf(function).ToList();
-        var read = arguments.Where(argument => argument.Value is not TaskContext
-            && (parameters.Contains(argument.Key) || !parameters.Contains(argument.Key, StringComparer.OrdinalIgnoreCase)));
+        var given = arguments.Where(argument => argument.Value is not TaskContext).ToDictionary();
+        var missing = parameters.Except(given.Keys).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var read = given.Where(argument => parameters.Contains(argument.Key) || !missing.Contains(argument.Key));
         return JsonSerializer.SerializeToElement(read.ToDictionary(), ChatInput.Json);
     }
 
