@@ -1,5 +1,4 @@
 using System.Text.Json;
-using AgentNet.Definitions;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;

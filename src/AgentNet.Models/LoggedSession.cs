@@ -2,8 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 

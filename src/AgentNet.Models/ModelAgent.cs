@@ -3,7 +3,6 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
 using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
 using AgentNet.ReadyAgents.Models.Servers;

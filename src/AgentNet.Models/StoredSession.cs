@@ -5,7 +5,6 @@ using AgentNet.AI.Requests;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
-using AgentNet.ReadyAgents.Models.Workflows;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;

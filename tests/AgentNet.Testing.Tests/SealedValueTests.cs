@@ -1,4 +1,3 @@
-using AgentNet.Agents;
 using AgentNet.AI.Inspection;
 using AgentNet.Sealing;
 using Microsoft.Extensions.AI;

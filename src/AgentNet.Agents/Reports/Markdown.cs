@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 
 namespace AgentNet.ReadyAgents.Reports;
 

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using AgentNet.AI.Exchanges;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 using AgentNet.ReadyAgents.Files;
 using AgentNet.ReadyAgents.Text;
 using Microsoft.Data.Sqlite;

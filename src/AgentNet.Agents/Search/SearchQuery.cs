@@ -1,5 +1,4 @@
 using AgentNet.Common.Text;
-using AgentNet.Language;
 
 namespace AgentNet.ReadyAgents.Search;
 

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 using AgentNet.ReadyAgents.Files.Formats;
 using AgentNet.ReadyAgents.Text;
 

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 
 namespace AgentNet.ReadyAgents.Summaries;
 

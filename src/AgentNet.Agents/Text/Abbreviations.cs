@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 
 namespace AgentNet.ReadyAgents.Text;
 

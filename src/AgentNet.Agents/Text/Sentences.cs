@@ -1,5 +1,4 @@
 using AgentNet.Common.Text;
-using AgentNet.Language;
 using AgentNet.ReadyAgents.Files.Formats;
 
 namespace AgentNet.ReadyAgents.Text;

@@ -1,7 +1,6 @@
 using System.Text;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;

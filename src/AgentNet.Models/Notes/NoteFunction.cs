@@ -4,7 +4,6 @@ using AgentNet.Agents;
 using AgentNet.AI.Conversations;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using AgentNet.AI.Evaluation.Replays;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;

@@ -6,7 +6,6 @@ using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Durable.Recording;
-using AgentNet.Exchanges;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;
 

@@ -1,8 +1,6 @@
 using System.Text.Json;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 

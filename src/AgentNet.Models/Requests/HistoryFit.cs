@@ -3,7 +3,6 @@ using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;

@@ -3,7 +3,6 @@ using System.Text.Json;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.ReadyAgents.Models.Servers;
 using Microsoft.Extensions.AI;

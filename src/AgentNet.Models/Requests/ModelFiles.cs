@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.ReadyAgents.Files;
 using AgentNet.Tenants;

@@ -1,6 +1,5 @@
 using System.Text;
 using AgentNet.AI.Metering;
-using AgentNet.Definitions;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;

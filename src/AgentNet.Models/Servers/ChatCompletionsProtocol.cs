@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 using OpenAI.Chat;
 using ChatMessage = Microsoft.Extensions.AI.ChatMessage;

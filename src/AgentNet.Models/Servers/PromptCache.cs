@@ -6,7 +6,6 @@ using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Durable.Recording;
-using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 using OpenAI.Chat;
 using OpenAI.Responses;

@@ -3,8 +3,6 @@ using System.Text.Json;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;

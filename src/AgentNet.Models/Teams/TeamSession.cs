@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using AgentNet.Definitions;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;

@@ -1,8 +1,6 @@
 using AgentNet.Messaging;
-using AgentNet.Exchanges;
 using AgentNet.Registry;
 using AgentNet.Routing;
-using AgentNet.Tasks;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Microsoft.Agents.AI;

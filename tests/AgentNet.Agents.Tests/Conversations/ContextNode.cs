@@ -1,6 +1,5 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Models.Servers;

@@ -1,6 +1,5 @@
 using System.Text;
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 

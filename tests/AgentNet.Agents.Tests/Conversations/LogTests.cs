@@ -3,7 +3,6 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;

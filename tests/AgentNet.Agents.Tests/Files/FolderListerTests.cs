@@ -1,6 +1,5 @@
 using System.Text;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 using AgentNet.ReadyAgents.Files;
 
 namespace AgentNet.ReadyAgents.Tests.Files;

@@ -1,7 +1,6 @@
 using System.ClientModel;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using AgentNet.Tasks;
 using Anthropic;
 using Microsoft.Agents.AI;

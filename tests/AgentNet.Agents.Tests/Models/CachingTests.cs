@@ -3,7 +3,6 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
 using AgentNet.Costs;
 using AgentNet.Durable.Recording;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.ReadyAgents.Models.Servers;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using AgentNet.AI.Requests;
 using AgentNet.AI.Requests.Tools;
-using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Models;

@@ -1,6 +1,5 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 using AgentNet.ReadyAgents.Files;
 using AgentNet.ReadyAgents.Search;
 using AgentNet.ReadyAgents.Text;

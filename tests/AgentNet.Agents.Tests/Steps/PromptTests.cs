@@ -3,7 +3,6 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Models.Servers;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
-using AgentNet.Storage;
 using AgentNet.Tenants;
 
 namespace AgentNet.Tests.History;

@@ -1,5 +1,4 @@
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Exchanges;
 using AgentNet.Storage;
 using Microsoft.Extensions.AI;
 

@@ -1,6 +1,5 @@
 using AgentNet.AI.Conversations;
 using AgentNet.Messages;
-using AgentNet.Storage;
 
 namespace AgentNet.Tests.Storage;
 

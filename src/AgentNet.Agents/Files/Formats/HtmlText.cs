@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 using AngleSharp.Html;
 using AngleSharp.Html.Parser;
 using AngleSharp.Html.Parser.Tokens;

@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using System.Xml;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 
 namespace AgentNet.ReadyAgents.Files.Formats;
 

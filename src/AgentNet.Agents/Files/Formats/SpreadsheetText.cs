@@ -2,7 +2,6 @@ using System.Globalization;
 using System.IO.Packaging;
 using System.Xml;
 using AgentNet.Common.Text;
-using AgentNet.Language;
 
 namespace AgentNet.ReadyAgents.Files.Formats;
 

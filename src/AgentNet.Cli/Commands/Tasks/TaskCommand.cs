@@ -7,7 +7,6 @@ using AgentNet.Durable.Operations;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Messages;
-using AgentNet.Signals;
 using AgentNet.Tasks;
 
 namespace AgentNet.Cli.Commands.Tasks;

@@ -1,6 +1,5 @@
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Gateway.Access;
-using AgentNet.Scores;
 using AgentNet.Versions;
 
 namespace AgentNet.Gateway.Versions;

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using A2A;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
-using AgentNet.Exchanges;
 using AgentNet.Gateway.A2A;
 using Microsoft.Extensions.AI;
 using ModelContextProtocol.Protocol;

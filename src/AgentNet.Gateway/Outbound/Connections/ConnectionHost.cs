@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Exchanges;
 using AgentNet.Workers;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
-using AgentNet.Exchanges;
 
 namespace AgentNet.Gateway.Chats;
 

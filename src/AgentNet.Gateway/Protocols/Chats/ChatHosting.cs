@@ -1,5 +1,4 @@
 using AgentNet.AI.Exchanges;
-using AgentNet.Exchanges;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Audit;
 using AgentNet.Gateway.Chats;

@@ -1,5 +1,4 @@
 using AgentNet.AI.Exchanges;
-using AgentNet.Exchanges;
 using AgentNet.Gateway.Access;
 using Microsoft.Extensions.Logging;
 

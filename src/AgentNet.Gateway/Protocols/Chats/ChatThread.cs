@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Gateway.Access;
 using AgentNet.People;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using AgentNet.Definitions;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;

@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Gateway.Chats;

@@ -1,5 +1,4 @@
 using AgentNet.AI.Exchanges;
-using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Gateway.Chats;

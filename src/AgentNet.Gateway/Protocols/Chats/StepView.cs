@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json.Serialization;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using AgentNet.People;
 
 namespace AgentNet.Gateway.Chats;

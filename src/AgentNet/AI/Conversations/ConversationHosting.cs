@@ -1,6 +1,5 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
-using AgentNet.Exchanges;
 using AgentNet.Registry;
 using AgentNet.Storage;
 

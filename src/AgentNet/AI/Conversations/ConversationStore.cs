@@ -1,7 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
-using AgentNet.Exchanges;
 using LinqToDB;
 using LinqToDB.Async;
 using Microsoft.Data.Sqlite;

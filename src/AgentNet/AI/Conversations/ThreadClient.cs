@@ -1,7 +1,6 @@
 using System.Text;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;

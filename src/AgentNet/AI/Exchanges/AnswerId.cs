@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using AgentNet.Exchanges;
 using AgentNet.Tasks;
 
 namespace AgentNet.AI.Exchanges;

@@ -1,6 +1,4 @@
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks.Inputs;

@@ -1,4 +1,3 @@
-using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Exchanges;

@@ -1,4 +1,3 @@
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 
 namespace AgentNet.AI.Exchanges;

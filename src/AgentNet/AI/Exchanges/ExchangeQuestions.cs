@@ -1,6 +1,5 @@
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
-using AgentNet.Exchanges;
 using AgentNet.People;
 using AgentNet.Tasks;
 

@@ -1,7 +1,6 @@
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 

@@ -1,5 +1,3 @@
-using AgentNet.Exchanges;
-
 namespace AgentNet.AI.Exchanges;
 
 /// <summary>Looks up questions in the history of a task, which belongs to a higher layer.</summary>

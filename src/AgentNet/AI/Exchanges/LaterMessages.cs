@@ -1,6 +1,4 @@
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;

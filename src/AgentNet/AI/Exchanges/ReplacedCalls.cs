@@ -3,8 +3,6 @@ using System.Globalization;
 using System.Text;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;

@@ -1,5 +1,3 @@
-using AgentNet.Exchanges;
-
 namespace AgentNet.AI.Exchanges;
 
 /// <summary>The name that a page gives to a conversation of its person.</summary>

@@ -1,7 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;

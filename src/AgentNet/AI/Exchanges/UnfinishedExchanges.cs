@@ -1,7 +1,5 @@
 using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;

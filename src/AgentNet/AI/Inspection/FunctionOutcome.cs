@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using AgentNet.Definitions;
 using AgentNet.Durable.Recording;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;

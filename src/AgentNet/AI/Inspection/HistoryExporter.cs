@@ -1,10 +1,8 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Sessions;
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;

@@ -1,8 +1,6 @@
 using System.Globalization;
 using AgentNet.AI.Exchanges.Sessions;
-using AgentNet.Definitions;
 using AgentNet.Durable.Recording;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks.Inputs;

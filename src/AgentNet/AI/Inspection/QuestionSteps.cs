@@ -1,6 +1,5 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.Durable.Recording;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 

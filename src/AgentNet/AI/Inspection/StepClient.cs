@@ -2,7 +2,6 @@ using System.Globalization;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.Durable.Recording;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;

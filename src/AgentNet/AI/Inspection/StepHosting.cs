@@ -1,5 +1,4 @@
 using AgentNet.AI.Exchanges;
-using AgentNet.Exchanges;
 
 namespace AgentNet.AI.Inspection;
 

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Metering;

@@ -3,7 +3,6 @@ using System.Threading.Channels;
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Exchanges;

@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using AgentNet.Agents;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Remote;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Exchanges;
 using AgentNet.Messages;

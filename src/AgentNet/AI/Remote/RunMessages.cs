@@ -1,8 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;

@@ -1,7 +1,5 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Storage;

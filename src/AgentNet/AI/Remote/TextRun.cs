@@ -1,5 +1,4 @@
 using System.Text;
-using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;

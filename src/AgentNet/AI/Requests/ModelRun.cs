@@ -1,7 +1,6 @@
 using System.Runtime.ExceptionServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests.Tools;
-using AgentNet.Exchanges;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 

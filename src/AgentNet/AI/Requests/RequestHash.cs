@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using AgentNet.Definitions;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests.Tools;
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Warnings;

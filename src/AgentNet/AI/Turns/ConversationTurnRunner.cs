@@ -6,7 +6,6 @@ using AgentNet.AI.Inspection;
 using AgentNet.AI.Remote;
 using AgentNet.AI.Requests;
 using AgentNet.Contexts;
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Exchanges;
 using AgentNet.Messages;

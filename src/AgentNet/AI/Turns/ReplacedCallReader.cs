@@ -1,8 +1,6 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Requests.Tools;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;

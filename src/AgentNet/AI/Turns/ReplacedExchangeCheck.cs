@@ -1,7 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Retries;
 using AgentNet.Tenants;

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.People;

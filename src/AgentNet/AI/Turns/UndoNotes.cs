@@ -2,7 +2,6 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.Definitions;
 using AgentNet.Durable.Undo;
 using AgentNet.Exchanges;
 using AgentNet.Messages;

@@ -5,7 +5,6 @@ using System.Text;
 using AgentNet.Agents;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;

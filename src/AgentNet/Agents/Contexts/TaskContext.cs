@@ -2,7 +2,6 @@ using AgentNet.Agents;
 using AgentNet.Audit;
 using AgentNet.Contexts;
 using AgentNet.Durable;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.People;

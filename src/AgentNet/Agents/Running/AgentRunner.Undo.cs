@@ -1,4 +1,3 @@
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Durable.Undo;
 using AgentNet.Messages;

@@ -1,11 +1,9 @@
 using System.Text;
 using AgentNet.Audit;
 using AgentNet.Contexts;
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Undo;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Running;

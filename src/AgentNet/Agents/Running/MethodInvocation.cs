@@ -1,6 +1,5 @@
 using AgentNet.Agents;
 using AgentNet.Contexts;
-using AgentNet.Definitions;
 using AgentNet.Durable.Undo;
 using AgentNet.Messages;
 

@@ -1,5 +1,3 @@
-using AgentNet.Language;
-
 namespace AgentNet.Common.Text;
 
 /// <summary>Maps accented Latin and Greek letters to plain ones, so that "Muller" finds "Müller". .NET itself cannot do this in invariant globalization mode.</summary>

@@ -1,5 +1,3 @@
-using AgentNet.Language;
-
 namespace AgentNet.Common.Text;
 
 /// <summary>One or more sentences of a text: their position, and the line (from 1) on which they begin.</summary>

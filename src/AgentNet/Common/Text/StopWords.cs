@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using AgentNet.Language;
 
 namespace AgentNet.Common.Text;
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using AgentNet.Language;
 
 namespace AgentNet.Common.Text;
 

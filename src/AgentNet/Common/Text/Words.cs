@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using AgentNet.Language;
 
 namespace AgentNet.Common.Text;
 

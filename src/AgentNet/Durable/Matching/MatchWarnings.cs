@@ -1,4 +1,3 @@
-using AgentNet;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 

@@ -2,7 +2,6 @@ using AgentNet.Agents;
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
-using AgentNet.Scores;
 
 namespace AgentNet.Diagnosis;
 

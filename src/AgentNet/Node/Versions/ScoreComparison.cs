@@ -1,5 +1,4 @@
 using AgentNet.AI.Evaluation.Scores;
-using AgentNet.Scores;
 using static System.FormattableString;
 
 namespace AgentNet.Versions;

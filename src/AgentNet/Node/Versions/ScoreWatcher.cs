@@ -1,7 +1,6 @@
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Messages;
 using AgentNet.Registry;
-using AgentNet.Scores;
 using AgentNet.Tasks;
 
 namespace AgentNet.Versions;

@@ -1,6 +1,5 @@
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Messages;
-using AgentNet.Scores;
 
 namespace AgentNet.Versions;
 

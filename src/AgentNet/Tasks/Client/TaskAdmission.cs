@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
 using AgentNet.Agents;
-using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.People;

@@ -1,5 +1,4 @@
 using AgentNet.Agents;
-using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Storage;

@@ -1,5 +1,4 @@
 using AgentNet.Agents;
-using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using Microsoft.Extensions.AI;

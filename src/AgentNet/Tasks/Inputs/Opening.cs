@@ -1,5 +1,3 @@
-using AgentNet.Definitions;
-
 namespace AgentNet.Tasks.Inputs;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using AgentNet.Agents;
 using AgentNet.Durable.Operations;
 using AgentNet.Scores;
 using AgentNet.Tasks;

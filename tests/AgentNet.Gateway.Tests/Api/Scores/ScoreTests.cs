@@ -1,7 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Gateway.Tests.People;
-using AgentNet.Scores;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Gateway.Tests.Scores;

@@ -4,7 +4,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
-using AgentNet.Exchanges;
 using AgentNet.Gateway.Connections;
 
 namespace AgentNet.Gateway.Tests.Connections;

@@ -1,6 +1,5 @@
 using System.Text;
 using AgentNet.AI.Exchanges;
-using AgentNet.Exchanges;
 using AgentNet.Gateway.Chats;
 using Microsoft.AspNetCore.Http;
 

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using AgentNet.AI.Exchanges;
 using AgentNet.Common.Text;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Akka.Actor;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;

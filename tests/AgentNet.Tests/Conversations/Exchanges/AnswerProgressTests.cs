@@ -1,6 +1,5 @@
 using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 using static AgentNet.AI.Exchanges.ExchangeUpdate;
 

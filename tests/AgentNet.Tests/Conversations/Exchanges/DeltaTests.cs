@@ -1,7 +1,6 @@
 using System.Text;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Exchanges;
 
 namespace AgentNet.Tests.Exchanges;
 

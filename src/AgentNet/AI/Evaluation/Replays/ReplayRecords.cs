@@ -1,4 +1,3 @@
-using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;

@@ -1,4 +1,3 @@
-using AgentNet.Scores;
 using AgentNet.Storage;
 
 namespace AgentNet.AI.Evaluation.Scores;

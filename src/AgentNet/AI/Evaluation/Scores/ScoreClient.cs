@@ -1,6 +1,5 @@
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;

@@ -1,5 +1,3 @@
-using AgentNet.Scores;
-
 namespace AgentNet.AI.Evaluation.Scores;
 
 /// <summary>The scores with one name that one version of a program has got for a capability.</summary>

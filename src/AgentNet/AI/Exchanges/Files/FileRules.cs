@@ -1,6 +1,5 @@
 using System.Globalization;
 using AgentNet.AI.Inspection;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 

@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using System.Runtime.InteropServices;
-using AgentNet.Exchanges;
 
 namespace AgentNet.AI.Exchanges.Files;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using AgentNet.Exchanges;
 using AgentNet.Storage;
 using Microsoft.Extensions.AI;
 

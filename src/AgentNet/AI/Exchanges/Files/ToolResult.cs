@@ -2,8 +2,6 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Unicode;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;

@@ -1,5 +1,4 @@
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Storage;
 

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using AgentNet.Exchanges;
 
 namespace AgentNet.AI.Exchanges.Sessions;
 

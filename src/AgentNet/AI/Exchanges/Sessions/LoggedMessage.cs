@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using AgentNet.Exchanges;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 

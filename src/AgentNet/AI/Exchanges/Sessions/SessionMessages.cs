@@ -1,5 +1,3 @@
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;

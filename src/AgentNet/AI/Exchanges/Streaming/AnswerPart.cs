@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using AgentNet.Agents;
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 
 namespace AgentNet.AI.Exchanges.Streaming;

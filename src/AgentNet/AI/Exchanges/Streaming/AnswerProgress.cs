@@ -1,7 +1,6 @@
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
-using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 using static AgentNet.AI.Exchanges.ExchangeUpdate;
 

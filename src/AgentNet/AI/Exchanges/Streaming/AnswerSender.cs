@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Wire;
 

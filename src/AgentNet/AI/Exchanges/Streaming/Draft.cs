@@ -1,5 +1,4 @@
 using System.Text;
-using AgentNet.Exchanges;
 
 namespace AgentNet.AI.Exchanges.Streaming;
 

@@ -1,5 +1,4 @@
 using AgentNet.AI.Requests;
-using AgentNet.Exchanges;
 
 namespace AgentNet.AI.Exchanges.Streaming;
 

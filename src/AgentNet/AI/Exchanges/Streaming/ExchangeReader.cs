@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 
 namespace AgentNet.AI.Exchanges.Streaming;

@@ -1,5 +1,4 @@
 using AgentNet.AI.Exchanges.Streaming;
-using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Exchanges.Transcript;

@@ -1,5 +1,3 @@
-using AgentNet.Exchanges;
-
 namespace AgentNet.AI.Exchanges.Transcript;
 
 /// <summary>

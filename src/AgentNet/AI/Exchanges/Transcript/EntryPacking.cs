@@ -1,5 +1,4 @@
 using AgentNet.AI.Exchanges.Sessions;
-using AgentNet.Exchanges;
 
 namespace AgentNet.AI.Exchanges.Transcript;
 

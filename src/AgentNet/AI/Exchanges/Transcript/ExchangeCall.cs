@@ -1,5 +1,4 @@
 using System.Text;
-using AgentNet.Exchanges;
 using AgentNet.People;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;

@@ -1,6 +1,4 @@
-using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.Tasks;
 
 namespace AgentNet.AI.Exchanges.Transcript;
 

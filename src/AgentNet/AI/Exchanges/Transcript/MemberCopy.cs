@@ -1,6 +1,4 @@
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;

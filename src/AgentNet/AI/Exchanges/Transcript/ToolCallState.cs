@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using AgentNet.Durable;
-using AgentNet.Exchanges;
 
 namespace AgentNet.AI.Exchanges.Transcript;
 

@@ -1,6 +1,4 @@
 using System.Globalization;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 

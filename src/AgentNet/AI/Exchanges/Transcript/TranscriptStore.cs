@@ -3,8 +3,6 @@ using System.Globalization;
 using System.Text;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Exchanges.Sessions;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Sealing;
 using AgentNet.Storage;
 using AgentNet.Tasks;

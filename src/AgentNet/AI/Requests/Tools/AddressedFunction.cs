@@ -1,4 +1,3 @@
-using AgentNet.Definitions;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;

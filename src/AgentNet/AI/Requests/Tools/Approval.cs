@@ -1,9 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Definitions;
 using AgentNet.Durable;
-using AgentNet.Exchanges;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;

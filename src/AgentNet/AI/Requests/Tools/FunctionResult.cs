@@ -1,8 +1,6 @@
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
 using AgentNet.Durable.Warnings;
-using AgentNet.Exchanges;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 

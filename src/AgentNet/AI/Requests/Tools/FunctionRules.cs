@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using AgentNet.CallRules;
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.People;

@@ -1,7 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Definitions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;

@@ -1,9 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
 using AgentNet.Durable;
-using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;

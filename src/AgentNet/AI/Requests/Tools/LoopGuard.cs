@@ -1,8 +1,6 @@
 using System.Text;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.Definitions;
-using AgentNet.Exchanges;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;

@@ -4,7 +4,6 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
 using AgentNet.Durable.Operations;
 using AgentNet.Exchanges;
 using AgentNet.Messages;

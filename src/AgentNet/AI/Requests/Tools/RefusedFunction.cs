@@ -1,4 +1,3 @@
-using AgentNet.Agents;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;

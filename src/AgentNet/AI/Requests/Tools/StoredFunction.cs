@@ -1,7 +1,5 @@
-using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
-using AgentNet.Definitions;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Warnings;
