@@ -17,6 +17,10 @@ internal sealed class ContextFit(ContextWindow window, TaskContext context)
     // The share of the context for instructions, tools and messages. The rest is for the answer and for errors of the estimate.
     private const double InputShare = 0.75;
 
+    // Programs for 0.2 pay for earlier turns only up to this share, unless the current turn is a large one.
+    private const double HistoryShare = 0.5;
+    private const double LargeTurnShare = 0.125;
+
     // The limits that are tried after a refusal are fixed steps. Then each turn finds the same one, and its request begins like the one before.
     private const long FirstStep = 1 << 22;
     private const double StepFactor = 0.75;
@@ -39,6 +43,10 @@ internal sealed class ContextFit(ContextWindow window, TaskContext context)
         var size = await window.GetAsync(context.CancellationToken, options?.ModelId);
         var limit = Math.Min((long?)(size * InputShare) ?? int.MaxValue, _limitAfterRefusal ?? window.FindLimitOf(Conversation) ?? int.MaxValue);
         if (limit == int.MaxValue && !_omitsDocuments) return await files.LoadAsync(messages, hasEarlier);
+
+        var keepsPrice = size is not null && !context.Options.HasDefaultsOf("0.3");
+        if (keepsPrice && TokenEstimate.Of(messages.Skip(FindQuestion(messages))) < size * LargeTurnShare)
+            limit = Math.Min(limit, (long)(size!.Value * HistoryShare) + taken);
 
         // Only the files of turns that stay are read, and only then is their size known.
         var kept = HistoryFit.Shorten(messages, limit - taken, FindQuestion(messages));

@@ -19,6 +19,8 @@ public sealed class ContextNode : NodeFixture
 
     internal bool KeepsWholeSessions { get; init; }
 
+    internal string Defaults { get; init; } = "0.3";
+
     internal TaskClient Tasks => Services.GetRequiredService<TaskClient>();
 
     /// <summary>The text of the last request.</summary>
@@ -44,6 +46,7 @@ public sealed class ContextNode : NodeFixture
     protected override IHost Build()
     {
         var builder = TestHost.CreateBuilder(DataFolder);
+        builder.Configuration["AgentNet:Defaults"] = Defaults;
         if (KeepsWholeSessions) builder.Configuration["AgentNet:CompactConversations"] = "false";
         builder.UseProfile();
         AITool[] tools = [AIFunctionFactory.Create((int input) => new string('r', input), "read")];

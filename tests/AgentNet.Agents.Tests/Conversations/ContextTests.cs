@@ -25,6 +25,31 @@ public sealed class ContextTests : IClassFixture<ContextNode>
     [InlineData("team")]
     public Task A_large_result_displaces_no_turn_and_a_larger_model_gets_all_of_it(string agent) => ReadLargeResultAsync(_node, $"{agent}@result");
 
+    [Theory]
+    [InlineData("0.2", 0.4, 0.55)]
+    [InlineData("0.3", 0.6, 0.75)]
+    public async Task The_defaults_choose_how_much_of_the_context_earlier_turns_fill(string defaults, double least, double most)
+    {
+        var node = new ContextNode { Defaults = defaults };
+        await node.InitializeAsync();
+        try
+        {
+            node.SetContext(4000);
+            var longest = 0;
+            for (var turn = 1; turn <= 20; turn++)
+            {
+                await node.SayAsync("support@share", $"{turn} {new string('q', 800)}");
+                longest = Math.Max(longest, node.Sent.Length);
+            }
+
+            (longest / (4000.0 * TokenEstimate.BytesPerToken)).ShouldBeInRange(least, most);
+        }
+        finally
+        {
+            await node.DisposeAsync();
+        }
+    }
+
     [Fact]
     public async Task A_store_that_keeps_whole_sessions_loses_nothing_either()
     {
