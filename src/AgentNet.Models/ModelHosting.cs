@@ -51,8 +51,13 @@ internal static class ModelHosting
         .Select(service => service.ServiceKey as string)
         .FirstOrDefault(key => name.Equals(key, StringComparison.OrdinalIgnoreCase));
 
-    public static Dictionary<string, ModelOptions> ReadModels(IConfiguration configuration) =>
-        AgentNetOptions.ReadEach<ModelOptions>(configuration, ModelOptions.Section);
+    public static Dictionary<string, ModelOptions> ReadModels(IConfiguration configuration)
+    {
+        var models = AgentNetOptions.ReadEach<ModelOptions>(configuration, ModelOptions.Section);
+        foreach (var (name, model) in models)
+            model.SetsPromptCaching = configuration[$"{ModelOptions.Section}:{name}:{nameof(model.PromptCaching)}"] is not null;
+        return models;
+    }
 
     /// <param name="network">Sends the requests; by default over the network.</param>
     /// <param name="tokens">The source of tokens, if the model has a TokenScope.</param>

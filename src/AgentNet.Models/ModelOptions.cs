@@ -53,6 +53,9 @@ public sealed class ModelOptions
     /// <summary>Whether the requests of agents get what their provider needs to cache them: marks for Anthropic, and a key for OpenAI.</summary>
     public bool PromptCaching { get; set; } = true;
 
+    /// <summary>Whether the configuration has a value for <see cref="PromptCaching"/>.</summary>
+    internal bool SetsPromptCaching { get; set; }
+
     /// <summary>
     /// The longest time without a part of the answer: by default one minute, or ten for a model whose <see cref="ReasoningEffort"/> tells it to think.
     /// The ready agents get their answers in one piece, so for them it limits the whole answer.

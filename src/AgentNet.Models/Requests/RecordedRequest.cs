@@ -43,7 +43,12 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
     private static IChatClient Adapt(IChatClient model, StoredRequest request, TaskContext context)
     {
         model = new CallIds(AnswerReader.Over(model));
-        if ((model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>()) is not { PromptCaching: false })
+        var settings = model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>();
+
+        // Anthropic charges more for marked text, so the bill of a program for 0.2 would rise if its requests are rare.
+        var mayRaiseBill = model.GetService<ChatClientMetadata>()?.ProviderName == "anthropic"
+            && settings is not { SetsPromptCaching: true } && !context.Options.HasDefaultsOf("0.3");
+        if (settings is not { PromptCaching: false } && !mayRaiseBill)
             model = new PromptCache(model, AgentId.IsConversation(context.AgentId) ? context.AgentId : null);
         return request.Run.Policy.AnswersTask && context.Exchange?.Input.ResultSchema is not null ? new StructuredOutput(model) : model;
     }

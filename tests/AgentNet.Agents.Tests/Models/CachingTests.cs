@@ -80,6 +80,23 @@ public sealed class CachingTests : IAsyncLifetime
         server.RequestCount.ShouldBe(3);
     }
 
+    [Theory]
+    [InlineData("claude", null, "cache_control", false)]
+    [InlineData("claude", "true", "cache_control", true)]
+    [InlineData("gpt", null, "prompt_cache_key", true)]
+    public async Task With_the_first_defaults_only_marks_that_cost_money_need_the_setting(
+        string agent, string? setting, string field, bool isSent)
+    {
+        _node.Settings["AgentNet:Defaults"] = "0.2";
+        _node.Settings[$"Models:{agent}:PromptCaching"] = setting;
+        await _node.InitializeAsync();
+        _node.Servers[agent].Answer(Say(agent, "Fine."));
+
+        await _node.Tasks.WaitAsync(await _node.SendAsync(agent, "first", "Hi"));
+
+        _node.Servers[agent].LastBody.ToJsonString().Contains(field).ShouldBe(isSent);
+    }
+
     [Fact]
     public async Task The_setting_turns_the_marks_off()
     {

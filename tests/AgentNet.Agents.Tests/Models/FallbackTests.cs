@@ -18,6 +18,7 @@ public sealed class FallbackTests : IAsyncLifetime
             var anthropic = new AnthropicClient { BaseUrl = _claude.Url[..^"/v1".Length], ApiKey = ModelNode.Key, MaxRetries = 0 };
             builder.Services.AddKeyedSingleton("claude", anthropic.AsIChatClient("large", defaultMaxOutputTokens: 16_000));
             builder.Configuration["Models:claude:OutputPrice"] = "20";
+            builder.Configuration["Models:claude:PromptCaching"] = "true";
             builder.Configuration["Models:default:Fallback"] = "claude";
         },
     };
