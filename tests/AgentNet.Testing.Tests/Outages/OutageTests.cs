@@ -156,10 +156,18 @@ public sealed class OutageTests
     [InlineData("TokensPerMinute", "Models:default:TokensPerMinute=30k")]
     public async Task Wrong_settings_stop_the_start(string remedy, params string[] settings)
     {
-        var refused = await Should.ThrowAsync<AgentNetException>(() => StartAsync(settings));
+        var refused = await Should.ThrowAsync<AgentNetException>(() => StartAsync(["AgentNet:Defaults=0.3", .. settings]));
 
         refused.Code.ShouldBe("invalid-setting");
         refused.Message.ShouldContain(remedy);
+    }
+
+    [Fact]
+    public async Task With_the_first_defaults_a_program_may_have_its_own_setting_of_the_same_name()
+    {
+        await using var network = await StartAsync("AgentNet:Defaults=0.2", "Models:default:Fallback=gpt-4o-mini");
+
+        (await (await network.SubmitAsync<int>("many", 2)).ResultAsync()).ShouldBe(2);
     }
 
     private static async Task<List<TestTask<string>>> SubmitAsync(TestNetwork network, string capability, int count)

@@ -16,6 +16,9 @@ builder.Configuration["AgentNet:Tasks:ChangedCalls"] = "hold";
 builder.Configuration["AgentNet:Tasks:SleepOnQuestions"] = "true";
 builder.Configuration["AgentNet:Tasks:RetryDelay"] = "10ms";
 builder.Configuration["AgentNet:Tasks:Limits:transfer"] = "2";
+
+// A setting of the program's own, which must not stop the start.
+builder.Configuration["Models:default:Fallback"] = "gpt-4o-mini";
 builder.Services.AddSingleton<IChatClient>(new ScriptedModel(Script.AnswerAsync));
 builder.AddAgentNet(net => net
     .AddAgent<Shop>()

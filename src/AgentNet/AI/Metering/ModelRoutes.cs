@@ -18,6 +18,19 @@ internal sealed class ModelRoutes
         (_prices, _options) = (prices, options);
         foreach (var section in configuration.GetSection(ModelPrices.Section).GetChildren())
         {
+            try
+            {
+                Add(section);
+            }
+            catch (AgentNetException wrong) when (!options.HasDefaultsOf("0.3"))
+            {
+                // A program for 0.2 may have settings of its own with these names.
+                Ignored.Add(wrong.Message);
+            }
+        }
+
+        void Add(IConfigurationSection section)
+        {
             var (tokens, fallback) = (ReadTokens(section), section["Fallback"] ?? "");
             var isInUse = options.WrapChatClients && Find(section.Key) is not null;
             if (!isInUse && (tokens > 0 || fallback != "")) Unused.Add(section.Key);
@@ -30,6 +43,9 @@ internal sealed class ModelRoutes
 
     /// <summary>The entries with a fallback or a quota that apply to no client of this program.</summary>
     public List<string> Unused { get; } = [];
+
+    /// <summary>The mistakes in entries whose fallback and quota are ignored.</summary>
+    public List<string> Ignored { get; } = [];
 
     /// <summary>Returns the model that was asked, and then its fallback. Null if the request waits for no model.</summary>
     /// <param name="entry">Null if the client has none, or the request names another model.</param>

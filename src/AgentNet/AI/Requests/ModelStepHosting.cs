@@ -18,6 +18,8 @@ internal static class ModelStepHosting
             "Fallback and TokensPerMinute of Models:{Name} have no effect. They need an IChatClient with this service key, added before AddAgentNet, "
             + "and AgentNet:WrapChatClients.",
             name)));
+        services.AddStartCheck(provider => routes.Ignored.ForEach(mistake => provider.GetRequiredService<ILogger<ModelRoutes>>()
+            .LogWarning("{Mistake} Until then, this model has no fallback and no quota.", mistake)));
         services.AddSingleton<Sealer.OpeningHandler>(() => CodeScope.Current?.HasOpenedSealedValue = true);
         if (!options.WrapChatClients) return services;
 
