@@ -29,7 +29,7 @@ public sealed class SettingWarningsTests : IDisposable
     [InlineData("AgentNet:Resources:gpu=1 AgentNet:Caps:a:For=tenant AgentNet:Caps:a:AtLimit=wait AgentNet:Caps:a:Resources:GPU=1")]
     [InlineData("Gateway:Clients:shop:Tenant=shop1 AgentNet:Tenants:shop1:Region=eu AgentNet:Tenants:shop2:Region=us")]
     [InlineData("Models:default:InputPrice=2 Models:default:OutputPrice=0 Models:free:InputPrice=0")]
-    public void Settings_that_can_be_right_get_no_warning(string settings) => Check(settings).ShouldBeEmpty();
+    public void Settings_that_can_be_right_get_no_warning(string settings) => Check($"{settings} AgentNet:Defaults=0.2").ShouldBeEmpty();
 
     [Fact]
     public void A_client_that_is_added_too_late_is_named() =>
