@@ -1,3 +1,4 @@
+using AgentNet;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 

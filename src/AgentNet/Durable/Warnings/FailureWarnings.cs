@@ -1,3 +1,5 @@
+using AgentNet;
+
 [assembly: ErrorCode("step-not-retried", 200, "A step with StepOptions has failed after it had begun calls, steps or waits, so only its task is retried",
     "Another try of the step would repeat them. Give the options to the inner steps, and MaxRetries to the calls.")]
 [assembly: ErrorCode("retry-after-cleanup", 200, "A catch or finally block has run a step or call, and a retry would continue the work before that block",
