@@ -15,7 +15,10 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace AgentNet.EntityFrameworkCore;
 
-/// <summary>Checks tasks and signals, and adds their entries to a context. It never waits for the network, so a commit does not depend on it.</summary>
+/// <summary>
+/// Checks tasks and signals, and adds their entries to a context. It waits for the network only to store the verdict
+/// of a rule, so a commit does not depend on it.
+/// </summary>
 internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, AgentNetOptions options, PayloadSeal seal)
 {
     private static readonly OutboxWriter WithoutNode =
@@ -57,6 +60,7 @@ internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, Age
     public string AddTask(DbContext db, TaskRequest request)
     {
         var entry = Create(OutboxEntryKind.Task, request.Capability, request.Id);
+        request.HasNewId = request.Id == "";
         request.Id = entry.TargetId;
         request.TraceParent = Activity.Current?.Id ?? "";
 
@@ -66,6 +70,7 @@ internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, Age
         var entered = TaskClient.Identify(request, origin);
         if (TaskRequestRules.Check(entered) is { } wrong) throw new AgentNetException(Tenant.Current.Leave(wrong)!);
         CheckInput(request);
+        WorkGuard.Check([request]);
         request.Person = entered.Person;
         entry.Person = entered.Person is "" ? null : entered.Person;
         return Add(db, entry, [.. request.ToByteArray(), .. new AttachedOrigin { Origin = origin }.ToByteArray()]);

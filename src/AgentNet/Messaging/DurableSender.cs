@@ -51,6 +51,19 @@ internal sealed class DurableSender(TaskClient tasks, AgentRegistry registry, Ag
         return again.Id;
     }
 
+    /// <summary>Returns whether a message of this type becomes a task of its receiver, and whether that is a worker.</summary>
+    public static (bool IsCapability, bool IsWorker) Resolve(
+        string type, string receiver, AgentRegistry registry, AgentCatalog catalog)
+    {
+        var agent = registry.View.Find(receiver)
+            ?? registry.View.FindPool(AgentId.IsConversation(receiver) ? AgentId.PoolOf(receiver) : receiver);
+
+        // Agents of this program may not be in the registry yet.
+        var isCapability = agent?.Capabilities.Contains(type)
+            ?? (catalog.Agents.FirstOrDefault(own => own.Name == receiver) ?? catalog.Find(receiver))?.Find(type) is not null;
+        return (isCapability, agent is { IsWorker: true });
+    }
+
     private static void Check(AgentMessage message)
     {
         if (!TaskRequestRules.IsValidId(message.Id))
@@ -68,6 +81,9 @@ internal sealed class DurableSender(TaskClient tasks, AgentRegistry registry, Ag
 
     private async Task SubmitAsync(List<TaskRequest> requests, CancellationToken cancellationToken)
     {
+        // A refusal of a later batch must not leave the earlier ones sent.
+        if (requests.Count > BatchSize) await WorkGuard.CheckAsync(requests, cancellationToken);
+
         var origin = Tenant.Current.PassOn(Way.DurableMessage);
         foreach (var batch in requests.Chunk(BatchSize)) await tasks.SubmitOnceAsync(origin, batch, cancellationToken);
     }
@@ -75,11 +91,7 @@ internal sealed class DurableSender(TaskClient tasks, AgentRegistry registry, Ag
     /// <summary>Returns null for a worker that cannot take the message, since workers have no handlers.</summary>
     private TaskRequest? CreateTask(AgentMessage message, string receiver)
     {
-        var agent = registry.View.Find(receiver) ?? registry.View.FindPool(AgentId.IsConversation(receiver) ? AgentId.PoolOf(receiver) : receiver);
-
-        // Agents of this program may not be in the registry yet.
-        var isCapability = agent?.Capabilities.Contains(message.Type)
-            ?? (catalog.Agents.FirstOrDefault(own => own.Name == receiver) ?? catalog.Find(receiver))?.Find(message.Type) is not null;
-        return agent is { IsWorker: true } && !isCapability ? null : DurableMessage.ToTask(message, receiver, isCapability);
+        var (isCapability, isWorker) = Resolve(message.Type, receiver, registry, catalog);
+        return isWorker && !isCapability ? null : DurableMessage.ToTask(message, receiver, isCapability);
     }
 }

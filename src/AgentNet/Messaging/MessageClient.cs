@@ -44,8 +44,17 @@ public sealed partial class MessageClient(
     /// <summary>Sends a message that may also have a priority, a correlation id, a kind, and an agent that gets the reply.</summary>
     public Task SendAsync(AgentMessage message)
     {
-        RegionFor(message, MessageKind.Command).Tell(message);
+        var region = RegionFor(message, MessageKind.Command);
+        if (WorkGuard.Current is not null) return SendIfAllowedAsync();
+
+        region.Tell(message);
         return Task.CompletedTask;
+
+        async Task SendIfAllowedAsync()
+        {
+            await WorkGuard.CheckAsync(TasksOf(message, [message.AgentId]), CancellationToken.None);
+            region.Tell(message);
+        }
     }
 
     /// <summary>Sends a message and waits for the reply. An exception of the agent is thrown here as an <see cref="AgentNetException"/>.</summary>
@@ -73,6 +82,7 @@ public sealed partial class MessageClient(
     {
         if (message.ExpiresAt == 0) message.ExpiresAt = ExpiryAfter(DefaultTimeout);
         var region = RegionFor(message, MessageKind.Query);
+        await WorkGuard.CheckAsync(TasksOf(message, [message.AgentId]), cancellationToken);
         var left = DateTimeOffset.FromUnixTimeMilliseconds(message.ExpiresAt) - clock.GetUtcNow();
         var timeout = left > TimeSpan.Zero ? left : TimeSpan.Zero;
         var asked = region.Ask<AgentReply>(message, timeout + TimeToBeLate, CancellationToken.None);
@@ -99,26 +109,15 @@ public sealed partial class MessageClient(
 
     /// <summary>Sends a message to all agents with a tag, or to all agents, except the sender. Returns their number. Without a tag, agents that do not handle the message ignore it.</summary>
     public Task<int> BroadcastAsync(string type, object? content = null, string tag = "", TimeSpan? timeToLive = null, string sender = "") =>
-        Task.FromResult(Broadcast(NewMessage("", type, content, timeToLive, sender), tag));
+        BeginBroadcastAsync(NewMessage("", type, content, timeToLive, sender), tag);
 
-    public int Broadcast(AgentMessage message, string tag)
-    {
-        // Each agent gets its own copy, so that an agent that moves neither misses the message nor gets it twice.
-        var agents = FindReceivers(tag, except: message.Sender);
-        message.IsForAll = tag == "";
-        SendCopies(message, agents);
-        return agents.Count;
-    }
+    public int Broadcast(AgentMessage message, string tag) => BeginBroadcastAsync(message, tag).GetAwaiter().GetResult();
 
+    /// <summary>Sends a message of the network itself, which passes no rules.</summary>
     internal void SendCopies(AgentMessage message, IEnumerable<string> agents)
     {
         Complete(message, MessageKind.Broadcast);
-        foreach (var agent in agents)
-        {
-            var copy = message.Clone();
-            (copy.AgentId, copy.IsCopy) = (agent, true);
-            regions.RegionOf(agent).Tell(copy);
-        }
+        Deliver(message, agents);
     }
 
     /// <summary>The dead letters that running nodes remember, the newest first. <see cref="DeadLetterClient"/> has those of all nodes.</summary>
@@ -167,6 +166,48 @@ public sealed partial class MessageClient(
         if (!message.HasKind) message.Kind = kind;
         message.SentAt = clock.GetUtcNow().ToUnixTimeMilliseconds();
         CheckSize(message.CalculateSize());
+    }
+
+    /// <summary>Throws at once if the message is invalid. Without rules, the result is complete.</summary>
+    private Task<int> BeginBroadcastAsync(AgentMessage message, string tag)
+    {
+        var agents = FindReceivers(tag, except: message.Sender);
+        message.IsForAll = tag == "";
+        Complete(message, MessageKind.Broadcast);
+        return SendIfAllowedAsync();
+
+        async Task<int> SendIfAllowedAsync()
+        {
+            await WorkGuard.CheckAsync(TasksOf(message, agents), CancellationToken.None);
+            Deliver(message, agents);
+            return agents.Count;
+        }
+    }
+
+    /// <summary>Each agent gets its own copy, so that an agent that moves neither misses the message nor gets it twice.</summary>
+    private void Deliver(AgentMessage message, IEnumerable<string> agents)
+    {
+        foreach (var agent in agents)
+        {
+            var copy = message.Clone();
+            (copy.AgentId, copy.IsCopy) = (agent, true);
+            regions.RegionOf(agent).Tell(copy);
+        }
+    }
+
+    /// <summary>Describes the tasks that the receivers will submit for a message, if any rules would judge them.</summary>
+    private TaskRequest[] TasksOf(AgentMessage message, IEnumerable<string> receivers)
+    {
+        if (WorkGuard.Current is null) return [];
+
+        var tasks = new List<TaskRequest>();
+        foreach (var receiver in receivers)
+        {
+            if (DurableSender.Resolve(message.Type, receiver, registry, catalog).IsCapability)
+                tasks.Add(new TaskRequest { Capability = message.Type, Input = message.Content });
+        }
+
+        return [.. tasks];
     }
 
     private async Task RecordLateReplyAsync(Task<AgentReply> asked, AgentMessage late)

@@ -38,6 +38,7 @@ public abstract partial class AgentContext
         SendOnceAsync(call, message.Content.Inline.ToByteArray(), async id =>
         {
             using var scope = Tenant.Current.IsAtWork ? null : _workScope.Resume();
+            using var guard = UseGuard();
             try
             {
                 return await Retry.WhileUnavailableAsync(() => send(new AgentMessage(message) { Id = Tenant.Current.LeaveId(id) }), CancellationToken);

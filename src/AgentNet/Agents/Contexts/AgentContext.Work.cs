@@ -1,6 +1,7 @@
 using AgentNet.CallRules;
 using AgentNet.Durable;
 using AgentNet.Messages;
+using AgentNet.Tenants;
 
 namespace AgentNet;
 
@@ -16,8 +17,15 @@ public abstract partial class AgentContext
     internal static AgentContext? Ambient
     {
         get => Running.Value;
-        set => Running.Value = value;
+        set
+        {
+            Running.Value = value;
+            WorkGuard.Current = value?.Guard;
+        }
     }
+
+    /// <summary>Judges the work that this code begins in other ways than by a call. Null if no rule applies to it.</summary>
+    internal WorkJudge? Guard => field ??= WorkJudge.Of(this);
 
     /// <summary>The task, or the one that a message would be if it were durable.</summary>
     internal abstract TaskRequest Request { get; }
@@ -62,25 +70,32 @@ public abstract partial class AgentContext
     /// <param name="member">The agent whose model makes the call, or null.</param>
     internal async Task<StoredVerdict?> FindObjectionAsync(string tool, JsonElement arguments, string? member = null)
     {
+        var verdict = await JudgeAtOnceAsync(tool, arguments, member, CancellationToken);
+        if (verdict is not { Refusal: null, Asks: false }) return verdict;
+
+        Guard?.NotePassed(verdict);
+        return null;
+    }
+
+    /// <summary>Returns a verdict that is not stored, or null if there are no rules.</summary>
+    internal async Task<StoredVerdict?> JudgeAtOnceAsync(
+        string tool, JsonElement arguments, string? member, CancellationToken cancellationToken)
+    {
         var judge = Services.GetRequiredService<CallJudge>();
         if (!judge.HasRulesFor(AgentId)) return null;
 
-        var (call, passed) = (Describe(tool, arguments, member), LazyInitializer.EnsureInitialized(ref _passedCalls));
+        var call = Describe(tool, arguments, member, cancellationToken);
+        var passed = LazyInitializer.EnsureInitialized(ref _passedCalls);
         var judging = FindOrAdd(_ => new SemaphoreSlim(1));
 
         // Of parallel calls, each must see those before it.
-        await judging.WaitAsync(CancellationToken);
+        await judging.WaitAsync(cancellationToken);
         try
         {
-            call.EarlierVerdicts = [.. passed];
+            call.EarlierVerdicts = [.. (this as TaskContext)?.TaskHistory?.ListPassedCalls() ?? [], .. passed];
             var verdict = await judge.JudgeAsync("", call);
-            if (verdict is { Refusal: null, Asks: false })
-            {
-                passed.Add(verdict);
-                return null;
-            }
-
-            await NoteRefusalAsync(tool);
+            if (verdict is { Refusal: null, Asks: false }) passed.Add(verdict);
+            else if (!HasEnded && !CancellationToken.IsCancellationRequested) await NoteRefusalAsync(tool);
             return verdict;
         }
         finally
@@ -93,15 +108,24 @@ public abstract partial class AgentContext
     /// <param name="remedy">What lets the call wait for an approval.</param>
     internal async Task CheckAtOnceAsync(string tool, JsonElement arguments, string remedy)
     {
-        if (await FindObjectionAsync(tool, arguments) is { } verdict)
-            throw new AgentNetException(Problem.NotAllowed, verdict.Refusal ?? $"A rule wants an approval of {tool}. To wait for it, {remedy}.");
+        if (await FindObjectionAsync(tool, arguments) is { } verdict) throw RefusalOf(verdict, remedy);
     }
 
-    internal PendingCall Describe(string tool, JsonElement arguments, string? member) => new(Request, AgentId, tool, arguments)
-    {
-        Member = member == "" ? null : member, CancellationToken = CancellationToken, Untrusted = [.. UntrustedMark.All?.Names ?? []],
-    };
+    /// <param name="remedy">What lets the call wait for an approval.</param>
+    internal static AgentNetException RefusalOf(StoredVerdict verdict, string remedy) =>
+        new(Problem.NotAllowed, verdict.Refusal ?? $"A rule wants an approval of {verdict.Tool}. To wait for it, {remedy}.");
+
+    internal PendingCall Describe(string tool, JsonElement arguments, string? member, CancellationToken? cancellationToken = null) =>
+        new(Request, AgentId, tool, arguments)
+        {
+            Member = member == "" ? null : member,
+            CancellationToken = cancellationToken ?? CancellationToken,
+            Untrusted = [.. UntrustedMark.All?.Names ?? []],
+        };
 
     /// <summary>Records a refusal in the steps of a task.</summary>
     internal virtual Task NoteRefusalAsync(string name) => Task.CompletedTask;
+
+    /// <summary>Keeps the rules in force if the agent hands its context to code of another flow.</summary>
+    private protected WorkGuard.Scope UseGuard() => WorkGuard.Use(WorkGuard.Current ?? Guard);
 }

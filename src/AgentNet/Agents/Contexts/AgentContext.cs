@@ -39,19 +39,21 @@ public abstract partial class AgentContext
 
     /// <summary>Sends a message to "writer-1", any "writer", or "writer@alice".</summary>
     public Task SendAsync(string agent, string type, object? content = null, TimeSpan? timeToLive = null) =>
-        _messages.SendAsync(agent, type, content, timeToLive, AgentId);
+        SendAsync(_messages.NewMessage(agent, type, content, timeToLive, AgentId));
 
     /// <summary>Sends a message that may also have a priority, a correlation id, a kind, and an agent that gets the reply.</summary>
     public Task SendAsync(AgentMessage message)
     {
         message.Sender = AgentId;
-        return _messages.SendAsync(message);
+        using (UseGuard()) return _messages.SendAsync(message);
     }
 
     /// <summary>Sends a message and waits for the reply, for 30 s by default. Unlike a call, it can be lost, and is sent again in each run.</summary>
     /// <exception cref="AgentNetException">The other agent failed, there is none, or it has not answered in time.</exception>
-    public Task<TReply?> RequestAsync<TReply>(string agent, string type, object? content = null, TimeSpan? timeout = null) =>
-        _messages.RequestAsync<TReply>(agent, type, content, timeout, AgentId, CancellationToken);
+    public Task<TReply?> RequestAsync<TReply>(string agent, string type, object? content = null, TimeSpan? timeout = null)
+    {
+        using (UseGuard()) return _messages.RequestAsync<TReply>(agent, type, content, timeout, AgentId, CancellationToken);
+    }
 
     /// <summary>The earlier name of <see cref="RequestAsync"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -59,6 +61,8 @@ public abstract partial class AgentContext
         RequestAsync<TReply>(agent, type, content, timeout);
 
     /// <summary>Sends a message to all other agents, or to those with the tag. Returns the number of receivers.</summary>
-    public Task<int> BroadcastAsync(string type, object? content = null, string tag = "", TimeSpan? timeToLive = null) =>
-        _messages.BroadcastAsync(type, content, tag, timeToLive, AgentId);
+    public Task<int> BroadcastAsync(string type, object? content = null, string tag = "", TimeSpan? timeToLive = null)
+    {
+        using (UseGuard()) return _messages.BroadcastAsync(type, content, tag, timeToLive, AgentId);
+    }
 }

@@ -57,6 +57,7 @@ public sealed partial class TaskContext
         using var scope = Tenant.Current.IsRestricted ? Tenant.UseFor(_run.Task) : null;
         if (TaskHistory is not null)
         {
+            using var judgedByCall = WorkGuard.Use(null);
             await TaskHistory.RunAsync(follower.Call = new CallOperation(request, hash, hasKey: false, hasOwnId: false, typeof(JsonElement), follower)
             {
                 Input = identity, Arguments = arguments, Rules = JudgeOf(request, member: null), SharesUndos = follower.SharesUndos,
@@ -124,6 +125,7 @@ public sealed partial class TaskContext
 
         // The agent's code may act as a person, who could not submit a sub-task.
         using var scope = Tenant.Current.IsRestricted ? Tenant.UseFor(_run.Task) : null;
+        using var judgedByCall = WorkGuard.Use(null);
         return (TResult)(await TaskHistory.RunAsync(call))!;
     }
 

@@ -20,6 +20,7 @@ public sealed partial class TaskContext
         // A retry uses the ids of the task that failed first, so it does not send a signal again that its history lacks.
         async Task<ReadOnlyMemory<byte>> SendAsync(string slot, CancellationToken stop)
         {
+            using var guard = UseGuard();
             var id = TaskIds.OfCall(Request.RetryOf.LastOrDefault() ?? TaskId, slot, 1);
             var sent = await Retry.WhileUnavailableAsync(
                 () => Signals.SendAsync(name, key, JsonElement.Parse(json), id, forAll, keepFor, CancellationToken), CancellationToken);

@@ -42,6 +42,9 @@ public sealed class MessageReceiver(
         using var tenant = Tenant.UseFor(message.Tenant, Work.Of(message, options.Tasks.PassOrigin));
         var mark = UntrustedMark.Current = Marks.Create(message, inConversation);
 
+        // The rules of the sender have judged the message.
+        WorkGuard.Current = null;
+
         // Earlier versions set neither.
         if (message.SentAt == 0) (message.SentAt, message.CorrelationId) = (Now, message.Id);
 

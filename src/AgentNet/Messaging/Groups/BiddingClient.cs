@@ -48,6 +48,7 @@ public sealed class BiddingClient(GroupClient groups, TaskAdmission admission, P
         // What the winner's task could not do is refused now.
         var origin = Tenant.Current.PassOn(Way.Bid);
         origin?.ApplyTo(work.Clone());
+        await WorkGuard.CheckAsync([work], cancellationToken);
         var call = new GroupCall
         {
             Id = callId,

@@ -30,6 +30,7 @@ public sealed class ScheduleClient(ScheduleStore store, TaskClient tasks, TaskAd
         Tenant.Current.Enter(schedule.Task);
         await CheckTimesAsync(id, schedule, cancellationToken);
         await CheckTaskAsync(id, schedule, cancellationToken);
+        await WorkGuard.CheckAsync([schedule.Task], cancellationToken);
         var row = await SaveAsync(id, schedule, MayChange, cancellationToken);
         return await ToInfoAsync(row, cancellationToken);
 

@@ -30,9 +30,10 @@ internal sealed class WorkflowRun(
 
     private readonly Dictionary<string, StageRun> _open = [];
 
-    // The open tasks that sleep.
+    // The open tasks that sleep, and the questions about approvals.
     private readonly HashSet<string> _asleep = [];
     private readonly StageWaits _waits = new(context);
+    private readonly StageApprovals _approvals = new(context, payloads, cancellationToken);
 
     // The open tasks that the coordinator has not accepted yet.
     private readonly List<TaskRequest> _unsent = [];
@@ -99,18 +100,26 @@ internal sealed class WorkflowRun(
             await SubmitAsync();
             await _waits.EndDueAsync();
             ReportProgress();
-            if (!_stages.Values.Any(stage => CanBegin(stage) || stage.CanSubmit)) return _stages.Values.All(stage => stage.HasEnded);
+            if (!_approvals.HasAnswers && !_stages.Values.Any(stage => CanBegin(stage) || stage.CanSubmit))
+                return _stages.Values.All(stage => stage.HasEnded);
 
+            foreach (var (stage, request) in await _approvals.ReadAnswersAsync()) Open(stage, request);
             foreach (var stage in _stages.Values.Where(CanBegin)) await BeginAsync(stage);
 
             foreach (var stage in _stages.Values.Where(stage => stage.CanSubmit))
             {
                 var taken = stage.TakeTasks();
                 taken.ForEach(context.Limit);
-                taken.ForEach(request => _open.Add(request.Id, stage));
-                _unsent.AddRange(taken);
+                foreach (var request in await _approvals.JudgeAsync(stage, taken)) Open(stage, request);
             }
         }
+    }
+
+    private void Open(StageRun stage, TaskRequest request)
+    {
+        _open.Add(request.Id, stage);
+        _unsent.Add(request);
+        if (_approvals.IsQuestion(request.Id)) _asleep.Add(request.Id);
     }
 
     private bool CanBegin(StageRun stage) => stage.State == StageState.Waiting && stage.Stage.Dependencies.All(id => _stages[id].HasEnded);
@@ -199,6 +208,8 @@ internal sealed class WorkflowRun(
 
     private async Task<Problem?> SubmitOnceAsync(List<TaskRequest> requests, bool canWait)
     {
+        // These tasks have passed the rules, some with an approval.
+        using var judged = WorkGuard.Use(null);
         try
         {
             var submitted = await tasks.SubmitAsync(requests, canWait, refusesDeleted: true, cancellationToken);
@@ -225,7 +236,7 @@ internal sealed class WorkflowRun(
     private void EndTask(string taskId, TaskEnded outcome)
     {
         _asleep.Remove(taskId);
-        if (_open.Remove(taskId, out var stage)) stage.EndTask(taskId, outcome);
+        if (_open.Remove(taskId, out var stage) && !_approvals.TryEnd(taskId, outcome)) stage.EndTask(taskId, outcome);
     }
 
     private void NoteSleep(string taskId)

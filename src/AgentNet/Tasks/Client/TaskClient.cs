@@ -75,7 +75,7 @@ public sealed partial class TaskClient(
         }
     }
 
-    /// <summary>Every task is submitted here, and so gets what its origin passes on.</summary>
+    /// <summary>Every task is submitted here, and so gets what its origin passes on, and passes the rules over calls.</summary>
     private async Task<IReadOnlyList<SubmittedTask>> SubmitAsync(
         WorkOrigin? origin, IReadOnlyCollection<TaskRequest> tasks, bool canWait, bool refusesDeleted, CancellationToken cancellationToken)
     {
@@ -92,6 +92,7 @@ public sealed partial class TaskClient(
         foreach (var task in requests)
             if (TaskRequestRules.Check(task) is { } wrong) throw new AgentNetException(tenant.Leave(wrong)!);
 
+        await WorkGuard.CheckAsync(tasks, cancellationToken);
         foreach (var task in requests) await StoreInputAsync(task, cancellationToken);
         try
         {

@@ -23,7 +23,9 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
 
     /// <summary>Returns the verdict on a sub-task, or null if no rule applies.</summary>
     /// <param name="member">Null if code makes the call, and not a model.</param>
-    public async Task<StoredVerdict?> JudgeSubTaskAsync(string key, string capability, JsonElement input, string? member)
+    /// <param name="writes">False if the caller writes the history, once for several verdicts.</param>
+    public async Task<StoredVerdict?> JudgeSubTaskAsync(
+        string key, string capability, JsonElement input, string? member, bool writes = true)
     {
         if (History.FindVerdict(key) is { } known && known.HoldsFor(context.Request, input)) return known;
 
@@ -31,7 +33,7 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
         var outer = member is null ? FindOuter(capability) : null;
         if (outer?.Arguments is { } arguments && JsonElement.DeepEquals(arguments, input)) return null;
 
-        return await JudgeAsync(key, context.Describe(capability, input, member), outer, storesArguments: true);
+        return await JudgeAsync(key, context.Describe(capability, input, member), outer, storesArguments: true, writes);
     }
 
     private StoredVerdict? FindOuter(string capability) =>
@@ -39,7 +41,8 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
         && CapabilityFunction.NameOf(outer.Tool) == CapabilityFunction.NameOf(capability) ? outer : null;
 
     /// <exception cref="OperationCanceledException">The attempt has ended, so the verdict is not stored.</exception>
-    private async Task<StoredVerdict?> JudgeAsync(string key, PendingCall call, StoredVerdict? outer, bool storesArguments)
+    private async Task<StoredVerdict?> JudgeAsync(
+        string key, PendingCall call, StoredVerdict? outer, bool storesArguments, bool writes = true)
     {
         // The replay that looks for undos runs nothing new.
         if (History.Finder is not null || !judge.HasRulesFor(context.AgentId)) return null;
@@ -59,7 +62,7 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
             _judging.Release();
         }
 
-        if (!await History.WriteAsync()) throw new OperationCanceledException();
+        if (writes && !await History.WriteAsync()) throw new OperationCanceledException();
         if (verdict.Refusal is not null) await context.NoteRefusalAsync(call.Tool);
         return verdict;
     }
