@@ -13,7 +13,7 @@ public sealed class TenantFieldTests
     [
         "Attempt.version", "AttemptAssigned.version", "AttemptEnded.version", "AttemptResult.version", "AttemptStarted.version", "TaskEnded.version",
         "GroupCall.capability", "GroupCall.client", "GroupCall.id", "GroupEvent.call_id", "GroupEvent.key", "GroupEvent.value",
-        "TaskStep.instructions_hash", "TaskStep.member", "TaskUndo.pool",
+        "TaskStep.instructions_hash", "TaskStep.member", "TaskUndo.pool", "TaskRequest.parent_pool",
         "VersionRoute.node", "VersionRoute.other_node", "VersionRoute.other_version", "VersionRoute.service", "VersionRoute.version",
         "AgentChoice.strategy", "AgentMessage.client", "AgentMessage.correlation_id", "AgentMessage.dead_letter_id", "AgentMessage.id",
         "AgentMessage.sender", "AgentMessage.trace_parent", "AgentMessage.type", "AgentReply.message_id", "Attempt.host", "Attempt.node",
