@@ -31,10 +31,7 @@ public sealed class BegunWorkRuleTests : IDisposable
         new("client", Way.Task, work => work.Tasks.SubmitAsync(Request())),
         new("client without the origin", Way.Task, work => DetachAsync(() => work.Tasks.SubmitAsync(Request()))),
         new("outbox", Way.Task, work => AddToOutboxAsync(work.Get<OutboxDb>())),
-        new("thread", Way.Task, work => work.Get<ThreadClient>().PostAsync("bank@main", NewTaskId.Create(), Text, "Title"))
-        {
-            SeesInput = false,
-        },
+        new("thread", Way.Task, work => work.Get<ThreadClient>().PostAsync("bank@main", NewTaskId.Create(), Text, "Title")),
         new("stage", Way.Task, work => RunWorkflowAsync(work.Tasks)) { Waits = true },
         new("keyed agent without the origin", Way.KeyedAgent, work => DetachAsync(() => work.Bank.RunAsync(Text))),
         new("durable message", Way.DurableMessage, work => work.Context.SendDurableAsync("bank", "refund", Text)),
@@ -83,7 +80,7 @@ public sealed class BegunWorkRuleTests : IDisposable
         }
 
         _judged.Count.ShouldBe(3 * Places.Length);
-        if (row.SeesInput) _judged.ShouldAllBe(call => call.Arguments.Json.GetString() == Text);
+        _judged.ShouldAllBe(call => call.Arguments.Json.GetString() == Text);
         var audit = await network.Services.GetRequiredService<AuditLog>().FindAsync(new FindAudit());
         audit.Where(found => found.Entry.Action == "tasks.use.refund").Sum(found => found.Count).ShouldBe(_judged.Count);
     }
@@ -314,8 +311,6 @@ public sealed class BegunWorkRuleTests : IDisposable
         public string Allowed { get; init; } = Begun;
 
         public bool Waits { get; init; }
-
-        public bool SeesInput { get; init; } = true;
     }
 
     /// <summary>What the code of the shop has at hand.</summary>

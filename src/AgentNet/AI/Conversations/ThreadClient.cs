@@ -85,6 +85,10 @@ public sealed class ThreadClient
         var request = await CreateRequestAsync(conversation, input, cancellationToken);
         request.Id = taskId;
         tasks.Format.Require(Feature.Openings);
+
+        // The input of the task has only a note, so the rules get a copy with the text.
+        await WorkGuard.CheckAsync([new TaskRequest(request) { Input = ChatInput.Of(text).ToPayload() }], cancellationToken);
+        using var judged = WorkGuard.Use(null);
         if (!await _exchanges.Store.TryAddOpeningAsync(owner, opening, text, cancellationToken)) return null;
 
         // Unlike other work that an agent begins, the person must be able to follow this.
