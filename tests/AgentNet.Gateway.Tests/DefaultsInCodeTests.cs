@@ -29,6 +29,7 @@ public sealed class DefaultsInCodeTests : IDisposable
         (node.Defaults, app.Configuration["AgentNet:Defaults"]).ShouldBe((used, used));
         (node.Tasks.PassOrigin, gateway.ReplaceByHistory).ShouldBe((used == "0.4", used == "0.4"));
         _log.Text.Trim().ShouldBe(logged);
+        (app.Services.GetRequiredService<DefaultsCheck>().Find()?.Level == FindingLevel.Warning).ShouldBe(inCode == "0.4" && used == "0.2");
     }
 
     [Fact]

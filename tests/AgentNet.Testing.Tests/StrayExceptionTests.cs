@@ -31,6 +31,29 @@ public sealed class StrayExceptionTests : ILoggerProvider, ILogger
         }
     }
 
+    [Fact]
+    public async Task The_exception_of_a_step_that_outlives_its_method_is_logged()
+    {
+        var (begun, ended) = (new TaskCompletionSource(), new TaskCompletionSource());
+        await using var network = await TestNetwork.StartAsync(net => net.AddAgent("runner", "run", RunAsync).Services.AddSingleton<ILoggerProvider>(this));
+        (await Should.ThrowAsync<TestNetworkException>(network.RunAsync<string>)).Message.ShouldContain("work-unawaited");
+
+        ended.SetException(new FormatException());
+
+        (await _logged.Task.WaitAsync(TimeSpan.FromMinutes(1))).ShouldContain("The step 'mail' has failed");
+
+        async Task<string> RunAsync(TaskContext context)
+        {
+            _ = context.Steps.OnceAsync("mail", () =>
+            {
+                begun.SetResult();
+                return ended.Task;
+            });
+            await begun.Task;
+            return "done";
+        }
+    }
+
     ILogger ILoggerProvider.CreateLogger(string categoryName) => this;
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;

@@ -4,6 +4,7 @@ using System.Text.Encodings.Web;
 using AgentNet.HostedWorkers;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace AgentNet.Gateway.Access;
@@ -12,7 +13,8 @@ namespace AgentNet.Gateway.Access;
 internal sealed class AccessHandler(
     GatewayOptions access, ClientKeys keys, ClientCertificates certificates, ClientBlocks blocks, WorkerHost host, SignInSchemes schemes, ShortTokens tokens,
     KeylessAccess keyless, IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder)
-    : AuthenticationHandler<AuthenticationSchemeOptions>(options, logger, encoder)
+    // A closed API would log a failure for each request of the application, such as those of a chat.
+    : AuthenticationHandler<AuthenticationSchemeOptions>(options, keyless.Refusal is null ? logger : NullLoggerFactory.Instance, encoder)
 {
     public const string SchemeName = "AgentNet";
 

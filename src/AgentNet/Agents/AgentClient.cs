@@ -125,7 +125,7 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
         IEnumerable<string> added = [.. Enumerable.Range(1, size).Skip(registry.View.SizeOf(pool)).Select(number => $"{pool}-{number}")];
 
         // An agent without a journal is active anyway. The request need not wait until it has started.
-        if (status == AgentStatus.Active) added = await Resolve<ConversationStore>().FindWithJournalAsync(added, cancellationToken);
+        if (status == AgentStatus.Active) added = await new AgentJournal(Resolve<Database>()).FindWithEntriesAsync(added, cancellationToken);
         await ForEachAsync(added, id => regions.CommandAsync<AgentStatusSet>(
             new SetAgentStatus { AgentId = id, Status = status, Reason = "like the rest of its pool" }, cancellationToken));
     }

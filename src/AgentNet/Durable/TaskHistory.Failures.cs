@@ -12,6 +12,9 @@ internal sealed partial class TaskHistory
 {
     private readonly List<(string Name, Task Task)> _returned = [];
 
+    // The steps that were open when the method returned, until their failure is logged.
+    private HashSet<StepOperation>? _leftBehind;
+
     public RunningSteps Steps => field ??= new RunningSteps(this);
 
     private CleanupFinder Cleanups { get; } = new();
@@ -106,10 +109,22 @@ internal sealed partial class TaskHistory
         }
     }
 
+    /// <summary>Logs the exception of a step that the method has left behind, since no code will get it.</summary>
+    private void LogLateFailure(StepOperation step, Exception? error)
+    {
+        lock (Lock)
+            if (error is null or OperationCanceledException || _leftBehind?.Remove(step) != true) return;
+
+        Services.Logger.LogWarning(error, "The step '{Step}' has failed, and the task {TaskId} has completed without it.", step.Begun.Name, TaskId);
+    }
+
     /// <summary>Reports the calls and steps that are open when the method returns, unless they look like the losers of a Task.WhenAny.</summary>
     private void ReportUnawaited()
     {
         if (_open.Count == 0 || Finder is not null) return;
+
+        _leftBehind = [.. _open.OfType<StepOperation>().Where(step => step.IsLogged)];
+        foreach (var step in _leftBehind.ToList()) LogLateFailure(step, step.Outcome?.Error);
 
         // A time limit has ended since its beginning, or an equal call that was begun with it. Equal steps are the items of a loop.
         var winners = _stored.Operations.Select(record => record.Live).OfType<Operation>().Where(operation => !_open.Contains(operation))

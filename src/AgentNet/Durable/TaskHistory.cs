@@ -309,7 +309,10 @@ internal sealed partial class TaskHistory
         }
 
         if (outcome is not null) await ArriveAsync(operation, outcome, isRecalled: end is not null);
-        if (operation is StepOperation step) Undos?.NoteEnd(step, outcome);
+        if (operation is not StepOperation step) return;
+
+        Undos?.NoteEnd(step, outcome);
+        if (outcome?.Error is { } failure) LogLateFailure(step, failure);
     }
 
     /// <summary>What has led the code here is stored before the effect begins.</summary>

@@ -5,6 +5,9 @@ namespace AgentNet.Storage;
 /// <summary>What Akka.Persistence does not offer for the journal of an agent: cutting it in one transaction, and reading it without its actor.</summary>
 internal sealed class AgentJournal(Database database) : ITurnSource
 {
+    private const string Prefix = SystemNames.AgentJournalPrefix;
+    private const int BatchSize = 500;
+
     /// <summary>Replaces the events before this one by a snapshot. The newest event stays, since an agent exists as long as its journal has one.</summary>
     public Task CutAsync(string agentId, long sequenceNr, AgentSnapshot snapshot)
     {
@@ -40,4 +43,18 @@ internal sealed class AgentJournal(Database database) : ITurnSource
         IEnumerable<ConversationTurn> earlier = snapshot < 0 ? [] : AgentSnapshot.Parser.ParseFrom(rows[snapshot].Content).Turns;
         return [.. earlier, .. rows.Skip(snapshot + 1).Select(row => ConversationTurn.Parser.ParseFrom(row.Content))];
     }
+
+    /// <summary>Returns those of these agents that have entries in the journal.</summary>
+    public Task<List<string>> FindWithEntriesAsync(IEnumerable<string> agentIds, CancellationToken cancellationToken) => database.ReadAsync(async db =>
+    {
+        var found = new List<string>();
+        foreach (var ids in agentIds.Chunk(BatchSize))
+        {
+            var stored = await db.ReadListAsync<string>(
+                $"SELECT DISTINCT persistence_id FROM journal WHERE persistence_id IN ({ids.Select(id => Prefix + id)})", cancellationToken);
+            found.AddRange(stored.Select(id => id[Prefix.Length..]));
+        }
+
+        return found;
+    });
 }

@@ -17,7 +17,7 @@ public sealed class ScalingTests
         await ScaleAsync(1);
 
         var all = Enumerable.Range(2, 999).Select(number => $"echo-{number}");
-        (await network.Get<ConversationStore>().FindWithJournalAsync(all, CancellationToken.None)).ShouldBe(["echo-2"]);
+        (await new AgentJournal(network.Get<Database>()).FindWithEntriesAsync(all, CancellationToken.None)).ShouldBe(["echo-2"]);
         await ScaleAsync(3);
 
         async Task ScaleAsync(int size)

@@ -13,6 +13,7 @@ public sealed partial class LayerTests
         ("Cluster/Definitions", "TaskContext|MessageContext", "an AgentDefinition binds the parameters of methods"),
         ("Cluster/Definitions", "DeclaredSchedules", "AgentDefinition.Of refuses a wrong [Schedule]"),
         ("Cluster/Routing", "WorkerManager", "the constructor of AgentRegions takes its proxy"),
+        ("Agents", "ConversationStore", "the constructor of AgentActor takes it"),
         ("Workers", "WorkerInstance", "WorkerClient.For takes it"),
     ];
 
@@ -39,6 +40,12 @@ public sealed partial class LayerTests
     [Fact]
     public void A_folder_uses_only_those_below_it() =>
         UpwardUses.Value.Where(use => !Exceptions.Any(exception => Covers(exception, use))).ShouldBeEmpty("Move the type down, or its user up.");
+
+    /// <summary>The engine is below these folders, so it cannot use them.</summary>
+    [Fact]
+    public void The_AI_layer_is_above_all_but_the_node() =>
+        Heights.Where(folder => folder.Value >= Heights["AI/Exchanges"]).Select(folder => folder.Key.Split('/')[0]).Distinct()
+            .ShouldBe(["AI", "Node", ""], ignoreOrder: true);
 
     [Fact]
     public void Every_exception_is_still_needed() => Exceptions.Where(exception => !UpwardUses.Value.Any(use => Covers(exception, use))).ShouldBeEmpty();

@@ -12,7 +12,6 @@ namespace AgentNet.Storage;
 public sealed partial class ConversationStore(Database database)
 {
     private const string Prefix = SystemNames.AgentJournalPrefix;
-    private const int AgentBatchSize = 500;
     private const int BatchSize = 500;
 
     // All writes wait while the file is written anew.
@@ -35,20 +34,6 @@ public sealed partial class ConversationStore(Database database)
         }
 
         return idle;
-    });
-
-    /// <summary>Returns those of these agents that have entries in the journal.</summary>
-    internal Task<List<string>> FindWithJournalAsync(IEnumerable<string> agentIds, CancellationToken cancellationToken) => database.ReadAsync(async db =>
-    {
-        var found = new List<string>();
-        foreach (var ids in agentIds.Chunk(AgentBatchSize))
-        {
-            var stored = await db.ReadListAsync<string>(
-                $"SELECT DISTINCT persistence_id FROM journal WHERE persistence_id IN ({ids.Select(id => Prefix + id)})", cancellationToken);
-            found.AddRange(stored.Select(id => id[Prefix.Length..]));
-        }
-
-        return found;
     });
 
     /// <summary>Deletes what the agent remembers of a conversation.</summary>

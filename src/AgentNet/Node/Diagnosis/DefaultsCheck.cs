@@ -23,17 +23,19 @@ internal sealed class DefaultsCheck(
             "defaults-unnamed", Check, FindingLevel.Warning, "",
             $"The program names no defaults, so it has those of {DefaultSettings.First}",
             (risks.Count > 0 ? $"With them, {string.Join(", and ", risks)}. " : "")
-            + (unset.Count > 0 ? $"These settings lack their safer values: {string.Join(", ", unset)}. " : "")
             + $"Write builder.AddAgentNet(defaults: \"{newest}\", ...), or set {DefaultSettings.Key}={newest}. "
-            + $"Name {DefaultSettings.First} instead to keep this behaviour. See docs/reference/configuration.md.");
+            + $"Name {DefaultSettings.First} instead to keep this behaviour. See docs/reference/configuration.md."
+            + (unset.Count > 0 ? $" These settings lack their safer values: {string.Join(", ", unset)}." : ""));
     }
 
     public Finding? Find()
     {
         if (inCode is not null && inCode.Release != options.Defaults)
         {
+            // The code may rely on a protection that the earlier defaults lack.
+            var level = options.HasDefaultsOf(inCode.Release) ? FindingLevel.Hint : FindingLevel.Warning;
             return new Finding(
-                "defaults-overridden", Check, FindingLevel.Hint, "", $"The program has the defaults of {options.Defaults}",
+                "defaults-overridden", Check, level, "", $"The program has the defaults of {options.Defaults}",
                 $"The setting {DefaultSettings.Key} overrides {inCode.Release}, which its code names.");
         }
 
