@@ -105,7 +105,8 @@ internal sealed class ModelAgent(
         async Task<UnfinishedExchanges> ReadUnfinishedAsync()
         {
             var stop = context.CancellationToken;
-            var read = await Retry.WhileUnavailableAsync(() => UnfinishedExchanges.ReadAsync(exchange, context.History, context.Turn.ReplacedCalls, stop), stop);
+            var read = await Retry.WhileUnavailableAsync(
+                () => UnfinishedExchanges.ReadAsync(exchange, context.History, context.Turn.ReplacedCalls, stop), stop);
             return read with
             {
                 Ended = await KeyedMembers.RemoveOwnCallsAsync(read.Ended, context), Paused = await KeyedMembers.RemoveOwnCallsAsync(read.Paused, context),

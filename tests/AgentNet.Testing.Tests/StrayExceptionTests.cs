@@ -36,7 +36,7 @@ public sealed class StrayExceptionTests : ILoggerProvider, ILogger
     {
         var (begun, ended) = (new TaskCompletionSource(), new TaskCompletionSource());
         await using var network = await TestNetwork.StartAsync(net => net.AddAgent("runner", "run", RunAsync).Services.AddSingleton<ILoggerProvider>(this));
-        (await Should.ThrowAsync<TestNetworkException>(network.RunAsync<string>)).Message.ShouldContain("work-unawaited");
+        (await network.RunAsync<string>()).ShouldBe("done");
 
         ended.SetException(new FormatException());
 

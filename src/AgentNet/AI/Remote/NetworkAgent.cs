@@ -35,7 +35,8 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
 
     /// <summary>The task whose code runs this agent. Code that outlives its task, or works for another tenant or person, starts tasks of its own.</summary>
     private static TaskContext? Caller => TaskContext.Current is { HasCompleted: false, Method: not null } context
-        && !Tenant.Current.IsDetached && Tenant.Current.Name == TenantId.TenantOf(context.TaskId) && Tenant.Current.Person == context.Request.Person ? context : null;
+        && !Tenant.Current.IsDetached && Tenant.Current.Name == TenantId.TenantOf(context.TaskId)
+        && Tenant.Current.Person == context.Request.Person ? context : null;
 
     protected override ValueTask<AgentSession> CreateSessionCoreAsync(CancellationToken cancellationToken = default) => new(RunSession.Create(Caller));
 

@@ -49,7 +49,8 @@ internal sealed class ReplacedCallReader(ExchangeServices exchanges, StoredCalls
             if (call is not { State: ToolCallState.Completed, Result.Contents: [FunctionResultContent result, ..] contents }) continue;
 
             // After a person has changed the arguments, the model may send either.
-            foreach (var content in new[] { call.Content, call.Proposed }) AddOne(content, result.Result, contents.OfType<HostedFileContent>().FirstOrDefault());
+            foreach (var content in new[] { call.Content, call.Proposed })
+                AddOne(content, result.Result, contents.OfType<HostedFileContent>().FirstOrDefault());
         }
 
         foreach (var call in recorded.Where(call => CallResults.StateOf(call.Result) == ToolCallState.Completed))

@@ -21,7 +21,10 @@ internal sealed class TurnMemory(
         RunAttempt run, TaskContext context, ReadOnlyMemory<byte> input, byte[] output, CancellationToken cancellationToken)
     {
         var serverChanged = histories.ServerChanged;
-        var turn = new ConversationTurn { TaskId = run.Task.Id, Capability = run.Task.Capability, Version = options.Version, Rollout = run.Route?.Rollout ?? 0 };
+        var turn = new ConversationTurn
+        {
+            TaskId = run.Task.Id, Capability = run.Task.Capability, Version = options.Version, Rollout = run.Route?.Rollout ?? 0,
+        };
 
         // Stored with the conversation, which is kept longer than the task.
         (turn.Input, turn.Output, turn.Messages) = context.Log is { } messages

@@ -10,7 +10,8 @@ namespace AgentNet.Schedules;
 /// of the program: the oldest one with the newest version. So schedules of a newer version disappear when it is rolled back.
 /// </summary>
 internal sealed class ScheduleRegistration(
-    AgentCatalog catalog, AgentNetOptions options, ScheduleClient schedules, ScheduleStore store, ActorSystem system, AgentRegistry registry, TimeProvider clock,
+    AgentCatalog catalog, AgentNetOptions options, ScheduleClient schedules, ScheduleStore store, ActorSystem system,
+    AgentRegistry registry, TimeProvider clock,
     ILogger<ScheduleRegistration> log) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);

@@ -14,7 +14,10 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
 {
     private TaskHistory History => context.TaskHistory;
 
-    /// <summary>Returns the arguments for the rules. These ignore the case of names, so they must not see `Amount` if the function reads only `amount`.</summary>
+    /// <summary>
+    /// Returns the arguments for the rules. These ignore the case of names, so they must not see `Amount` if the function
+    /// reads only `amount`.
+    /// </summary>
     public static JsonElement ToJson(AIFunction function, IEnumerable<KeyValuePair<string, object?>> arguments)
     {
         var parameters = ApprovalQuestion.ParametersOf(function).ToList();

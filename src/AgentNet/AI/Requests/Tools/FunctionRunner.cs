@@ -62,9 +62,11 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         }
 
         // A refusal is the same each time, and needs no step.
-        return await KeepAsync(invocation.Function.GetService<RefusedFunction>() is { } refused
-            ? await refused.InvokeAsync(invocation.Arguments, cancellationToken)
-            : await new StoredFunction(models, call, invocation, new GuardedFunction(models, call, invocation, hook), KeepAsync).InvokeAsync(cancellationToken));
+        if (invocation.Function.GetService<RefusedFunction>() is { } refused)
+            return await KeepAsync(await refused.InvokeAsync(invocation.Arguments, cancellationToken));
+
+        var next = new StoredFunction(models, call, invocation, new GuardedFunction(models, call, invocation, hook), KeepAsync);
+        return await KeepAsync(await next.InvokeAsync(cancellationToken));
     }
 
     /// <summary>Adds a result to the transcript, and returns it for the model. A single file goes to the person.</summary>

@@ -91,7 +91,7 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
     private bool IsToldOfAgent(Exception error) => !_context.Options.HasDefaultsOf("0.3")
         && (error is PermanentTaskException || _context.Attempt > _context.MaxRetries);
 
-    /// <summary>With earlier defaults the function fails too, but only its model learns that.</summary>
+    /// <summary>Fails the task if the undo would be lost. Before 0.4, only the function fails, and its model goes on.</summary>
     private void RefuseLostUndo()
     {
         if (invocation.Function.GetService<UndoableFunction>() is null || History.FindStepWithoutUndos() is not { } step) return;

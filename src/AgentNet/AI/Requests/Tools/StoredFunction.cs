@@ -9,7 +9,10 @@ using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;
 
-/// <summary>The second layer of a tool call. It gets the verdict of the rules, and runs the next layer as a step, so that a replay does not repeat it.</summary>
+/// <summary>
+/// The second layer of a tool call. It gets the verdict of the rules, and runs the next layer as a step, so that a replay
+/// does not repeat it.
+/// </summary>
 /// <param name="keep">Gets the result of a function that has finished although its attempt was cancelled.</param>
 internal sealed class StoredFunction(
     TaskModels models, ModelCall call, FunctionInvocationContext invocation, GuardedFunction next, Func<object?, Task<object?>> keep)
