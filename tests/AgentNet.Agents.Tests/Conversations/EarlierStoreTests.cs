@@ -35,11 +35,15 @@ public sealed class EarlierStoreTests : IAsyncLifetime
     {
         await UnpackAsync(release, _node);
         _node.Settings["AgentNet:Service"] = "shop";
+
+        // The hosts of the tests turn this on under all defaults.
+        _node.Settings["AgentNet:CompactConversations"] = "false";
         await _node.InitializeAsync();
         await ContinueAsync("short", turn: 4);
         _node.Get<Database>().Format.ShouldBe(SleepingCommits.Contains(release) ? Feature.ConversationLog : Formats.Oldest);
 
         _node.Settings["AgentNet:Defaults"] = "0.3";
+        _node.Settings["AgentNet:CompactConversations"] = "true";
         await _node.RestartAsync();
         await ContinueAsync("short", turn: 5);
         await ContinueAsync("long", turn: 4);
