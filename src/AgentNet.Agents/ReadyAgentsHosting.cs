@@ -1,3 +1,5 @@
+using AgentNet.Models;
+using AgentNet.Models.Text;
 using AgentNet.ReadyAgents.Calculation;
 using AgentNet.ReadyAgents.Code;
 using AgentNet.ReadyAgents.Files;

@@ -120,7 +120,7 @@ internal static partial class JsonInput
     private static bool TakesOnlyText(JsonNode? schema, JsonNode? value)
     {
         // This stands for the result of another task, which may be text.
-        if (value is JsonObject { Count: 1 } reference && Schemas.InputReference.Read(JsonElement.Parse(reference.ToJsonString())) is not null)
+        if (value is JsonObject { Count: 1 } reference && Common.Schemas.InputReference.Read(JsonElement.Parse(reference.ToJsonString())) is not null)
             return false;
 
         var types = TypesOf(schema);

@@ -1,7 +1,7 @@
 using AgentNet.Dashboard.Hosting;
 using AgentNet.Dashboard.Network;
-using AgentNet.Gateway;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Http;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

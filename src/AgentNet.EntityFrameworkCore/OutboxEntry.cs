@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.People;
 using AgentNet.Tasks;
 using AgentNet.Tenants;

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using AgentNet.Common;
 using AgentNet.Tasks;
 using Microsoft.Extensions.Hosting;
 

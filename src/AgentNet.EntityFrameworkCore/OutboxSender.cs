@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Signals;

@@ -5,7 +5,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models;
 
 /// <summary>
 /// Finds the capabilities that a model may use as tools. They are stored with the agent, so that a model still has a tool whose agent is not

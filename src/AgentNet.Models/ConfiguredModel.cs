@@ -1,7 +1,8 @@
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
+using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models;
 
 /// <summary>Applies the settings of a model to its client, and gives callers access to them and to the size of its context.</summary>
 /// <param name="ownsClient">Whether the client is disposed with this one.</param>

@@ -3,7 +3,7 @@ using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models;
 
 /// <summary>
 /// The tools that the caller of a keyed agent has declared, as a handoff does. A call of one ends the answer, and the caller sends its result with the

@@ -1,5 +1,5 @@
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
-using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet;

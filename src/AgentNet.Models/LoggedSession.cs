@@ -2,10 +2,11 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Requests;
+using AgentNet.Models.Requests;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models;
 
 /// <summary>
 /// Reads and writes a session whose messages are in the log of its conversation. The usual chat history also stays in memory, and only its new messages

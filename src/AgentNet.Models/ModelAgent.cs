@@ -3,9 +3,14 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
 using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Answers;
+using AgentNet.Models.Notes;
+using AgentNet.Models.Requests;
+using AgentNet.Models.Servers;
+using AgentNet.Models.Teams;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
@@ -14,7 +19,7 @@ using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models;
 
 /// <summary>Lets an agent of Microsoft Agent Framework answer once, or take one turn in a conversation.</summary>
 internal sealed class ModelAgent(

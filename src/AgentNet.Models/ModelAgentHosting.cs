@@ -1,7 +1,10 @@
 using AgentNet.Agents;
 using AgentNet.Definitions;
+using AgentNet.Models;
+using AgentNet.Models.Notes;
+using AgentNet.Models.Replays;
+using AgentNet.Models.Teams;
 using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Replays;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Configuration;

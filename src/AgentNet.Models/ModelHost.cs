@@ -4,11 +4,14 @@ using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.AI.Requests.Tools;
 using AgentNet.Messages;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Notes;
+using AgentNet.Models.Requests;
+using AgentNet.Models.Servers;
+using AgentNet.Models.Teams;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models;
 
 /// <summary>Serves the requests of a hosted agent and its members during one attempt.</summary>
 internal sealed class ModelHost(TaskContext context, TeamMembers members, ConversationView view, ICallObserver calls) : IModelHost

@@ -2,7 +2,9 @@ using System.ClientModel;
 using System.ClientModel.Primitives;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Requests;
+using AgentNet.Models.Servers;
+using AgentNet.ReadyAgents.Models;
 using AgentNet.Telemetry;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Configuration;
@@ -10,7 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using OpenAI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models;
 
 /// <summary>Registers each model of the configuration as a chat client under its name, or applies its settings to the program's own client.</summary>
 internal static class ModelHosting

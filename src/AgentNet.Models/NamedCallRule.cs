@@ -1,9 +1,10 @@
-using AgentNet.CallRules;
+using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.Configuration;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models;
 
 /// <summary>The rule that the settings Ask, AskAfterUntrusted and Refuse of an agent stand for.</summary>
 internal static class NamedCallRule

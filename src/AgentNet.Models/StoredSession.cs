@@ -5,11 +5,12 @@ using AgentNet.AI.Requests;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
+using AgentNet.Models.Teams;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models;
 
 /// <summary>The session of a hosted agent, which its conversation keeps.</summary>
 /// <param name="team">Null for a single agent.</param>

@@ -1,7 +1,9 @@
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.Common.Settings;
 using AgentNet.People;
 using AgentNet.Signals;
+using AgentNet.Tasks.People;
 using AgentNet.Tenants;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;

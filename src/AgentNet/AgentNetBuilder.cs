@@ -1,10 +1,11 @@
 using AgentNet.Agents;
+using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Balancing;
-using AgentNet.CallRules;
 using AgentNet.People;
 using AgentNet.Scores;
 using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 
 namespace AgentNet;
 

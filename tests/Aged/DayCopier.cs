@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using AgentNet.Messages;
-using AgentNet.Storage;
+using AgentNet.Tasks.Store;
 using Google.Protobuf;
 
 namespace Aged;

@@ -1,4 +1,5 @@
 using AgentNet;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using AgentNet;
 using AgentNet.Gateway;
+using AgentNet.Gateway.Http;
 using AgentNet.People;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -4,7 +4,7 @@ using AgentNet.Dashboard.Access;
 using AgentNet.Dashboard.Hosting;
 using AgentNet.Dashboard.Network;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.Api.Audit;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 

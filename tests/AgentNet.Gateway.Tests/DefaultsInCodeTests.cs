@@ -1,4 +1,5 @@
 using AgentNet.Diagnosis;
+using AgentNet.Node.Diagnosis;
 using AgentNet.ReadyAgents.Tests.Models;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;

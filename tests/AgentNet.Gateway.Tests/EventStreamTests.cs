@@ -3,6 +3,7 @@ using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading.Channels;
+using AgentNet.Gateway.Http;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AgentNet.Gateway.Tests;

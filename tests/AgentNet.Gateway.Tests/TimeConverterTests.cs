@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using AgentNet.Agents;
-using AgentNet.Gateway.A2A;
+using AgentNet.Gateway.Protocols.A2A;
 using AgentNet.Gateway.Tasks;
 using Microsoft.AspNetCore.Http;
 

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using AgentNet.Agents;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
 using AgentNet.EntityFrameworkCore;
 using AgentNet.Gateway.Access;
 using AgentNet.Groups;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using AgentNet.Agents;
 using AgentNet.Audit;
+using AgentNet.Common.Tenants;
 using AgentNet.Groups;
 using AgentNet.Messages;
 using AgentNet.Messaging;
@@ -8,7 +9,7 @@ using AgentNet.People;
 using AgentNet.Schedules;
 using AgentNet.Signals;
 using AgentNet.Tasks;
-using AgentNet.Tenants;
+using AgentNet.Tasks.Client;
 using AgentNet.Workflows;
 using Microsoft.Agents.AI;
 using Microsoft.EntityFrameworkCore;

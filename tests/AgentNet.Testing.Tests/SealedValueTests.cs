@@ -1,5 +1,5 @@
 using AgentNet.AI.Inspection;
-using AgentNet.Sealing;
+using AgentNet.Common.Sealing;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 

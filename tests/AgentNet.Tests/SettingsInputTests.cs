@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Common.Settings;
 using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.Tests;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using AgentNet;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.AspNetCore.Builder;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AgentNet.Costs;
 using AgentNet.Messages;
+using AgentNet.Tasks.Costs;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Benchmarks;

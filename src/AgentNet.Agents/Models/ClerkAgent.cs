@@ -4,7 +4,8 @@ using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.AI.Requests.Tools;
 using AgentNet.Messages;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Requests;
+using AgentNet.Models.Servers;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models;

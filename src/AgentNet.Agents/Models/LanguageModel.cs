@@ -1,5 +1,6 @@
 using System.Text;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Requests;
+using AgentNet.Models.Servers;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Models;

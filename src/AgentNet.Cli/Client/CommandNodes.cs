@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using AgentNet.Cli.Output;
 using AgentNet.Client;
+using AgentNet.Common;
 using AgentNet.Gateway;
 using AgentNet.Joining;
 using AgentNet.Security;

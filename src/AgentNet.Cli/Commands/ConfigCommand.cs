@@ -2,6 +2,7 @@ using System.Collections;
 using System.CommandLine;
 using AgentNet.Cli.Hosting;
 using AgentNet.Cli.Output;
+using AgentNet.Common.Settings;
 using AgentNet.Dashboard;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Connections;

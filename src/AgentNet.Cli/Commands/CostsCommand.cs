@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using AgentNet.Cli.Output;
-using AgentNet.Costs;
+using AgentNet.Tasks.Costs;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace AgentNet.Cli.Commands;

@@ -5,6 +5,7 @@ using AgentNet.Cli.Output;
 using AgentNet.Common.Text;
 using AgentNet.Gateway.People;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 
 namespace AgentNet.Cli.Commands;
 

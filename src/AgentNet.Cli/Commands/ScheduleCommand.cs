@@ -4,7 +4,7 @@ using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Output;
 using AgentNet.Gateway.Schedules;
 using AgentNet.Messages;
-using AgentNet.Schedules;
+using AgentNet.Orchestration.Schedules;
 
 namespace AgentNet.Cli.Commands;
 

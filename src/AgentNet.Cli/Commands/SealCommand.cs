@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
 using AgentNet.Agents;
-using AgentNet.Sealing;
+using AgentNet.Common;
+using AgentNet.Common.Sealing;
 
 namespace AgentNet.Cli.Commands;
 

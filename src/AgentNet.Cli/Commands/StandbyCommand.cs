@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Data.Common;
 using System.Diagnostics;
-using AgentNet.Standby;
 using AgentNet.Storage;
+using AgentNet.Storage.Standby;
 
 namespace AgentNet.Cli.Commands;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using AgentNet.Cli.Output;
-using AgentNet.Costs;
-using AgentNet.Versions;
+using AgentNet.Node.Versions;
+using AgentNet.Tasks.Costs;
 
 namespace AgentNet.Cli.Commands;
 

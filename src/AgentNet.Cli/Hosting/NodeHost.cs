@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using AgentNet.Common.Settings;
 using AgentNet.Dashboard;
 using AgentNet.Joining;
 using AgentNet.ReadyAgents;

@@ -1,8 +1,10 @@
+using AgentNet.Common;
 using AgentNet.Dashboard.Access;
 using AgentNet.Dashboard.Network;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using Microsoft.AspNetCore.Authentication;

@@ -1,4 +1,4 @@
-using AgentNet.Gateway;
+using AgentNet.Gateway.Http;
 using Microsoft.AspNetCore.Http;
 
 namespace AgentNet.Dashboard.Hosting;

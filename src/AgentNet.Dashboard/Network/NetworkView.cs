@@ -1,7 +1,7 @@
 using AgentNet.Agents;
-using AgentNet.Diagnosis;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Messages;
+using AgentNet.Node.Diagnosis;
 using AgentNet.Registry;
 
 namespace AgentNet.Dashboard.Network;

@@ -1,5 +1,5 @@
 using AgentNet.Messages;
-using AgentNet.Retries;
+using AgentNet.Orchestration.Resuming;
 
 namespace AgentNet.Dashboard.Retries;
 

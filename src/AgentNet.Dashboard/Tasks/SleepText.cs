@@ -1,7 +1,6 @@
 using AgentNet.Dashboard.Layout;
 using AgentNet.Messages;
-using AgentNet.Signals;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Dashboard.Tasks;
 

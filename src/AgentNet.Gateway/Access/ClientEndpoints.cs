@@ -1,4 +1,5 @@
 using AgentNet.Gateway.Access.Threats;
+using AgentNet.Gateway.Http;
 
 namespace AgentNet.Gateway.Access;
 

@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.Common;
 
 namespace AgentNet.Gateway.Access;
 

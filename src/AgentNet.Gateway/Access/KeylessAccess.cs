@@ -1,4 +1,5 @@
 using AgentNet.Diagnosis;
+using AgentNet.Gateway.Http;
 using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Gateway.Access;

@@ -1,3 +1,5 @@
+using AgentNet.Common.Tenants;
+
 namespace AgentNet.Gateway.Access;
 
 /// <summary>What a client may do. Its role decides, see <see cref="Roles"/>.</summary>

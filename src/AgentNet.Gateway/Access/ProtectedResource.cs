@@ -1,4 +1,5 @@
-using AgentNet.Gateway.A2A;
+using AgentNet.Gateway.Http;
+using AgentNet.Gateway.Protocols.A2A;
 
 namespace AgentNet.Gateway.Access;
 

@@ -1,6 +1,7 @@
 using System.Security.Claims;
-using AgentNet.Gateway.A2A;
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Mcp;
+using AgentNet.Gateway.Protocols.A2A;
 
 namespace AgentNet.Gateway.Access;
 

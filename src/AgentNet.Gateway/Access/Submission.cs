@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using AgentNet.Common;
 using AgentNet.People;
 using AgentNet.Workflows;
 

@@ -1,6 +1,6 @@
 using Microsoft.OpenApi;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>A query parameter or header that a route takes. <see cref="Query"/> refuses other parameters, and /openapi/v1.json describes these.</summary>
 internal sealed record ApiParameter(string Name, string Description, JsonSchemaType Type, ParameterLocation Location = ParameterLocation.Query)

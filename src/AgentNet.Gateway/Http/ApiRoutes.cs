@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Options;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>
 /// Maps endpoints without the JSON settings of the application. At each start, ASP.NET Core would prepare those for every type that an endpoint

@@ -1,4 +1,4 @@
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Converts "" and 0, which mean "no value" in messages between nodes, to null, which the API leaves out.</summary>
 internal static class ApiValues

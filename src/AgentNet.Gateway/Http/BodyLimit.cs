@@ -1,4 +1,6 @@
-namespace AgentNet.Gateway;
+using AgentNet.Common;
+
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Limits the bytes of the requests that a node reads at the same time, see <see cref="GatewayOptions.MaxBytesInFlight"/>.</summary>
 internal sealed class BodyLimit(GatewayOptions options)

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>The place after a conversation in a list with the newest first. It has the time too, since the conversation moves with its next turn.</summary>
 internal static class ConversationPageToken

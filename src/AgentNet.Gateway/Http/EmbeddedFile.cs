@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Security.Cryptography;
 using Microsoft.Net.Http.Headers;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>A script or style sheet inside a library. Unlike a static web asset, it is available however the host was built and started.</summary>
 internal sealed class EmbeddedFile(string name, byte[] content)

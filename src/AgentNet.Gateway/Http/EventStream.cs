@@ -3,7 +3,7 @@ using System.Net.ServerSentEvents;
 using System.Text;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Answers with server-sent events until the client disconnects or the node stops.</summary>
 internal static class EventStream

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.AI;
 using Microsoft.Net.Http.Headers;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Serves a file of a conversation. A person or a model has made it, so browsers must not run it.</summary>
 internal static class FileAnswer

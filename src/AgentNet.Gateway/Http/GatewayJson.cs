@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using AgentNet.Gateway.Http;
 using AgentNet.Schemas;
 
 namespace AgentNet.Gateway;

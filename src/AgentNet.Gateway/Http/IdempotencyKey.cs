@@ -1,4 +1,4 @@
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>The header Idempotency-Key, with which a client can safely repeat a request.</summary>
 internal static class IdempotencyKey

@@ -1,7 +1,8 @@
 using System.Buffers;
+using AgentNet.Common;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>
 /// The body of a large request, which is read only when the node has memory for it. It holds that memory until the response begins. The limit applies

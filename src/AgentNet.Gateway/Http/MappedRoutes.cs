@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
+using AgentNet.Common;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Records which routes the application has mapped, and where. It is also the metadata that marks these routes.</summary>
 internal sealed partial class MappedRoutes

@@ -1,3 +1,5 @@
+using AgentNet.Common;
+using AgentNet.Gateway.Http;
 using AgentNet.Joining;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing.Patterns;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Decodes ids and names in paths. ASP.NET Core does not decode %2F, since a slash separates segments.</summary>
 internal static class PathValues

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Checks whether another program, such as `agentnet dev`, already listens at an address of this one. The server itself would fail only after the node has joined its network.</summary>
 internal static class PortCheck

@@ -1,8 +1,10 @@
 using System.Data.Common;
 using AgentNet.Audit;
 using AgentNet.Caps;
+using AgentNet.Common;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
 using Google.Protobuf;
 
 namespace AgentNet.Gateway;

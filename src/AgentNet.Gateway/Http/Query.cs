@@ -1,4 +1,5 @@
 using System.Globalization;
+using AgentNet.Gateway.Http;
 using AgentNet.Schemas;
 using Microsoft.OpenApi;
 

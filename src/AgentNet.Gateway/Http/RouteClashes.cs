@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Routing.Matching;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Finds routes that both the application and the node have. ASP.NET Core would notice them only at a request, and answer with 500.</summary>
 internal static class RouteClashes

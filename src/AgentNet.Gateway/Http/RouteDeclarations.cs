@@ -1,6 +1,6 @@
 using AgentNet.Gateway.Access;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>What routes declare about themselves. Their permissions are in <see cref="AccessHosting"/>.</summary>
 internal static class RouteDeclarations

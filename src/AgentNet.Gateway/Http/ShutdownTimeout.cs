@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Gives a stopping node the time to finish its tasks, unless the application has set a timeout of its own.</summary>
 internal static class ShutdownTimeout

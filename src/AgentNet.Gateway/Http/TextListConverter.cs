@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Refuses null in a list of texts. The serializer by itself allows it, although the type does not.</summary>
 internal sealed class TextListConverter : JsonConverter<IReadOnlyList<string>>

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using AgentNet.Schemas;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Reads a time as in the parameters of a request. The serializer by itself would read one without a time zone in that of the node.</summary>
 internal class TimeConverter : JsonConverter<DateTimeOffset>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Answers with problem details for the exceptions that <see cref="ProblemFilter"/> does not see or does not expect.</summary>
 internal static class UnexpectedErrors

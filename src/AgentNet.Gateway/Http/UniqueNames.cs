@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Translates names for a protocol that allows fewer characters, such as capabilities to tools of MCP. All results are different.</summary>
 internal static class UniqueNames

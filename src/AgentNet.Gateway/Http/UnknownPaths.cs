@@ -1,9 +1,9 @@
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing.Template;
 
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Refuses requests that match no endpoint. A body that is not declared as JSON is one of the reasons.</summary>
 internal static class UnknownPaths

@@ -1,4 +1,6 @@
-namespace AgentNet.Gateway;
+using AgentNet.Common;
+
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Refuses requests while the node waits for its store. Otherwise some routes would answer from an empty registry.</summary>
 internal static class WaitRefusal

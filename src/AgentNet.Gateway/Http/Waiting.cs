@@ -1,4 +1,4 @@
-namespace AgentNet.Gateway;
+namespace AgentNet.Gateway.Http;
 
 /// <summary>Delays an answer until something has happened or the time is over. The work itself continues in any case.</summary>
 internal static class Waiting

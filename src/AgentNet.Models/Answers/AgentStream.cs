@@ -7,7 +7,7 @@ using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Answers;
 
 /// <summary>Runs a hosted agent to the end of its answer: asks people for the approvals that it returns, and throws the failures that it hides.</summary>
 internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext context)

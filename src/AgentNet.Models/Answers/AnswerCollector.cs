@@ -2,11 +2,13 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
+using AgentNet.Models.Requests;
+using AgentNet.Models.Teams;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Answers;
 
 /// <summary>Passes on the answer of a hosted agent and its members as it is written, and adds their calls to the transcript.</summary>
 internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskContext context, ModelFiles files) : ICallObserver

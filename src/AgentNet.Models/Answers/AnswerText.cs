@@ -4,7 +4,7 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Answers;
 
 /// <summary>The text of all messages of an answer, each as a paragraph. Callers outside of a chat get it in parts, as it is written.</summary>
 internal sealed class AnswerText(TaskContext context)

@@ -5,7 +5,7 @@ using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Answers;
 
 /// <summary>
 /// Puts the messages of members that write at the same time one after the other. The oldest unfinished message passes as it is written, and the others

@@ -4,7 +4,7 @@ using AgentNet.Agents;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Answers;
 
 /// <summary>Asks a model for JSON that fits a schema. Providers accept only schemas of objects, so a list becomes a field of one.</summary>
 internal sealed class TypedAnswer(string schema)

@@ -5,7 +5,7 @@ using AgentNet.AI.Requests;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Notes;
 
 /// <summary>The framework's memory provider, working on a copy of a person's notes. One call writes several files, which must be stored together.</summary>
 internal sealed class NoteFolder : IDisposable

@@ -4,6 +4,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Conversations;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
@@ -11,7 +12,7 @@ using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Notes;
 
 /// <summary>Runs a tool of the framework's memory provider on the stored notes of a person. Like any function, it is a step.</summary>
 internal sealed class NoteFunction(AIFunction declared, AIAgent agent, string owner, TaskContext context, IServiceProvider services)

@@ -3,6 +3,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Conversations;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
 using AgentNet.People;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
@@ -10,7 +11,7 @@ using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Notes;
 
 /// <summary>Gives a model the notes of its task's person: tools, instructions and an index.</summary>
 internal sealed class PersonMemory

@@ -1,11 +1,13 @@
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
+using AgentNet.Models.Requests;
+using AgentNet.Models.Servers;
 using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.ReadyAgents.Replays;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Replays;
+namespace AgentNet.Models.Replays;
 
 /// <summary>
 /// Finds the part of a client that only talks to the model. Declarations alone are not safe: Agent Framework gives the real functions of an agent to

@@ -2,11 +2,12 @@ using System.Text.Json;
 using AgentNet.AI.Evaluation.Replays;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
-using AgentNet.ReadyAgents.Models;
+using AgentNet.Models.Requests;
+using AgentNet.ReadyAgents.Replays;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Replays;
+namespace AgentNet.Models.Replays;
 
 /// <summary>What a model was first asked in one run of an agent, what it answered, and the results of its calls as it read them.</summary>
 /// <param name="Steps">The names of the steps with its answers.</param>

@@ -1,10 +1,11 @@
 using AgentNet.AI.Evaluation.Replays;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace AgentNet.ReadyAgents.Replays;
+namespace AgentNet.Models.Replays;
 
 /// <summary>Replays the stored tasks of this program's agents, one at a time. After a crash, it continues with those that have no result.</summary>
 [Agent("replay", Instances = 1)]

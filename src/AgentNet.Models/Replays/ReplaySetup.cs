@@ -3,13 +3,14 @@ using AgentNet.AI.Evaluation.Replays;
 using AgentNet.AI.Requests;
 using AgentNet.AI.Requests.Tools;
 using AgentNet.Messages;
+using AgentNet.Models.Teams;
 using AgentNet.People;
-using AgentNet.ReadyAgents.Models;
+using AgentNet.ReadyAgents.Replays;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace AgentNet.ReadyAgents.Replays;
+namespace AgentNet.Models.Replays;
 
 /// <summary>Chooses the client and the options for the replay of one task. It may create the agent to read them, but never runs it.</summary>
 internal sealed class ReplaySetup(ReplayPlan plan, ReplayableAgent source, IServiceProvider services)

@@ -4,7 +4,7 @@ using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace AgentNet.ReadyAgents.Replays;
+namespace AgentNet.Models.Replays;
 
 /// <summary>An agent with a model, as a replay needs it.</summary>
 /// <param name="Tools">The capabilities of the network that it may use.</param>

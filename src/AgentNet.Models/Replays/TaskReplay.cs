@@ -4,8 +4,9 @@ using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
 using AgentNet.Durable.Operations;
 using AgentNet.Messages;
-using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Requests;
+using AgentNet.Models.Servers;
+using AgentNet.ReadyAgents.Replays;
 using AgentNet.Scores;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -13,7 +14,7 @@ using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.ReadyAgents.Replays;
+namespace AgentNet.Models.Replays;
 
 /// <summary>Asks a model what a stored task has asked, and answers its calls from the recording. Nothing here can invoke a function.</summary>
 internal sealed class TaskReplay(ReplayPlan plan, ReplayableAgent source, IServiceProvider services, TaskContext context)

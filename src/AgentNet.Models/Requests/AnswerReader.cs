@@ -6,10 +6,10 @@ using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Durable.Recording;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>
 /// Makes the answers of all chat clients alike: separates the model's thinking from its answer, marks function calls whose arguments cannot be

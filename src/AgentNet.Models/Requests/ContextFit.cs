@@ -5,11 +5,11 @@ using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>Keeps the requests of a task within the context of their model, and never changes its session. The timeline shows when one was shortened.</summary>
 internal sealed class ContextFit(ContextWindow window, TaskContext context)

@@ -4,7 +4,7 @@ using AgentNet.AI.Requests;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>What a model learns of its conversation beyond the session: the exchanges that wait, and messages that steer the current one.</summary>
 /// <param name="later">Null unless later messages steer.</param>

@@ -3,11 +3,11 @@ using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>
 /// Shortens a conversation to a number of tokens. It goes through the requests of the conversation from the first one, and cuts only where one was too

@@ -2,10 +2,10 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>What the requests of one run of an added agent or its member learn about their model.</summary>
 internal sealed class HostedRun(TaskContext context, ModelRun run, ContextFit fit)

@@ -4,10 +4,11 @@ using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Messages;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
+using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>
 /// Describes what went wrong with a model. It shows the server's code and param, but never its message, which may repeat the prompt and parts of the key.

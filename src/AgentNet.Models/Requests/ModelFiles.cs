@@ -2,13 +2,14 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
-using AgentNet.ReadyAgents.Files;
-using AgentNet.Tenants;
+using AgentNet.Models.Text;
 using Microsoft.Extensions.AI;
 using static AgentNet.AI.Exchanges.Files.MessageFiles;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>Puts the files of a conversation into a request to its model. The session has only references to them.</summary>
 internal sealed class ModelFiles(ExchangeWriter? exchange)

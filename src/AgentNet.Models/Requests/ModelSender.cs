@@ -5,11 +5,11 @@ using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>Sends a request of an added agent or its member, so that it fits the context of the model, and explains its failures.</summary>
 internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun run, StoredRequest request) : RequestSender

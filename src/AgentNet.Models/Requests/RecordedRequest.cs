@@ -5,10 +5,11 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
+using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>Hands a request to the model's client, and records its prompt and its failure.</summary>
 internal sealed class RecordedRequest(TaskContext context, StoredRequest request, ModelMeter meter, ModelFiles files)

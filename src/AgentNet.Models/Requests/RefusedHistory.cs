@@ -6,7 +6,7 @@ using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>
 /// Keeps an earlier turn that a server refuses from blocking all later messages. Servers do not say which message it is, so the request is sent again

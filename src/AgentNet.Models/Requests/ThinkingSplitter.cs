@@ -1,6 +1,6 @@
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>Separates the thinking at the beginning of a message, such as `&lt;think&gt;...&lt;/think&gt;`, from the answer. The text arrives in parts.</summary>
 /// <param name="mayLackBeginning">

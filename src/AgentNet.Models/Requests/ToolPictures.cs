@@ -3,14 +3,14 @@ using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
-using AgentNet.ReadyAgents.Files;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
+using AgentNet.Models.Text;
 using Microsoft.Extensions.AI;
 
 // OpenAI's library marks the Responses API as experimental.
 #pragma warning disable OPENAI001
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Requests;
 
 /// <summary>
 /// Gives a model the results of tools as texts, pictures and PDFs, in whatever form they were stored. Most clients would send a file in a result as

@@ -1,7 +1,8 @@
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.AI.Requests;
+using AgentNet.Models;
+using AgentNet.Models.Replays;
 using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Replays;
 using AgentNet.Scores;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.AI.Evaluation;

@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.AI.Metering;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>
 /// Corrects an answer of a server that deviates from OpenAI's protocol, before OpenAI's library reads it: one unexpected field is enough

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>Collects the fields that servers add to an answer of chat completions and want back, and puts them into later requests.</summary>
 internal sealed class AttachedFields

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>
 /// Keeps what a server attaches to an answer and wants back: thinking, signatures, encrypted reasoning. It is a property of the message, so it is

@@ -1,7 +1,7 @@
 using System.ClientModel;
 using System.ClientModel.Primitives;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>Reuses a token until it nearly expires. OpenAI's library asks for one before each request, and some credentials start a program for it.</summary>
 internal sealed class CachedTokens(AuthenticationTokenProvider credential, TimeProvider clock) : AuthenticationTokenProvider

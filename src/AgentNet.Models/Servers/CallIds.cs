@@ -3,7 +3,7 @@ using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>
 /// Replaces the ids of calls that another model has written, and that this provider refuses: they have other characters, are too long, or repeat.

@@ -11,7 +11,7 @@ using ChatMessage = Microsoft.Extensions.AI.ChatMessage;
 // OpenAI's library marks the access to unknown fields as experimental.
 #pragma warning disable SCME0001, OPENAI001
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>Sends requests to chat completions. OpenAI's library drops the <see cref="AttachedFields"/>, so this class carries them past it.</summary>
 internal sealed class ChatCompletionsProtocol(IChatClient client, string model)

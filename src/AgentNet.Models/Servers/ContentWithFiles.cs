@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Net;
 using System.Net.Http.Headers;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>The JSON of a request, whose <see cref="RequestFiles"/> are encoded piece by piece while it is sent.</summary>
 internal sealed class ContentWithFiles : HttpContent

@@ -4,9 +4,10 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.AI.Metering;
+using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>
 /// The size of a model's context: how many tokens it takes at once, its answer included. It comes from the settings, the server's list of

@@ -1,10 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using AgentNet.AI.Metering;
+using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 using OpenAI;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>
 /// A model on a server with OpenAI's protocols. It finds the <see cref="RequestStyle"/> that the model accepts, and begins later requests with it.

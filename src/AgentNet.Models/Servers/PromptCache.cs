@@ -14,7 +14,7 @@ using ChatMessage = Microsoft.Extensions.AI.ChatMessage;
 // OpenAI's library marks the Responses API and the access to unknown fields as experimental.
 #pragma warning disable SCME0001, OPENAI001
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>Prepares one request so that its provider can cache it: Anthropic needs marks in the messages, and OpenAI routes requests by a key.</summary>
 /// <param name="conversation">The id of the conversation, or null for a task by itself.</param>

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>A streamed answer, whose events are corrected as they are read.</summary>
 internal sealed class RepairedStream(Stream answer) : Stream

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>
 /// Carries the large files of a request past OpenAI's library, which would copy each of them many times as a text. The library gets a few random bytes

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using AgentNet.AI.Metering;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>Changes a request so that its server accepts it.</summary>
 internal static class RequestFit

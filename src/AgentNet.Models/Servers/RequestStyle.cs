@@ -1,6 +1,6 @@
 using AgentNet.AI.Metering;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>The form in which a request is sent to a server with OpenAI's protocols. Only a refusal tells that a model needs another one.</summary>
 internal sealed record RequestStyle

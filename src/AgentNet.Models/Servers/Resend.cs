@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Metering;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>Sends a request again in another form when it is refused. Once an answer has begun, its failures are passed on.</summary>
 internal static class Resend

@@ -11,7 +11,7 @@ using OpenAI.Responses;
 // OpenAI's library marks the Responses API as experimental.
 #pragma warning disable OPENAI001
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>
 /// Sends requests to the Responses API. The server stores nothing: each request has the whole conversation. The items of an answer are its

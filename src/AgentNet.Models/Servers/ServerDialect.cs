@@ -1,4 +1,4 @@
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>
 /// How the requests that a server accepts differ from OpenAI's protocol. Answers are corrected in the same way for all servers, see <see cref="AnswerRepair"/>.

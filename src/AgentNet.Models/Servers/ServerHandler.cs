@@ -5,7 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.AI.Metering;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>Corrects requests and answers, so that OpenAI's library works with servers that deviate from OpenAI's protocol.</summary>
 internal sealed class ServerHandler(ServerDialect dialect, HttpMessageHandler network) : DelegatingHandler(network)

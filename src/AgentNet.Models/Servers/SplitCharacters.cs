@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>Joins a character such as an emoji, whose two UTF-16 halves arrive in two pieces of a stream. JSON cannot read or write one alone.</summary>
 internal sealed partial class SplitCharacters

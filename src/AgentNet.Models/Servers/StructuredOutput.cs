@@ -2,7 +2,7 @@ using System.Text.Json;
 using AgentNet.AI.Metering;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models.Servers;
+namespace AgentNet.Models.Servers;
 
 /// <summary>
 /// Asks for an answer that fits a schema, in the most reliable form that the server accepts. Strict schemas cannot express a dictionary, for example, and

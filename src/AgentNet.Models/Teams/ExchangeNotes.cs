@@ -7,7 +7,7 @@ using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Teams;
 
 /// <summary>Tells a team about exchanges that its session lacks. These are texts, since orchestrations drop or reorder calls that they have not made.</summary>
 internal static class ExchangeNotes

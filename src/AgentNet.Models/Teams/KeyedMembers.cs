@@ -3,12 +3,13 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
 using AgentNet.Exchanges;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Teams;
 
 /// <summary>Passes the stopped, failed and replaced exchanges of a team on to its keyed members.</summary>
 internal static class KeyedMembers

@@ -3,12 +3,12 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using AgentNet.AI.Requests;
-using AgentNet.ReadyAgents.Models.Workflows;
+using AgentNet.Models.Workflows;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Teams;
 
 /// <summary>
 /// Finds the agents inside an agent or a workflow, and makes their clients durable. The framework does not list them, so this reads the fields of its

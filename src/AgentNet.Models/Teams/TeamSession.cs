@@ -5,7 +5,7 @@ using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Teams;
 
 /// <summary>Edits the JSON of a team's session. The framework, and thus earlier releases, ignore the properties that this adds.</summary>
 internal static partial class TeamSession

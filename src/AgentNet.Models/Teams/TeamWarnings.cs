@@ -4,7 +4,7 @@ using Microsoft.Agents.AI.Compaction;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.ReadyAgents.Models;
+namespace AgentNet.Models.Teams;
 
 /// <summary>Names the parts of a hosted agent that are not durable, once on each node, at its first task.</summary>
 internal sealed class TeamWarnings(ILogger<TeamWarnings> logger)

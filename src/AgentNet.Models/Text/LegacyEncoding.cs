@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using System.Text;
 using UtfUnknown;
 
-namespace AgentNet.ReadyAgents.Files;
+namespace AgentNet.Models.Text;
 
 /// <summary>Finds the encoding of text files that are older than Unicode and do not declare one.</summary>
 internal static class LegacyEncoding

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
 
-namespace AgentNet.ReadyAgents.Files;
+namespace AgentNet.Models.Text;
 
 /// <summary>
 /// Decides whether bytes are text, and in which encoding. It tries a byte order mark, Unicode, the encoding that the file declares, the

@@ -3,7 +3,7 @@ using AgentNet.AI.Requests;
 using AgentNet.Durable.Warnings;
 using Microsoft.Agents.AI.Workflows;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>Runs each invocation of an executor as a step. A replay skips its code, and repeats what that has done to the workflow.</summary>
 /// <param name="isShared">Whether other runs use the same object at the same time. Its fields then belong to none of them.</param>

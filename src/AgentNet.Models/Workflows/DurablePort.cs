@@ -1,6 +1,6 @@
 using Microsoft.Agents.AI.Workflows;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>Gives the requests of a port the same ids in each attempt, since a task may send one away and sleep until its answer comes.</summary>
 internal sealed class DurablePort(Executor inner, RequestPort port, TaskContext task, string name) : ExecutorProxy(inner, task, name)

@@ -5,7 +5,7 @@ using AgentNet.Durable;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>Puts proxies before the executors and ports of a workflow. Outside of a task, the workflow runs without them.</summary>
 internal sealed class DurableWorkflow

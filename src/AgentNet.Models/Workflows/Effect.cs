@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Microsoft.Agents.AI.Workflows;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 internal enum EffectKind
 {

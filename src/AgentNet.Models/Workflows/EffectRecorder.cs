@@ -1,7 +1,7 @@
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>
 /// The context of an executor while its step runs. It holds effects back until the step is stored, so that those of parallel executors have the same

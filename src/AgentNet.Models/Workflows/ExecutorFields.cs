@@ -2,7 +2,7 @@ using System.Reflection;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>Finds what a step changes in the fields of its executor, such as the list of an aggregator, since a replay skips the code that fills it.</summary>
 internal sealed class ExecutorFields(Executor executor)

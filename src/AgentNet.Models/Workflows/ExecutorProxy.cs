@@ -3,7 +3,7 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Agents.AI.Workflows.Checkpointing;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>Stands in for an executor during one run, and hands it its messages in the same order in each attempt.</summary>
 internal abstract class ExecutorProxy : Executor, IAsyncDisposable

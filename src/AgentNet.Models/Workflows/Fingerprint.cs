@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>Recognizes a message or an executor in a later attempt, although the framework gives them new ids and times.</summary>
 internal static partial class Fingerprint

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Microsoft.Agents.AI.Workflows;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>The members of Microsoft Agent Framework that durable workflows need, and that are not public. A test finds each of them.</summary>
 internal static class FrameworkMembers

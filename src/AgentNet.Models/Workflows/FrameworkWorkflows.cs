@@ -3,9 +3,10 @@ using System.Runtime.ExceptionServices;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Durable.Warnings;
-using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Models.Workflows;
-using AgentNet.ReadyAgents.Models.Workflows.Checkpoints;
+using AgentNet.Models.Requests;
+using AgentNet.Models.Teams;
+using AgentNet.Models.Workflows;
+using AgentNet.Models.Workflows.Checkpoints;
 using Microsoft.Agents.AI.Workflows;
 
 namespace AgentNet;

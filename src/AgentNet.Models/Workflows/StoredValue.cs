@@ -9,7 +9,7 @@ using AgentNet.Durable.Values;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>A message, output, event or state of a workflow. It is stored with its type, since the framework routes by types.</summary>
 internal sealed partial class StoredValue : IJsonOnDeserialized

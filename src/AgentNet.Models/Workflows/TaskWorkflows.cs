@@ -5,7 +5,7 @@ using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
 using AgentNet.Durable.Warnings;
 
-namespace AgentNet.ReadyAgents.Models.Workflows;
+namespace AgentNet.Models.Workflows;
 
 /// <summary>Names the runs of workflows in one attempt. A run is recognized by its input, since parallel ones may begin in any order.</summary>
 internal sealed class TaskWorkflows(TaskContext context)

@@ -1,5 +1,5 @@
+using AgentNet.Orchestration.Schedules;
 using AgentNet.Registry;
-using AgentNet.Schedules;
 using AgentNet.Signals;
 using AgentNet.State;
 using Akka.DistributedData;

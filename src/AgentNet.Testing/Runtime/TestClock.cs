@@ -49,7 +49,7 @@ internal sealed class TestClock(DateTimeOffset start) : TimeProvider
         public Work? Owner => owner;
 
         /// <summary>Whether it ends an attempt that takes too long.</summary>
-        public bool IsTimeout => state is Running.AttemptTimeout;
+        public bool IsTimeout => state is Agents.Running.AttemptTimeout;
 
         public long DueAt { get; set; }
 

@@ -1,5 +1,6 @@
 using AgentNet.Balancing;
 using AgentNet.Registry;
+using AgentNet.Tasks.Waits;
 using Akka.Cluster;
 using Google.Protobuf;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Testing.Runtime;
 

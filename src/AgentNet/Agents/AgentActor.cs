@@ -1,8 +1,9 @@
+using AgentNet.Agents.Running;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Pools;
 using AgentNet.Registry;
-using AgentNet.Running;
 using AgentNet.Storage;
 using AgentNet.Tasks.Inputs;
 using Akka.DependencyInjection;

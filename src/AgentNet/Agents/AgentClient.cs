@@ -1,9 +1,10 @@
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.State;
 using AgentNet.Storage;
 using AgentNet.Tasks;
-using AgentNet.Tenants;
 using Akka.DependencyInjection;
 
 namespace AgentNet.Agents;

@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Messaging;
 using AgentNet.Registry;
 using AgentNet.Routing;

@@ -1,6 +1,5 @@
-using AgentNet.Exchanges;
+using AgentNet.Agents.Running;
 using AgentNet.Messages;
-using AgentNet.Running;
 using AgentNet.Storage;
 
 namespace AgentNet.Agents;

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Registry;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

@@ -2,7 +2,7 @@ using AgentNet.Messages;
 using Akka.Cluster.Hosting;
 using Akka.Pattern;
 
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>Registers the actors of a feature beside its services. Within a stage, they start in the order in which they were added.</summary>
 internal static class ActorHosting

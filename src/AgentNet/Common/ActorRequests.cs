@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>Sends requests to actors that may not answer, because they move or their node has died.</summary>
 internal static class ActorRequests

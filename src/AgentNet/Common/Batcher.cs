@@ -1,4 +1,4 @@
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>
 /// Answers requests in batches, for a store whose statements cost more than their rows. A request to an idle store is sent at once. Those that arrive

@@ -1,4 +1,4 @@
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>
 /// Limits the bytes that several users hold in memory together. The oldest user never waits. So users that need more and more cannot block each other,

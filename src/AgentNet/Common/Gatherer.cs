@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>
 /// Handles items of the same moment together. Under load, a message costs both sides more than what it contains. On an idle node, an item is handled

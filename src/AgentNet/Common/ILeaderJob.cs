@@ -1,4 +1,4 @@
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>
 /// Periodic work that only the leader of the cluster does, such as deleting expired rows. Register it with <see cref="LeaderJobs.AddLeaderJob"/>.

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>
 /// A released constructor cannot change, and a new public one would make its services public for good. So a public class gets further services through

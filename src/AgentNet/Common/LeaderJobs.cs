@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>Runs each <see cref="ILeaderJob"/> on the leader of the cluster, and logs and measures its runs.</summary>
 internal static class LeaderJobs

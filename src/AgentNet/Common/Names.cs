@@ -1,4 +1,4 @@
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>The rule for the names of agents, services, signals and other things that users name.</summary>
 internal static class Names

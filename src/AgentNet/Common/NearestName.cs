@@ -1,4 +1,4 @@
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>Guesses what a misspelt name was meant to be.</summary>
 internal static class NearestName

@@ -1,4 +1,4 @@
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>The address of a node's HTTP interface, which may have a prefix: https://shop.example.com/agents/.</summary>
 internal static class NodeUrl

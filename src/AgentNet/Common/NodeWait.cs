@@ -1,7 +1,7 @@
 using AgentNet.Messages;
 using Akka.Actor.Setup;
 
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>
 /// The state of a node whose store is used by nodes that it cannot join. Its host runs, and it refuses all work until it can take over. It is also a

@@ -1,6 +1,6 @@
 using System.Data.Common;
 
-namespace AgentNet;
+namespace AgentNet.Common;
 
 /// <summary>Repeats requests that have failed for a reason that passes.</summary>
 internal static class Retry

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AgentNet.Common;
 using AgentNet.Durable.Matching;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Undo;

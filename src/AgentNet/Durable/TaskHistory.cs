@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AgentNet.Common.Tenants;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Replay;

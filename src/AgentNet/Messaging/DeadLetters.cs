@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Telemetry;

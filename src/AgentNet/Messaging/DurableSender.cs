@@ -1,5 +1,6 @@
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;

@@ -1,9 +1,11 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Schemas;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Registry;
-using AgentNet.Schemas;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;

@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

@@ -1,9 +1,12 @@
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Settings;
 using AgentNet.Joining;
 using AgentNet.Security;
-using AgentNet.Standby;
 using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 using AgentNet.Storage.Replication;
+using AgentNet.Storage.Standby;
 using AgentNet.Telemetry;
 using Akka.Cluster.Hosting;
 using Akka.Configuration;

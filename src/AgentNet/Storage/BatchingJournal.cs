@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Data.Common;
+using AgentNet.Common;
 using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Persistence;

@@ -1,3 +1,5 @@
+using AgentNet.Common;
+using AgentNet.Storage.Postgres;
 using LinqToDB.Data.RetryPolicy;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;

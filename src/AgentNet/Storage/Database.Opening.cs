@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
+using AgentNet.Storage.Postgres;
 using AgentNet.Storage.Replication;
 using LinqToDB;
 using LinqToDB.Data;

@@ -1,3 +1,4 @@
+using AgentNet.Storage.Postgres;
 using LinqToDB;
 using Npgsql;
 

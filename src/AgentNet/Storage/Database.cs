@@ -1,6 +1,8 @@
 using System.Data.Common;
 using AgentNet.Sealing;
+using AgentNet.Storage.Postgres;
 using AgentNet.Storage.Replication;
+using AgentNet.Storage.Sqlite;
 using LinqToDB;
 using LinqToDB.Data;
 using Microsoft.Data.Sqlite;

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using AgentNet.Storage.Postgres;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 using SQLitePCL;

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using AgentNet.Storage.Postgres;
 
 namespace AgentNet.Storage;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AgentNet.Storage.Postgres;
 using LinqToDB;
 using LinqToDB.Async;
 

@@ -1,4 +1,6 @@
 using System.Data.Common;
+using AgentNet.Common;
+using AgentNet.Storage.Postgres;
 
 namespace AgentNet.Storage;
 

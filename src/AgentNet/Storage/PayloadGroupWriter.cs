@@ -1,3 +1,6 @@
+using AgentNet.Common;
+using AgentNet.Storage.Postgres;
+
 namespace AgentNet.Storage;
 
 /// <summary>

@@ -1,3 +1,4 @@
+using AgentNet.Storage.Postgres;
 using AgentNet.Storage.Replication;
 
 namespace AgentNet.Storage;

@@ -1,4 +1,6 @@
+using AgentNet.Common;
 using AgentNet.Security;
+using AgentNet.Storage.Postgres;
 using AgentNet.Storage.Replication;
 
 namespace AgentNet.Storage;

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using AgentNet.Storage.Postgres;
 using LinqToDB.Data;
 using Microsoft.Data.Sqlite;
 using Npgsql;

@@ -1,3 +1,5 @@
+using AgentNet.Common;
+
 namespace AgentNet.Storage;
 
 /// <summary>Lets nodes of two versions work side by side: data that the earlier version cannot read is written only once no node runs it.</summary>

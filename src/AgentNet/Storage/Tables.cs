@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using AgentNet.Common;
+using AgentNet.Storage.Postgres;
 using LinqToDB.Data;
 using Microsoft.Data.Sqlite;
 

@@ -1,5 +1,7 @@
 using AgentNet.Balancing;
+using AgentNet.Common;
 using AgentNet.Storage;
+using AgentNet.Tasks.Feed;
 
 namespace AgentNet.Tasks;
 

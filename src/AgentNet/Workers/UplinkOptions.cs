@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using AgentNet.Common;
 using AgentNet.Registry;
 
 namespace AgentNet.Workers;

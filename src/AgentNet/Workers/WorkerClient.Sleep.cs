@@ -1,8 +1,9 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Signals;
 using AgentNet.Storage;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 using AgentNet.Tenants;
 
 namespace AgentNet.Workers;

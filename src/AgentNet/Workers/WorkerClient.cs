@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.HostedWorkers;
 using AgentNet.Messages;
 using AgentNet.Registry;
@@ -7,7 +9,6 @@ using AgentNet.Signals;
 using AgentNet.State;
 using AgentNet.Storage;
 using AgentNet.Tasks;
-using AgentNet.Tenants;
 
 namespace AgentNet.Workers;
 

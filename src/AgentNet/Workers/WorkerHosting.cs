@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Workers.Operations;
 
 namespace AgentNet.Workers;

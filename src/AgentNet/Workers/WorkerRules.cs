@@ -1,9 +1,10 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Resources;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 using AgentNet.Zones;
 using Semver;
 

@@ -1,8 +1,8 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
 using AgentNet.Messages;
+using AgentNet.Models.Servers;
 using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.Tasks;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;

@@ -1,7 +1,7 @@
 using System.Net;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
-using AgentNet.ReadyAgents.Models;
+using AgentNet.Models.Requests;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Conversations;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Conversations;

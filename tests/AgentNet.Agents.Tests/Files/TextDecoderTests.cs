@@ -1,5 +1,5 @@
 using System.Text;
-using AgentNet.ReadyAgents.Files;
+using AgentNet.Models.Text;
 
 namespace AgentNet.ReadyAgents.Tests.Files;
 

@@ -1,13 +1,13 @@
 using System.Text.Json.Nodes;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
-using AgentNet.Costs;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
+using AgentNet.Models.Servers;
 using AgentNet.People;
-using AgentNet.ReadyAgents.Models.Servers;
 using AgentNet.ReadyAgents.Tests.Conversations;
 using AgentNet.ReadyAgents.Tests.Models.Servers;
+using AgentNet.Tasks.Costs;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;

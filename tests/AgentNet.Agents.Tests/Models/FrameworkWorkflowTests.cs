@@ -1,7 +1,7 @@
 using System.Text.Json;
 using AgentNet.Messages;
-using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Models.Workflows;
+using AgentNet.Models.Teams;
+using AgentNet.Models.Workflows;
 using AgentNet.Tasks;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;

@@ -1,6 +1,6 @@
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
-using AgentNet.ReadyAgents.Models;
+using AgentNet.Models.Requests;
 using AgentNet.ReadyAgents.Tests.Conversations;
 using Microsoft.Extensions.AI;
 

@@ -1,4 +1,4 @@
-using AgentNet.ReadyAgents.Models;
+using AgentNet.Models.Requests;
 
 namespace AgentNet.ReadyAgents.Tests.Models;
 

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Models;
 using AgentNet.ReadyAgents.Models;
 using AgentNet.ReadyAgents.Tests.Models.Servers;
 using Azure.Core;

@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.ReadyAgents.Tests.Conversations;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,6 @@
 using System.ClientModel;
 using System.Text.Json;
-using AgentNet.ReadyAgents.Models;
+using AgentNet.Models.Requests;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Models;

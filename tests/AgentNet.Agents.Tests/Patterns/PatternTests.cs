@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;

@@ -1,6 +1,6 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
-using AgentNet.ReadyAgents.Models;
+using AgentNet.Models.Teams;
 using AgentNet.ReadyAgents.Tests.Models;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Compaction;

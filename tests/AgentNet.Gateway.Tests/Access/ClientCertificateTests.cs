@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using AgentNet.Client;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.People;
+using AgentNet.Gateway.Api.People;
 using AgentNet.Security;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,4 +1,5 @@
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Http;
 using AgentNet.ReadyAgents.Tests.Models;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using AgentNet.Agents;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Schedules;

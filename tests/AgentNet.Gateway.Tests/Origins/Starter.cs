@@ -1,3 +1,4 @@
+using AgentNet.Common.Tenants;
 using AgentNet.Groups;
 using AgentNet.Messages;
 using AgentNet.Messaging;
@@ -5,6 +6,7 @@ using AgentNet.People;
 using AgentNet.Retries;
 using AgentNet.Schedules;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Client;
 using AgentNet.Tenants;
 using AgentNet.Workflows;
 using Microsoft.Agents.AI;

@@ -1,6 +1,5 @@
-using AgentNet.Agents;
-using AgentNet.Costs;
 using AgentNet.ReadyAgents;
+using AgentNet.Tasks.Costs;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 

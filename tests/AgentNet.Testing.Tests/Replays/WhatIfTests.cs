@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using AgentNet.AI.Evaluation.Replays;
-using AgentNet.Costs;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Scores;
 using AgentNet.Storage;
+using AgentNet.Tasks.Costs;
 using AgentNet.Tenants;
 using AgentNet.Testing.Tests.Scores;
 using Microsoft.Agents.AI;

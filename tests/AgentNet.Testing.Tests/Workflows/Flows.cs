@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AgentNet.Common;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;

@@ -1,7 +1,6 @@
 using AgentNet.Agents;
-using AgentNet.Schemas;
+using AgentNet.Common.Schemas;
 using AgentNet.Storage;
-using AgentNet.Tasks;
 
 namespace AgentNet.Tests.Agents;
 

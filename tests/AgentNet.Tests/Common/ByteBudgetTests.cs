@@ -1,3 +1,5 @@
+using AgentNet.Common;
+
 namespace AgentNet.Tests.Common;
 
 public sealed class ByteBudgetTests

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using AgentNet.Common;
 using AgentNet.Telemetry;
 using Akka.Actor;
 using Akka.Cluster;

@@ -1,6 +1,6 @@
 using System.Text.Json;
+using AgentNet.Common.Schemas;
 using AgentNet.Messages;
-using AgentNet.Schemas;
 using static AgentNet.Tests.History.ExceptionCopyTests;
 using static AgentNet.Tests.History.ValueComparerTests;
 

@@ -1,4 +1,4 @@
-using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 using LinqToDB.Data;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,4 +1,5 @@
 using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 
 namespace AgentNet.Tests.Storage;
 

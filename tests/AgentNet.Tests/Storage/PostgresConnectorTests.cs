@@ -1,5 +1,6 @@
 using System.Transactions;
 using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;

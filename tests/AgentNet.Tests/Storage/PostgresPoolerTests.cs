@@ -1,4 +1,4 @@
-using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 
 namespace AgentNet.Tests.Storage;
 

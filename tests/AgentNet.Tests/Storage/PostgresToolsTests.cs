@@ -1,4 +1,4 @@
-using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 using Npgsql;
 
 namespace AgentNet.Tests.Storage;

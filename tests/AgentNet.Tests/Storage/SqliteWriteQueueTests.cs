@@ -1,4 +1,5 @@
 using AgentNet.Storage;
+using AgentNet.Storage.Sqlite;
 using Microsoft.Data.Sqlite;
 
 namespace AgentNet.Tests.Storage;

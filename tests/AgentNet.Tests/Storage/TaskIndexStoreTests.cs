@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Storage;
+using AgentNet.Tasks.Store;
 using LinqToDB.Data;
 
 namespace AgentNet.Tests.Storage;

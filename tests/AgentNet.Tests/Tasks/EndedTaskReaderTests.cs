@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Storage;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Store;
 using AgentNet.Tests.Storage;
 
 namespace AgentNet.Tests.Tasks;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Client;
 
 namespace AgentNet.Tests.Tasks;
 

@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Feed;
 using Akka.Actor;
 using static AgentNet.Tasks.TaskFeed;
 

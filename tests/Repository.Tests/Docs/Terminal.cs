@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.RegularExpressions;
 using AgentNet.Cli;
 using AgentNet.Cli.Hosting;
+using AgentNet.Common;
 using AgentNet.Gateway;
 using Microsoft.AspNetCore.Builder;
 

@@ -47,6 +47,22 @@ public sealed partial class LayerTests
         Heights.Where(folder => folder.Value >= Heights["AI/Exchanges"]).Select(folder => folder.Key.Split('/')[0]).Distinct()
             .ShouldBe(["AI", "Node", ""], ignoreOrder: true);
 
+    /// <summary>
+    /// Public types keep their released namespaces. The namespaces Cluster and Coordinator would hide the classes of
+    /// these names, and histories store the full names of exceptions.
+    /// </summary>
+    [Theory]
+    [InlineData("AgentNet")]
+    [InlineData("AgentNet.Models")]
+    [InlineData("AgentNet.Gateway")]
+    public void An_internal_type_has_the_namespace_of_its_folder(string project) => (
+        from file in Directory.GetFiles(RepositoryRoot.Find($"src/{project}"), "*.cs", SearchOption.AllDirectories)
+        let folder = Path.GetRelativePath(RepositoryRoot.Find("src"), Path.GetDirectoryName(file)!).Replace(Path.DirectorySeparatorChar, '.')
+        let code = File.ReadAllText(file)
+        where Regex.IsMatch(code, "^internal ", RegexOptions.Multiline) && !Regex.IsMatch(code, @"^public |: \w*Exception\b", RegexOptions.Multiline)
+        where !Regex.IsMatch(folder, @"^AgentNet\.(Cluster|Tasks\.Coordinator)") && !code.Contains($"namespace {folder};")
+        select file).ShouldBeEmpty();
+
     [Fact]
     public void Every_exception_is_still_needed() => Exceptions.Where(exception => !UpwardUses.Value.Any(use => Covers(exception, use))).ShouldBeEmpty();
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using AgentNet.Models.Text;
 using Microsoft.Extensions.Caching.Memory;
 
 namespace AgentNet.ReadyAgents.Files.Formats;

@@ -1,8 +1,10 @@
 using AgentNet.Cli.Client;
+using AgentNet.Common;
 using AgentNet.Diagnosis;
 using AgentNet.Gateway.Agents;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Joining;
+using AgentNet.Node.Diagnosis;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using NodeHealth = AgentNet.Cli.Client.NodeHealth;
 

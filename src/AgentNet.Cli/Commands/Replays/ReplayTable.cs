@@ -1,5 +1,5 @@
 using AgentNet.AI.Evaluation.Replays;
-using AgentNet.Costs;
+using AgentNet.Tasks.Costs;
 
 namespace AgentNet.Cli.Commands.Replays;
 

@@ -1,4 +1,5 @@
 using AgentNet.Cli.Commands.Tasks;
+using AgentNet.Common;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Messages;
 using AgentNet.Retries;

@@ -1,4 +1,5 @@
 using AgentNet.Cli.Output;
+using AgentNet.Common;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Retries;
 

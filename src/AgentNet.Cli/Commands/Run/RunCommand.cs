@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.Cli.Commands.Tasks;
+using AgentNet.Common;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Gateway.Workflows;
 using AgentNet.Messages;

@@ -1,6 +1,7 @@
 using AgentNet.Cli.Commands.Retries;
 using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Hosting;
+using AgentNet.Common;
 using AgentNet.Gateway.Agents;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Gateway.Workflows;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AgentNet.Common;
 using AgentNet.Gateway.Agents;
 using AgentNet.People;
 

@@ -7,7 +7,7 @@ using AgentNet.Durable.Operations;
 using AgentNet.Gateway.Cluster;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Messages;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Cli.Commands.Tasks;
 

@@ -2,8 +2,7 @@ using AgentNet.Gateway.Agents;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Messages;
 using AgentNet.People;
-using AgentNet.Signals;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Cli.Commands.Tasks;
 

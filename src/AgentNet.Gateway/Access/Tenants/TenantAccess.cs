@@ -1,6 +1,4 @@
-using AgentNet.Gateway.Access;
-
-namespace AgentNet.Gateway.Tenants;
+namespace AgentNet.Gateway.Access.Tenants;
 
 /// <summary>Runs each request for the tenant of its client. Endpoints that concern the whole network are closed to clients with a tenant.</summary>
 internal static class TenantAccess

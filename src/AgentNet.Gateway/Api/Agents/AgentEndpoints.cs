@@ -1,10 +1,13 @@
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
+using AgentNet.Common.Tenants;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Agents;
+using AgentNet.Gateway.Api.People;
 using AgentNet.Gateway.Cluster;
-using AgentNet.Gateway.People;
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Tasks;
-using AgentNet.Gateway.Tenants;
 
 namespace AgentNet.Gateway.Agents;
 

@@ -1,6 +1,7 @@
+using AgentNet.Gateway.Http;
 using Semver;
 
-namespace AgentNet.Gateway.Agents;
+namespace AgentNet.Gateway.Api.Agents;
 
 /// <summary>Selects the agents that match all parameters of a request.</summary>
 internal sealed class AgentFilter

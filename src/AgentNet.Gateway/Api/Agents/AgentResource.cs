@@ -1,3 +1,5 @@
+using AgentNet.Common.Tenants;
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Tasks;
 
 namespace AgentNet.Gateway.Agents;

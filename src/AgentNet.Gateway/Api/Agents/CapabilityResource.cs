@@ -1,4 +1,5 @@
 using System.Text;
+using AgentNet.Gateway.Http;
 
 namespace AgentNet.Gateway.Agents;
 

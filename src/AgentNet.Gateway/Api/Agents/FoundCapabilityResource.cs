@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.Agents;
 
 /// <summary>A capability with the names of the agents that offer it. In a search, <see cref="Score"/> is up to 1, and <see cref="Why"/> explains it.</summary>

@@ -1,9 +1,11 @@
 using AgentNet.Exchanges;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Agents;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
 
-namespace AgentNet.Gateway.Agents;
+namespace AgentNet.Gateway.Api.Agents;
 
 /// <summary>Shows operators what was said in a conversation. People read their own through a chat, which may hide reasoning and calls.</summary>
 internal static class TranscriptEndpoints

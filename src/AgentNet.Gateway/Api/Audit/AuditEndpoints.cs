@@ -1,7 +1,9 @@
 using AgentNet.Audit;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.Http;
 
-namespace AgentNet.Gateway.Audit;
+namespace AgentNet.Gateway.Api.Audit;
 
 /// <summary>Shows and verifies the audit log. Only operators and clients with full access can read it, and a client with a tenant only the rows of that tenant.</summary>
 internal static class AuditEndpoints

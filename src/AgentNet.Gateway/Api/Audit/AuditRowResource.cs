@@ -1,4 +1,5 @@
 using AgentNet.Audit;
+using AgentNet.Gateway.Http;
 
 namespace AgentNet.Gateway.Audit;
 

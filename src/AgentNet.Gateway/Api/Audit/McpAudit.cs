@@ -4,7 +4,7 @@ using AgentNet.Gateway.Access.Threats;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 
-namespace AgentNet.Gateway.Audit;
+namespace AgentNet.Gateway.Api.Audit;
 
 /// <summary>Records the calls of tools over MCP that were refused. All others are tasks.</summary>
 internal static partial class McpAudit

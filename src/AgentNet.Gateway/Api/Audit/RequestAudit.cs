@@ -6,8 +6,9 @@ using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Access.Threats;
 using AgentNet.Gateway.Agents;
 using AgentNet.Gateway.Groups;
+using AgentNet.Gateway.Http;
 
-namespace AgentNet.Gateway.Audit;
+namespace AgentNet.Gateway.Api.Audit;
 
 /// <summary>Records the changes that clients make, and everything that they were not allowed to do.</summary>
 internal static partial class RequestAudit

@@ -1,4 +1,6 @@
+using AgentNet.Common;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Http;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;

@@ -1,10 +1,11 @@
 using System.Data.Common;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Http;
 using AgentNet.Node;
+using AgentNet.Node.Versions;
 using AgentNet.Storage.Replication;
 using AgentNet.Telemetry;
-using AgentNet.Versions;
 using Akka.Actor;
 using Akka.Cluster;
 

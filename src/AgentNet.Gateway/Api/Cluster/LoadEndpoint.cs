@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Http;
 
 namespace AgentNet.Gateway.Cluster;
 

@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.Cluster;
 
 /// <summary>Log lines of nodes, the oldest first.</summary>

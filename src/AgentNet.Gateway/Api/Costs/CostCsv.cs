@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using AgentNet.Costs;
+using AgentNet.Tasks.Costs;
 
-namespace AgentNet.Gateway.Costs;
+namespace AgentNet.Gateway.Api.Costs;
 
 /// <summary>Writes a report for a spreadsheet. Clients choose the names of people and labels, so none may be read as a formula.</summary>
 internal static class CostCsv

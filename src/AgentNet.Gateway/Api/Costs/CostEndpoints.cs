@@ -1,8 +1,9 @@
-using AgentNet.Costs;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Http;
+using AgentNet.Tasks.Costs;
 
-namespace AgentNet.Gateway.Costs;
+namespace AgentNet.Gateway.Api.Costs;
 
 /// <summary>Shows what models have cost. A client with a tenant sees only the costs of that tenant.</summary>
 internal static class CostEndpoints

@@ -1,7 +1,10 @@
+using AgentNet.Common;
 using AgentNet.Diagnosis;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Http;
+using AgentNet.Node.Diagnosis;
 
-namespace AgentNet.Gateway.Diagnosis;
+namespace AgentNet.Gateway.Api.Diagnosis;
 
 /// <summary>Shows operators what is wrong now, and what happened before.</summary>
 internal static class DiagnosisEndpoints

@@ -2,12 +2,13 @@ using System.Collections;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Tasks;
 using Google.Protobuf;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 
-namespace AgentNet.Gateway.Documentation;
+namespace AgentNet.Gateway.Api.Documentation;
 
 /// <summary>
 /// Makes /openapi/v1.json describe what the API really reads and writes, so that clients can be generated from it. ASP.NET Core derives the document from the

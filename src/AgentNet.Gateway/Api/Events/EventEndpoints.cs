@@ -1,10 +1,12 @@
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.People;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.People;
+using AgentNet.Gateway.Events;
+using AgentNet.Gateway.Http;
 
-namespace AgentNet.Gateway.Events;
+namespace AgentNet.Gateway.Api.Events;
 
 /// <summary>Streams the events of tasks as server-sent events. A client that reconnects to any node gets the events that it missed.</summary>
 internal static class EventEndpoints

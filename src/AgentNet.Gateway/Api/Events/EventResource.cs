@@ -1,3 +1,4 @@
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Tasks;
 
 namespace AgentNet.Gateway.Events;

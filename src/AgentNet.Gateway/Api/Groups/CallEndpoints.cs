@@ -1,6 +1,7 @@
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Tasks;
-using AgentNet.Gateway.Tenants;
 using AgentNet.Groups;
 
 namespace AgentNet.Gateway.Groups;

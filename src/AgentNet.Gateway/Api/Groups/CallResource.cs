@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.Groups;
 
 /// <summary>A call for bids. Once it is awarded, the task has the result of the work.</summary>

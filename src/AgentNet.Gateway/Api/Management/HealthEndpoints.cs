@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 
-namespace AgentNet.Gateway.Management;
+namespace AgentNet.Gateway.Api.Management;
 
 /// <summary>Answers the probes of orchestrators and load balancers.</summary>
 internal static class HealthEndpoints

@@ -1,4 +1,4 @@
-using AgentNet.Gateway.Telemetry;
+using AgentNet.Gateway.Api.Telemetry;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Management.Cluster.Bootstrap;
@@ -7,7 +7,7 @@ using Akka.Management.Dsl;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Newtonsoft.Json;
 
-namespace AgentNet.Gateway.Management;
+namespace AgentNet.Gateway.Api.Management;
 
 /// <summary>
 /// Serves what probes and other nodes need without signing in, at <see cref="AgentNetOptions.ManagementPort"/>. It is a separate server,

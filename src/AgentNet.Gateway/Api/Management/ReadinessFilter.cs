@@ -1,8 +1,9 @@
+using AgentNet.Common;
 using Akka.Actor;
 using Akka.Cluster;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
-namespace AgentNet.Gateway.Management;
+namespace AgentNet.Gateway.Api.Management;
 
 /// <summary>Answers probes that find the node starting, waiting or leaving. That is normal, but ASP.NET Core would log an error for each of them.</summary>
 internal sealed class ReadinessFilter(ActorSystem system, NodeHealthCheck node, CoordinatorHealthCheck coordinator, TimeProvider clock) : IEndpointFilter

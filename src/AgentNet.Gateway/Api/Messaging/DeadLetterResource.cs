@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.Messaging;
 
 /// <summary>A message that no agent took, or an event of a webhook that was not sent as a signal, and why. The log of the node has it too.</summary>

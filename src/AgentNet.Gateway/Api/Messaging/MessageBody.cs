@@ -1,4 +1,5 @@
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Http;
 using AgentNet.Messaging;
 
 namespace AgentNet.Gateway.Messaging;

@@ -1,6 +1,7 @@
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
 using AgentNet.Messaging;
 
 namespace AgentNet.Gateway.Messaging;

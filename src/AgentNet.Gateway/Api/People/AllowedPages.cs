@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Routing.Matching;
 
-namespace AgentNet.Gateway.People;
+namespace AgentNet.Gateway.Api.People;
 
 /// <summary>
 /// Lets the pages of Gateway:AllowedOrigins call the routes for people (CORS), without cookies. As a part of routing, it needs no middleware of the

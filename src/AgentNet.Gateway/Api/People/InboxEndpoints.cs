@@ -1,6 +1,9 @@
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.People;
+using AgentNet.Gateway.Http;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 
 namespace AgentNet.Gateway.People;
 

@@ -1,11 +1,12 @@
 using System.Security.Claims;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Tasks;
-using AgentNet.Gateway.Tenants;
 using AgentNet.People;
 
-namespace AgentNet.Gateway.People;
+namespace AgentNet.Gateway.Api.People;
 
 /// <summary>Creates the tokens of people, and forgets people. Their ids are in the body, since paths end up in logs.</summary>
 internal static class PeopleEndpoints

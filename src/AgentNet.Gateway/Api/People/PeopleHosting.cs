@@ -1,7 +1,7 @@
 using AgentNet.Gateway.Access;
 using AgentNet.People;
 
-namespace AgentNet.Gateway.People;
+namespace AgentNet.Gateway.Api.People;
 
 internal static class PeopleHosting
 {

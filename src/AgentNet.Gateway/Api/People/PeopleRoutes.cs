@@ -1,11 +1,12 @@
 using System.Security.Claims;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.Tenants;
 using AgentNet.Gateway.Access.Threats;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Http;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Mvc;
 
-namespace AgentNet.Gateway.People;
+namespace AgentNet.Gateway.Api.People;
 
 /// <summary>Routes that only people call, such as a chat. They need neither keys nor MapAgentNet.</summary>
 internal static class PeopleRoutes

@@ -1,7 +1,7 @@
 using AgentNet.Gateway.Access;
 using AgentNet.People;
 
-namespace AgentNet.Gateway.People;
+namespace AgentNet.Gateway.Api.People;
 
 /// <summary>Runs the requests of a person as that person. An endpoint is closed to people unless it says otherwise.</summary>
 internal static class PersonAccess

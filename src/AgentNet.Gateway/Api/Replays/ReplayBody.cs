@@ -1,6 +1,6 @@
 using AgentNet.Gateway.Tasks;
 
-namespace AgentNet.Gateway.Replays;
+namespace AgentNet.Gateway.Api.Replays;
 
 /// <summary>The tasks to replay, and what to change. Without a change, the replay shows how much the model's answers vary.</summary>
 /// <param name="Capability">An agent with a model.</param>

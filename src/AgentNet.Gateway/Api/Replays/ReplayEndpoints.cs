@@ -1,9 +1,10 @@
 using AgentNet.AI.Evaluation.Replays;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
 
-namespace AgentNet.Gateway.Replays;
+namespace AgentNet.Gateway.Api.Replays;
 
 /// <summary>Runs stored tasks again. A replay shows their content, so it needs the same permission as their steps.</summary>
 internal static class ReplayEndpoints

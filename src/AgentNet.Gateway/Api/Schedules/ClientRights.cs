@@ -1,7 +1,7 @@
 using AgentNet.Gateway.Access;
 using AgentNet.Schedules;
 
-namespace AgentNet.Gateway.Schedules;
+namespace AgentNet.Gateway.Api.Schedules;
 
 /// <summary>Reads the rights of clients from the settings of this node.</summary>
 internal sealed class ClientRights(GatewayOptions options, AgentNetOptions node) : IClientRights

@@ -1,10 +1,13 @@
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Http;
+using AgentNet.Gateway.Schedules;
 using AgentNet.Gateway.Tasks;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Orchestration.Schedules;
 using AgentNet.Schedules;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace AgentNet.Gateway.Schedules;
+namespace AgentNet.Gateway.Api.Schedules;
 
 /// <summary>Schedules, which submit tasks at certain times. A client can change only those whose task it could submit itself.</summary>
 internal static class ScheduleEndpoints

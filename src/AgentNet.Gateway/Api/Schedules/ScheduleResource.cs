@@ -1,3 +1,4 @@
+using AgentNet.Gateway.Http;
 using AgentNet.Schedules;
 
 namespace AgentNet.Gateway.Schedules;

@@ -1,10 +1,11 @@
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.People;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Api.People;
+using AgentNet.Gateway.Http;
 using AgentNet.Scores;
 
-namespace AgentNet.Gateway.Scores;
+namespace AgentNet.Gateway.Api.Scores;
 
 /// <summary>Takes and shows the scores of tasks.</summary>
 internal static class ScoreEndpoints

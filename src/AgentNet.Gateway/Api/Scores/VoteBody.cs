@@ -1,4 +1,4 @@
-namespace AgentNet.Gateway.Scores;
+namespace AgentNet.Gateway.Api.Scores;
 
 /// <summary>The thumbs of a person.</summary>
 /// <param name="Vote">up, down or none.</param>

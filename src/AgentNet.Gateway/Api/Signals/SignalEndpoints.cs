@@ -1,7 +1,8 @@
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Messaging;
-using AgentNet.Gateway.Tenants;
 using AgentNet.Signals;
 using Microsoft.AspNetCore.Http.Features;
 

@@ -1,13 +1,14 @@
 using System.Net;
 using System.Security.Cryptography;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
+using AgentNet.Messaging.Webhooks;
 using AgentNet.Signals;
-using AgentNet.Webhooks;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace AgentNet.Gateway.Signals;
+namespace AgentNet.Gateway.Api.Signals;
 
 /// <summary>The addresses at which other services report events. These services have no key of the node, but sign their requests.</summary>
 internal static class WebhookEndpoints

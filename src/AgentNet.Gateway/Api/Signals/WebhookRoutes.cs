@@ -1,7 +1,8 @@
 using System.Security.Claims;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Signals;
+using AgentNet.Gateway.Api.Signals;
+using AgentNet.Gateway.Http;
 using Microsoft.AspNetCore.Mvc;
 
 namespace AgentNet;

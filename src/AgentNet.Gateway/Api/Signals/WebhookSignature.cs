@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using AgentNet.Signals;
 
-namespace AgentNet.Gateway.Signals;
+namespace AgentNet.Gateway.Api.Signals;
 
 /// <summary>Verifies the signature of a request to a webhook while its body is read, so that a large body needs no memory.</summary>
 internal sealed class WebhookSignature : IDisposable

@@ -1,6 +1,7 @@
 using System.Net.ServerSentEvents;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Http;
 using AgentNet.State;
 
 namespace AgentNet.Gateway.State;

@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.State;
 
 /// <summary>A value as one node wrote it. The vector clock lists the versions that the node knew, including this one.</summary>

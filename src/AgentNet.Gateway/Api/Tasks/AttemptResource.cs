@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.Tasks;
 
 /// <summary>An attempt at a task. Without an outcome it is still running, or the task was given to another agent.</summary>

@@ -1,8 +1,10 @@
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
+using AgentNet.Gateway.Tasks;
 
-namespace AgentNet.Gateway.Tasks;
+namespace AgentNet.Gateway.Api.Tasks;
 
 /// <summary>Batches: many tasks under one id.</summary>
 internal static class BatchEndpoints

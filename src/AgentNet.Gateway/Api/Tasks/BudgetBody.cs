@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.Tasks;
 
 /// <summary>The limits of a task together with all its sub-tasks. Without a value there is no limit.</summary>

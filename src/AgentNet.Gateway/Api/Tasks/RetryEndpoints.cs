@@ -1,11 +1,13 @@
 using AgentNet.AI.Inspection;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
+using AgentNet.Gateway.Tasks;
 using AgentNet.Retries;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace AgentNet.Gateway.Tasks;
+namespace AgentNet.Gateway.Api.Tasks;
 
 /// <summary>Continues failed and held tasks, and shows what they have done.</summary>
 internal static class RetryEndpoints

@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.Tasks;
 
 /// <summary>Statistics of all tasks. Totals count since the network exists, latencies and rates since the coordinator started.</summary>

@@ -1,9 +1,10 @@
 using AgentNet.AI.Inspection;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
 
-namespace AgentNet.Gateway.Tasks;
+namespace AgentNet.Gateway.Api.Tasks;
 
 /// <summary>Shows what a task has done, with its content. Instructions and stack traces belong to the program, so only operators see them.</summary>
 internal static class StepEndpoints

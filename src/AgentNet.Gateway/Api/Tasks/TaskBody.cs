@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.Tasks;
 
 /// <summary>A request to submit a task. Values that are left out have the defaults of the network.</summary>

@@ -1,8 +1,9 @@
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.Events;
-using AgentNet.Gateway.People;
-using AgentNet.Gateway.Tenants;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Api.Events;
+using AgentNet.Gateway.Api.People;
+using AgentNet.Gateway.Http;
 using AgentNet.Retries;
 using Microsoft.AspNetCore.Http.Features;
 

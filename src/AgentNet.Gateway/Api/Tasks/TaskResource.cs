@@ -1,3 +1,5 @@
+using AgentNet.Gateway.Http;
+
 namespace AgentNet.Gateway.Tasks;
 
 /// <summary>A task as the API returns it. It includes a small result; <see cref="ResultPath"/> serves results of any size.</summary>

@@ -3,7 +3,7 @@ using AgentNet.Telemetry;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 
-namespace AgentNet.Gateway.Telemetry;
+namespace AgentNet.Gateway.Api.Telemetry;
 
 /// <summary>Serves the metrics of this node to Prometheus, even if the program exports them elsewhere too.</summary>
 internal sealed class MetricsEndpoint(IMeterFactory meters) : IDisposable

@@ -1,6 +1,7 @@
+using AgentNet.Gateway.Http;
 using OpenTelemetry.Trace;
 
-namespace AgentNet.Gateway.Telemetry;
+namespace AgentNet.Gateway.Api.Telemetry;
 
 internal static class TelemetryHosting
 {

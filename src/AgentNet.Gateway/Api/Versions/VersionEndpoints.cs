@@ -1,8 +1,9 @@
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Gateway.Access;
-using AgentNet.Versions;
+using AgentNet.Gateway.Http;
+using AgentNet.Node.Versions;
 
-namespace AgentNet.Gateway.Versions;
+namespace AgentNet.Gateway.Api.Versions;
 
 /// <summary>Shows the versions of programs, and lets operators decide which of them get work.</summary>
 internal static class VersionEndpoints

@@ -1,5 +1,6 @@
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Cluster;
+using AgentNet.Gateway.Http;
 using AgentNet.HostedWorkers;
 
 namespace AgentNet.Gateway.Workers;

@@ -1,9 +1,10 @@
 using System.Security.Claims;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Tasks;
+using AgentNet.Tasks.Waits;
 using AgentNet.Workers.Operations;
 
-namespace AgentNet.Gateway.Workers;
+namespace AgentNet.Gateway.Api.Workers;
 
 /// <summary>An operation that the code of a worker has reached. It has exactly one of Step, Call, Signal, Delay and First.</summary>
 /// <param name="Step">The name of a step, which the worker runs itself.</param>

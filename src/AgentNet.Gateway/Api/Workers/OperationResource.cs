@@ -1,6 +1,6 @@
 using AgentNet.Workers.Operations;
 
-namespace AgentNet.Gateway.Workers;
+namespace AgentNet.Gateway.Api.Workers;
 
 /// <summary>What the history of a task knows of an operation of its worker.</summary>
 /// <param name="State">After run, the worker runs the step. After compare, it sends the call again with Missing. After open, it asks again.</param>

@@ -1,13 +1,16 @@
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Agents;
-using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.Api.Audit;
 using AgentNet.Gateway.Connections;
+using AgentNet.Gateway.Http;
+using AgentNet.Gateway.Outbound.Connections;
+using AgentNet.Gateway.Workers;
 using AgentNet.HostedWorkers;
 using AgentNet.Workers;
 using AgentNet.Workers.Operations;
 using Microsoft.AspNetCore.Http.Features;
 
-namespace AgentNet.Gateway.Workers;
+namespace AgentNet.Gateway.Api.Workers;
 
 /// <summary>The protocol of workers, which run outside of the nodes and fetch their tasks by HTTP: see docs/agents/workers.md.</summary>
 internal static class WorkEndpoints

@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using AgentNet.Gateway.Uplink;
+using AgentNet.Gateway.Outbound.Uplink;
+using AgentNet.Gateway.Workers;
 using AgentNet.Workers;
 
-namespace AgentNet.Gateway.Workers;
+namespace AgentNet.Gateway.Api.Workers;
 
 /// <summary>
 /// Signs the tokens of tasks for the client that fetches them, so that no other client can report on these tasks. Clients with full access need no

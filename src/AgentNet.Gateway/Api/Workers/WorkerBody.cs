@@ -1,6 +1,6 @@
 using System.Text;
 using AgentNet.Gateway.Agents;
-using AgentNet.Gateway.Connections;
+using AgentNet.Gateway.Outbound.Connections;
 using AgentNet.Workers;
 
 namespace AgentNet.Gateway.Workers;

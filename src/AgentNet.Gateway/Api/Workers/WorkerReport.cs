@@ -1,7 +1,7 @@
 using AgentNet.Workers;
 using AgentNet.Workers.Operations;
 
-namespace AgentNet.Gateway.Workers;
+namespace AgentNet.Gateway.Api.Workers;
 
 /// <summary>Handles the reports of workers on their tasks, which come as HTTP requests or over a WebSocket.</summary>
 internal static class WorkerReport

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Net.WebSockets;
+using AgentNet.Common.Tenants;
+using AgentNet.Gateway.Workers;
 using AgentNet.Workers;
 using AgentNet.Workers.Operations;
 
-namespace AgentNet.Gateway.Workers;
+namespace AgentNet.Gateway.Api.Workers;
 
 /// <summary>
 /// Serves a worker over a WebSocket. While the connection is open, this node renews the leases of the tasks that the worker received

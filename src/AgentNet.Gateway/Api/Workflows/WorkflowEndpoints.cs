@@ -1,8 +1,9 @@
 using System.Text.Json.Nodes;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Tasks;
-using AgentNet.Gateway.Tenants;
 using AgentNet.Retries;
 using AgentNet.Workflows;
 

@@ -1,9 +1,11 @@
 using AgentNet.Audit;
-using AgentNet.Gateway.People;
+using AgentNet.Gateway.Api.People;
+using AgentNet.Gateway.Http;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Accounts;
+namespace AgentNet.Gateway.Outbound.Accounts;
 
 /// <summary>The routes by which people connect and disconnect their accounts. Each acts only for the person who has sent the request.</summary>
 internal sealed class AccountEndpoints(OAuthAccounts accounts, InboxClient inbox, AuditLog audit, ILogger<AccountEndpoints> logger)

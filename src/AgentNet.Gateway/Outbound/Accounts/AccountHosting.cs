@@ -1,7 +1,7 @@
-using AgentNet.Gateway.Accounts;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.People;
-using AgentNet.People;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Api.People;
+using AgentNet.Gateway.Outbound.Accounts;
+using AgentNet.Tasks.People;
 
 namespace AgentNet;
 

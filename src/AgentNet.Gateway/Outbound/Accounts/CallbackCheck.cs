@@ -1,7 +1,7 @@
 using AgentNet.Gateway.Connections;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Accounts;
+namespace AgentNet.Gateway.Outbound.Accounts;
 
 /// <summary>Warns at the start if the links for a consent lead to no route. That is no error, since another program may serve them.</summary>
 internal sealed class CallbackCheck(OAuthAccounts accounts, IHostApplicationLifetime lifetime, ILogger<CallbackCheck> logger) : IHostedService

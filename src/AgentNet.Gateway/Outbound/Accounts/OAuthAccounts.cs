@@ -1,12 +1,14 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.Common;
 using AgentNet.Gateway.Connections;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 using Duende.IdentityModel.Client;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Accounts;
+namespace AgentNet.Gateway.Outbound.Accounts;
 
 /// <summary>Connects, refreshes and disconnects the accounts of people. It keeps nothing in memory, so any node can do the next step.</summary>
 internal sealed class OAuthAccounts(

@@ -5,7 +5,7 @@ using System.Text;
 using AgentNet.Gateway.Connections;
 using Duende.IdentityModel.Client;
 
-namespace AgentNet.Gateway.Accounts;
+namespace AgentNet.Gateway.Outbound.Accounts;
 
 /// <summary>Speaks OAuth with the provider of one connection: the authorization code flow with PKCE, refresh and revocation.</summary>
 internal sealed class OAuthClient(string name, ConnectionOptions settings)

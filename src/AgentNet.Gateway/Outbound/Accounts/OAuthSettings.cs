@@ -1,6 +1,6 @@
 using AgentNet.Gateway.Connections;
 
-namespace AgentNet.Gateway.Accounts;
+namespace AgentNet.Gateway.Outbound.Accounts;
 
 /// <summary>Checks the settings of a connection that people use with their own accounts.</summary>
 internal static class OAuthSettings

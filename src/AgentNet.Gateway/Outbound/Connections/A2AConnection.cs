@@ -2,12 +2,12 @@ using System.Text.Json.Nodes;
 using A2A;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
-using AgentNet.Gateway.A2A;
+using AgentNet.Gateway.Protocols.A2A;
 using Microsoft.Extensions.AI;
 using ModelContextProtocol.Protocol;
 using Role = A2A.Role;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>A connection to an A2A agent. Each of its skills is a tool.</summary>
 internal sealed class A2AConnection(Uri address, HttpClient http) : IToolServer

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using A2A;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>Calls an A2A agent, in any supported version of the protocol.</summary>
 internal interface IA2APeer

@@ -2,9 +2,11 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Encodings.Web;
+using AgentNet.Gateway.Connections;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>Sends the requests of one session with a person's token. After a 401 it repeats only that request, since the tool may be running already.</summary>
 internal sealed class BearerHandler(HttpMessageHandler inner, AccessTokenFinder tokens, AccessTokenRequest account, string first) : DelegatingHandler(inner)

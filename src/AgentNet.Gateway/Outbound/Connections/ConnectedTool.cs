@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using AgentNet.Gateway.Http;
+using AgentNet.Gateway.Outbound.Connections;
 using ModelContextProtocol.Protocol;
 
 namespace AgentNet.Gateway.Connections;

@@ -1,8 +1,8 @@
 using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
-using AgentNet.People;
-using AgentNet.Security;
+using AgentNet.Gateway.Outbound.Connections;
 using AgentNet.State;
+using AgentNet.Tasks.People;
 using AgentNet.Workers;
 using ModelContextProtocol.Protocol;
 

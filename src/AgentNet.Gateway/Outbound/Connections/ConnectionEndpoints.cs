@@ -1,6 +1,8 @@
+using AgentNet.Common;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Uplink;
-using AgentNet.People;
+using AgentNet.Gateway.Http;
+using AgentNet.Gateway.Outbound.Connections;
+using AgentNet.Gateway.Outbound.Uplink;
 
 namespace AgentNet.Gateway.Connections;
 

@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using AgentNet.AI.Exchanges.Files;
+using AgentNet.Gateway.Connections;
 using AgentNet.Workers;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>Fetches the tasks of connected servers and services, and sends them there. Every node does so, so that the others continue when one dies.</summary>
 internal sealed class ConnectionHost(

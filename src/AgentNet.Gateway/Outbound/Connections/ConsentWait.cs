@@ -1,4 +1,7 @@
+using AgentNet.Common;
 using AgentNet.People;
+using AgentNet.Tasks.People;
+using AgentNet.Tasks.Waits;
 using AgentNet.Workers;
 
 namespace AgentNet.Gateway.Connections;

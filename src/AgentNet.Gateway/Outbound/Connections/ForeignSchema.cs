@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>
 /// Converts the JSON Schema of another server's tool into one that every node can read. Schemas of earlier drafts are translated. Keywords that are

@@ -1,6 +1,6 @@
 using ModelContextProtocol.Protocol;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>An open connection to a server whose tools the network uses, over MCP or A2A.</summary>
 internal interface IToolServer : IAsyncDisposable

@@ -1,6 +1,7 @@
 using System.Net;
+using AgentNet.Gateway.Connections;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>Turns a 401 into an exception that the clients of MCP and A2A neither retry nor take for a sign of another protocol.</summary>
 internal sealed class KeyRefusals(HttpMessageHandler inner) : DelegatingHandler(inner)

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using A2A;
-using AgentNet.Gateway.A2A;
+using AgentNet.Gateway.Protocols.A2A;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>An agent that speaks A2A 0.3, which names methods, states and parts differently than 1.0.</summary>
 internal sealed class OldA2APeer(Uri url, HttpClient http) : IA2APeer

@@ -1,9 +1,11 @@
 using System.Net.Http.Headers;
 using System.Text;
+using AgentNet.Gateway.Connections;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 using ModelContextProtocol.Protocol;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>An MCP server that each task calls with the token of its person. Each call has its own session, so people share no header and no state.</summary>
 internal sealed class PersonalServer(string name, ConnectionOptions settings, AccessTokenFinder tokens) : IToolServer

@@ -3,11 +3,10 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
 using AgentNet.Gateway.Workers;
-using AgentNet.Security;
 using AgentNet.State;
 using AgentNet.Workers;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>Registers HTTP services as agents and sends them their tasks, each as a request. All nodes know the services.</summary>
 internal sealed class ServiceClient(SharedState state, WorkerClient workers, WorkerHealthChecks healthChecks, HealthProbe probe, PrivateNetworkGuard guard) : IDisposable

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Connections;
+namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>
 /// Closes a connection only after its calls have ended. A node connects anew if it cannot list the tools or fetch tasks, and a call that was cut off

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace AgentNet.Gateway.Uplink;
+namespace AgentNet.Gateway.Outbound.Uplink;
 
 /// <summary>The networks that have passed on a task, as one of its labels. A task that returns to one of them would go around forever.</summary>
 internal static class NetworkPath

@@ -1,8 +1,9 @@
 using System.Text;
+using AgentNet.Gateway.Api.Workers;
 using AgentNet.Gateway.Workers;
 using Google.Protobuf;
 
-namespace AgentNet.Gateway.Uplink;
+namespace AgentNet.Gateway.Outbound.Uplink;
 
 /// <summary>
 /// Does a task of the other network as a sub-task, and reports to that network. Each task that was fetched is a task for this agent, which stays open until

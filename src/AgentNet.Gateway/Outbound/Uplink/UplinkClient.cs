@@ -9,7 +9,7 @@ using AgentNet.Gateway.Workers;
 using AgentNet.Security;
 using AgentNet.Workers;
 
-namespace AgentNet.Gateway.Uplink;
+namespace AgentNet.Gateway.Outbound.Uplink;
 
 /// <summary>
 /// Talks to the other network as any worker does: see docs/agents/workers.md. A refused request throws an <see cref="AgentNetException"/>. If the same request may

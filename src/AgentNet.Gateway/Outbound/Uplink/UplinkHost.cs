@@ -1,11 +1,13 @@
 using System.Text;
+using AgentNet.Common;
 using AgentNet.Gateway.Agents;
+using AgentNet.Gateway.Api.Workers;
 using AgentNet.Gateway.Connections;
 using AgentNet.Gateway.Workers;
 using AgentNet.Workers;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Uplink;
+namespace AgentNet.Gateway.Outbound.Uplink;
 
 /// <summary>
 /// Registers this network at another one as a worker, and stores the tasks that it fetches there for the <see cref="UplinkAgent"/>. Every node does so, so

@@ -1,4 +1,4 @@
-namespace AgentNet.Gateway.Uplink;
+namespace AgentNet.Gateway.Outbound.Uplink;
 
 /// <summary>Lets a node do tasks for another network, if its settings name one.</summary>
 internal static class UplinkHosting

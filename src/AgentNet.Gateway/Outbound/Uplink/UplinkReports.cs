@@ -1,6 +1,6 @@
-using AgentNet.Gateway.Workers;
+using AgentNet.Gateway.Api.Workers;
 
-namespace AgentNet.Gateway.Uplink;
+namespace AgentNet.Gateway.Outbound.Uplink;
 
 /// <summary>Tells the other network about a task: parts of the result, progress, and the end. Renews the lease until then.</summary>
 internal sealed class UplinkReports(UplinkClient there, string token)

@@ -1,7 +1,7 @@
 using System.Text;
 using AgentNet.People;
 
-namespace AgentNet.Gateway.Uplink;
+namespace AgentNet.Gateway.Outbound.Uplink;
 
 /// <summary>The tenant and person that a task of the other network has here. Each network has its own names: "acme" there is not "acme" here.</summary>
 internal static class UplinkTenant

@@ -5,13 +5,14 @@ using System.Text.Json.Nodes;
 using A2A;
 using AgentNet.Caps;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.People;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Api.People;
+using AgentNet.Gateway.Http;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>
 /// Serves A2A over HTTP: as JSON-RPC, and with a path for each operation. It does not use the SDK's own mapping, since the official

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using A2A;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>An error for both bindings of A2A: JSON-RPC has an error number, HTTP a status with its name, and both have a reason.</summary>
 internal sealed record A2AError(A2AErrorCode Code, int Status, string StatusName, string Reason, string Domain, string Message)

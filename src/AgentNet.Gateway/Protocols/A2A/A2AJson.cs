@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using A2A;
+using AgentNet.Gateway.Http;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>Reads and writes the JSON of A2A: with the settings of its SDK, but with times in UTC to the millisecond.</summary>
 internal static class A2AJson

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using A2A;
 using AgentNet.Gateway.Access;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>Runs the operations of A2A by name, for both bindings.</summary>
 internal sealed class A2AOperations(AgentServer server, AgentCards cards, PushNotifications notifications, GatewayOptions options)

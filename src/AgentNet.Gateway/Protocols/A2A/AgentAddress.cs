@@ -1,4 +1,6 @@
-namespace AgentNet.Gateway.A2A;
+using AgentNet.Gateway.Http;
+
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>The address that an A2A client uses: that of an agent, or of the whole network if Agent is "".</summary>
 /// <param name="Network">The address at which clients reach this network, such as https://agents.example.com.</param>

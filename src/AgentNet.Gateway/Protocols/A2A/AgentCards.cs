@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using A2A;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>Creates the A2A agent cards of the network and its agents.</summary>
 internal sealed class AgentCards(AgentRegistry registry, DescriptorStore descriptors, GatewayOptions access, AgentNetOptions node)

@@ -3,11 +3,12 @@ using System.Security.Cryptography;
 using System.Text;
 using A2A;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Http;
 using AgentNet.People;
 using Message = A2A.Message;
 using TaskState = AgentNet.Messages.TaskState;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>
 /// Handles the requests of A2A clients. Their tasks are tasks of the network and their contexts are conversations, so every node

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>The position at which a page of tasks begins. The tasks are divided into windows in the order of their submission, and sorted by their last change within each.</summary>
 /// <param name="Before">The window contains tasks with lower numbers than this; 0 for the newest window.</param>

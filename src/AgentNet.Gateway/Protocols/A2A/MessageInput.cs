@@ -1,6 +1,6 @@
 using A2A;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>Reads the input of a capability from a message: its data, or else its text.</summary>
 internal static class MessageInput

@@ -1,6 +1,6 @@
 using A2A;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>
 /// Notifies a client of each change to its task. If that fails, the coordinator retries it, here or on another node. A retry begins with the

@@ -2,9 +2,8 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using A2A;
-using AgentNet.Security;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>
 /// Manages the subscriptions of clients to changes of a task. Each subscription is itself a task for a <see cref="PushAgent"/>, so

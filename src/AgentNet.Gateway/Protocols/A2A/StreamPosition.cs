@@ -4,7 +4,7 @@ using System.Text;
 using A2A;
 using TaskStatus = A2A.TaskStatus;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>
 /// The id of an update in a stream, with which a client can resume the stream at any node. One event may cause several updates, and the next updates depend

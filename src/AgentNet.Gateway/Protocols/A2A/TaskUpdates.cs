@@ -1,9 +1,10 @@
 using System.Runtime.CompilerServices;
 using A2A;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 using TaskStatus = A2A.TaskStatus;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>Streams the updates of a task, at any node: first the whole task, then each change until it has ended.</summary>
 internal sealed class TaskUpdates(TaskClient tasks, TaskView view)

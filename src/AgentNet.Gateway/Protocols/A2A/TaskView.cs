@@ -1,10 +1,11 @@
 using A2A;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 using Message = A2A.Message;
 using TaskState = AgentNet.Messages.TaskState;
 using TaskStatus = A2A.TaskStatus;
 
-namespace AgentNet.Gateway.A2A;
+namespace AgentNet.Gateway.Protocols.A2A;
 
 /// <summary>Converts tasks of the network to tasks of A2A.</summary>
 internal sealed class TaskView(PayloadStore payloads, InboxClient inbox)

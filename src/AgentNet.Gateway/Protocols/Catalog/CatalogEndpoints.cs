@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using AgentNet.Gateway.A2A;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Protocols.A2A;
 using Microsoft.AspNetCore.Authentication;
 
-namespace AgentNet.Gateway.Catalog;
+namespace AgentNet.Gateway.Protocols.Catalog;
 
 /// <summary>Lets search engines for agents find this network and its agents, by AI Catalog and Agentic Resource Discovery (ARD).</summary>
 internal static class CatalogEndpoints

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using AgentNet.Gateway.A2A;
+using AgentNet.Gateway.Protocols.A2A;
 
-namespace AgentNet.Gateway.Catalog;
+namespace AgentNet.Gateway.Protocols.Catalog;
 
 /// <summary>Creates the entries of the catalogue: the protocols of the network, and each of its agents.</summary>
 internal sealed class CatalogEntries(AgentRegistry registry, DescriptorStore descriptors, AgentNetOptions node)

@@ -2,7 +2,7 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Exchanges;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Writes one run of AG-UI 1.0.</summary>
 /// <param name="history">The messages that the client has. A snapshot returns them, since it replaces all messages of the client.</param>

@@ -1,8 +1,9 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.Exchanges;
+using AgentNet.Gateway.Http;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Reads a run of AG-UI: a new message, answers to interrupts, or a repeated request that resumes an answer.</summary>
 internal static class AgUiEndpoint

@@ -1,6 +1,6 @@
 using AgentNet.AI.Exchanges.Transcript;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Writes exchanges as messages of AG-UI.</summary>
 internal static class AgUiMessages

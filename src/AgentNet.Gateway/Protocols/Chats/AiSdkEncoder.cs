@@ -3,7 +3,7 @@ using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Durable.Operations;
 using AgentNet.Exchanges;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Writes the UI message stream of Vercel's AI SDK.</summary>
 /// <param name="decisions">Whether the person has approved each of the calls that this request answers, or that were denied before.</param>

@@ -1,7 +1,7 @@
 using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>The two routes of the AI SDK's DefaultChatTransport.</summary>
 internal static class AiSdkEndpoints

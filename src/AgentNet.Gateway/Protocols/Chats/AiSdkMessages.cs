@@ -4,7 +4,7 @@ using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Writes exchanges as UI messages of Vercel's AI SDK. The message of the assistant has the id of its exchange.</summary>
 internal static class AiSdkMessages

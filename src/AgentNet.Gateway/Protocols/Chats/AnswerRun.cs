@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>The part of an answer that one response contains: from a step until the answer pauses or ends.</summary>
 internal sealed class AnswerRun(ExchangeView view, Func<CancellationToken, IAsyncEnumerable<ExchangeUpdate>> follow)

@@ -1,8 +1,9 @@
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
+using AgentNet.Gateway.Http;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Sends a run as server-sent events. Closing the connection does not stop the answer.</summary>
 internal sealed class AnswerStream(AnswerRun run, IAnswerEncoder encoder) : IResult

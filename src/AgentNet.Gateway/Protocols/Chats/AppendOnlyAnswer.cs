@@ -1,6 +1,6 @@
 using AgentNet.AI.Exchanges;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Replaces retractions, for clients that cannot take text back. A note separates the new text from the one that no longer counts.</summary>
 internal sealed class AppendOnlyAnswer

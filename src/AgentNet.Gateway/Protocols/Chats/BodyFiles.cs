@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>
 /// Keeps the large files of a request away from the parser of its JSON. That would rent a buffer as large as the body, which the shared pool keeps

@@ -1,8 +1,9 @@
 using AgentNet.AI.Exchanges;
-using AgentNet.Gateway;
-using AgentNet.Gateway.Audit;
-using AgentNet.Gateway.Chats;
-using AgentNet.Gateway.People;
+using AgentNet.Common;
+using AgentNet.Gateway.Api.Audit;
+using AgentNet.Gateway.Api.People;
+using AgentNet.Gateway.Http;
+using AgentNet.Gateway.Protocols.Chats;
 using Microsoft.Extensions.Logging;
 
 namespace AgentNet;

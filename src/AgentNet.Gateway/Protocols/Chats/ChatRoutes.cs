@@ -1,8 +1,9 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Http;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Maps the routes of one chat.</summary>
 internal sealed class ChatRoutes(RouteGroupBuilder group, string agent, AgentChatOptions options)

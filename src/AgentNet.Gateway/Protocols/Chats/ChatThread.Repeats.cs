@@ -1,7 +1,8 @@
 using AgentNet.Exchanges;
+using AgentNet.Gateway.Http;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Messages that are sent again: to resume their answer, to try again, to regenerate it, or with another text.</summary>
 internal sealed partial class ChatThread

@@ -7,10 +7,11 @@ using AgentNet.Exchanges;
 using AgentNet.Gateway.Access;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;
+using AgentNet.Tasks.People;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>A conversation of the current person with the chat's agent. Each id from a client is looked up in it before it is used.</summary>
 internal sealed partial class ChatThread

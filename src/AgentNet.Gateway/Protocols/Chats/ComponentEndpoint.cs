@@ -1,6 +1,7 @@
+using AgentNet.Gateway.Http;
 using Microsoft.AspNetCore.Routing.Patterns;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Serves the web component in the folder Component. Its files are the same for everyone, and a script tag cannot send a token.</summary>
 internal static class ComponentEndpoint

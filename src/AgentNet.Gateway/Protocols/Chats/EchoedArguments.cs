@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;
+using AgentNet.Tasks.People;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>The clients of AG-UI and the AI SDK send all arguments of a call with its approval, whether the person has changed any or not.</summary>
 internal static class EchoedArguments

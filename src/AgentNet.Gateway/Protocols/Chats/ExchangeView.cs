@@ -7,7 +7,7 @@ using AgentNet.Exchanges;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>An exchange as a person sees it. Streams and the transcript both build it from updates, so their ids agree.</summary>
 /// <param name="threadPath">The path below which the files of the thread are served.</param>

@@ -1,4 +1,4 @@
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>The answer to a question, as a client has sent it.</summary>
 /// <param name="Reason">Only for an approval.</param>

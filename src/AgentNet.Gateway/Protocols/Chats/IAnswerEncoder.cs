@@ -1,6 +1,6 @@
 using AgentNet.AI.Exchanges;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Turns the updates of an answer into the events of one protocol. A string is sent as it is, and any other event as JSON.</summary>
 internal interface IAnswerEncoder

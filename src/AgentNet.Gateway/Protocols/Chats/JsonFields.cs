@@ -1,6 +1,7 @@
 using AgentNet.People;
+using AgentNet.Tasks.People;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Reads fields of JSON from a client. A field that is missing or has another type counts as absent.</summary>
 internal static class JsonFields

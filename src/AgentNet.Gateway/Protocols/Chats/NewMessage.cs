@@ -3,7 +3,7 @@ using System.Text;
 using AgentNet.AI.Exchanges.Files;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Collects and checks the parts of the message that a person sends. Nothing else of a request reaches the agent.</summary>
 internal sealed class NewMessage(ChatRequest request)

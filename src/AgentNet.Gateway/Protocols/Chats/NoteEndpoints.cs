@@ -1,4 +1,4 @@
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Lets a person see and delete what agents have noted about them.</summary>
 internal static class NoteEndpoints

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Questions and their answers as the text of a chat, since OpenAI's protocol has no fields for them.</summary>
 internal static partial class OpenAIAnswers

@@ -2,7 +2,7 @@ using AgentNet.AI.Exchanges;
 using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Writes an answer as a chat completion. Calls of tools are left out, since a client would try to run them.</summary>
 internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOffset created, bool includesUsage) : IAnswerEncoder

@@ -1,7 +1,8 @@
 using AgentNet.AI.Exchanges;
+using AgentNet.Gateway.Http;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Serves the agent as a model of OpenAI's API.</summary>
 internal static class OpenAIEndpoints

@@ -3,7 +3,7 @@ using AgentNet.AI.Inspection;
 using AgentNet.Exchanges;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Recognizes a chat completion that resumes, regenerates or edits the last exchange, for which OpenAI's protocol has no fields.</summary>
 internal static class OpenAIRepeats

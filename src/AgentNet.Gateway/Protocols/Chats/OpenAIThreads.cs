@@ -2,7 +2,7 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.Exchanges;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Finds the thread of a chat completion, for which OpenAI's protocol has no field.</summary>
 internal static class OpenAIThreads

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>
 /// Handles what a page sends beside a message. A person can put anything there, so it never becomes an instruction or a tool:

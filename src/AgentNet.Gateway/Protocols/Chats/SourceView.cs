@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>A page or a document that a step cites.</summary>
 /// <param name="Url">Only an address of the web, since a page makes a link of it.</param>

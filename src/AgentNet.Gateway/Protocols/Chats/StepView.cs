@@ -4,7 +4,7 @@ using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Requests;
 using AgentNet.People;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>One answer of the model, with the results of its calls.</summary>
 internal sealed class StepView(string id, string? member)

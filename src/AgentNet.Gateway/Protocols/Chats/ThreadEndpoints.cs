@@ -1,7 +1,8 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.Exchanges;
+using AgentNet.Gateway.Http;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>The routes that a page needs beside its protocol: threads, transcripts, files, questions, stopping and resuming.</summary>
 internal static class ThreadEndpoints

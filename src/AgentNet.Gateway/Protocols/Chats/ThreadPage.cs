@@ -1,7 +1,7 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.Exchanges;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>A page of the exchanges of a thread, as a person sees them.</summary>
 /// <param name="Positions">Those of all exchanges that were read, of which some may not be shown.</param>

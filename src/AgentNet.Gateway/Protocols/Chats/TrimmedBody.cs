@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>
 /// Collects the JSON of a request, and empties the files in all but the last of its "messages". It scans the bytes itself, since a

@@ -1,7 +1,7 @@
-using AgentNet.Gateway.Scores;
+using AgentNet.Gateway.Api.Scores;
 using AgentNet.Scores;
 
-namespace AgentNet.Gateway.Chats;
+namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>The thumbs up and down below the answers of a chat.</summary>
 internal static class VoteEndpoints

@@ -1,8 +1,9 @@
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Http;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 
-namespace AgentNet.Gateway.Mcp;
+namespace AgentNet.Gateway.Protocols.Mcp;
 
 /// <summary>The capabilities of the network as tools of MCP.</summary>
 internal sealed class CapabilityTools(AgentRegistry registry, AgentClient agents, GatewayOptions options)

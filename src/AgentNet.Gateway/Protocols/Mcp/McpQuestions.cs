@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 
-namespace AgentNet.Gateway.Mcp;
+namespace AgentNet.Gateway.Protocols.Mcp;
 
 /// <summary>Passes the questions that agents ask during a task to the person who uses the client.</summary>
 internal sealed class McpQuestions(InboxClient inbox)

@@ -1,7 +1,8 @@
+using AgentNet.Gateway.Mcp;
 using Microsoft.Extensions.Logging;
 using ModelContextProtocol.AspNetCore;
 
-namespace AgentNet.Gateway.Mcp;
+namespace AgentNet.Gateway.Protocols.Mcp;
 
 /// <summary>
 /// The services of the node's MCP server. The SDK supports one server for each container, so the node has a container of its own, and leaves that of the

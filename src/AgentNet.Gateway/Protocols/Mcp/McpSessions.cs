@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using ModelContextProtocol.Protocol;
 
-namespace AgentNet.Gateway.Mcp;
+namespace AgentNet.Gateway.Protocols.Mcp;
 
 /// <summary>
 /// Lets clients cancel calls by a notification, as they do up to revision 2025-11-25. Each client gets a session id, which links a notification to the call

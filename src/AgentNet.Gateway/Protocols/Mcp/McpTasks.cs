@@ -5,7 +5,7 @@ using ModelContextProtocol.Extensions.Tasks;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 
-namespace AgentNet.Gateway.Mcp;
+namespace AgentNet.Gateway.Protocols.Mcp;
 
 /// <summary>Implements MCP's extension for long tasks. They are tasks of the network, so every node knows them.</summary>
 internal sealed class McpTasks(TaskClient tasks, CapabilityTools tools, ToolResults results, McpQuestions questions, AgentNetOptions options)

@@ -1,10 +1,11 @@
 using System.ComponentModel;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Agents;
+using AgentNet.Gateway.Http;
 using AgentNet.Gateway.Tasks;
 using ModelContextProtocol.Server;
 
-namespace AgentNet.Gateway.Mcp;
+namespace AgentNet.Gateway.Protocols.Mcp;
 
 /// <summary>Tools that search all capabilities, and that run tasks while the model does something else.</summary>
 internal sealed class NetworkTools(CapabilitySearch capabilities, TaskClient tasks, IHttpContextAccessor http, IHostApplicationLifetime host)

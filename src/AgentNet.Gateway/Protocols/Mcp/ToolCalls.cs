@@ -1,9 +1,10 @@
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Mcp;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 
-namespace AgentNet.Gateway.Mcp;
+namespace AgentNet.Gateway.Protocols.Mcp;
 
 /// <summary>Runs tool calls. Each call is a task, which continues if it takes longer than the call can wait.</summary>
 internal sealed class ToolCalls(CapabilityTools tools, ToolResults results, TaskClient tasks, McpTasks longTasks, IHostApplicationLifetime host)

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 
-namespace AgentNet.Gateway.Mcp;
+namespace AgentNet.Gateway.Protocols.Mcp;
 
 /// <summary>Converts the outcome of a task to the result of a tool call.</summary>
 internal sealed class ToolResults(TaskClient tasks)

@@ -6,7 +6,7 @@ using AgentNet.Storage;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Agents.AI.Workflows.Checkpointing;
 
-namespace AgentNet.ReadyAgents.Models.Workflows.Checkpoints;
+namespace AgentNet.Models.Workflows.Checkpoints;
 
 /// <summary>Runs a workflow that a release up to 6e5884f5 has begun or may continue. Frozen: those releases read and write the same steps.</summary>
 internal static class CheckpointedRun

@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Storage;
 
 namespace AgentNet.AI.Conversations;

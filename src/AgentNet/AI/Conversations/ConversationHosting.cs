@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
+using AgentNet.Common;
 using AgentNet.Registry;
 using AgentNet.Storage;
 

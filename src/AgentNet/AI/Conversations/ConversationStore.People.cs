@@ -1,7 +1,7 @@
 using AgentNet.AI.Conversations;
 using AgentNet.Messages;
 using AgentNet.Messaging;
-using AgentNet.People;
+using AgentNet.Tasks.People;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
+using AgentNet.Tasks.Store;
 using LinqToDB;
 using LinqToDB.Async;
 using Microsoft.Data.Sqlite;

@@ -1,6 +1,8 @@
 using System.Text;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;

@@ -4,6 +4,7 @@ using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 

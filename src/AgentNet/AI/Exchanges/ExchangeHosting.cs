@@ -2,6 +2,7 @@ using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.Common;
 using AgentNet.Exchanges;
 using AgentNet.Registry;
 using AgentNet.Storage;

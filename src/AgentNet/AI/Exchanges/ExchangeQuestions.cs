@@ -1,5 +1,6 @@
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
+using AgentNet.Common;
 using AgentNet.People;
 using AgentNet.Tasks;
 

@@ -1,6 +1,7 @@
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;
 

@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
+using AgentNet.Common;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;

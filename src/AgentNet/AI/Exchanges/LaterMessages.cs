@@ -1,4 +1,5 @@
 using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;

@@ -1,5 +1,6 @@
 using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;

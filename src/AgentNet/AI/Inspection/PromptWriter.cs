@@ -1,5 +1,6 @@
 using System.Globalization;
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;

@@ -1,4 +1,5 @@
 using AgentNet.AI.Exchanges;
+using AgentNet.Common;
 
 namespace AgentNet.AI.Inspection;
 

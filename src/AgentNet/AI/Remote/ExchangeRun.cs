@@ -3,6 +3,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.Common;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using AgentNet.Agents;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Remote;
 using AgentNet.AI.Requests;
+using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Exchanges;
 using AgentNet.Messages;

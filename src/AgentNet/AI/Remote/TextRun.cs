@@ -1,4 +1,5 @@
 using System.Text;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using Microsoft.Extensions.AI;

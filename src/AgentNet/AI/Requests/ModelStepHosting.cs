@@ -1,6 +1,6 @@
 using AgentNet.AI.Metering;
+using AgentNet.Common;
 using AgentNet.Durable.Scheduling;
-using AgentNet.Sealing;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 

@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests.Tools;
+using AgentNet.Common;
 using AgentNet.Durable;
 using AgentNet.Durable.Scheduling;
 using AgentNet.Durable.Warnings;

@@ -2,7 +2,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Messages;
-using AgentNet.Retries;
+using AgentNet.Orchestration.Resuming;
 using AgentNet.Tenants;
 
 namespace AgentNet.AI.Turns;

@@ -1,6 +1,6 @@
-using AgentNet.Contexts;
-using AgentNet.Retries;
-using AgentNet.Running;
+using AgentNet.Agents.Contexts;
+using AgentNet.Agents.Running;
+using AgentNet.Orchestration.Resuming;
 
 namespace AgentNet.AI.Turns;
 

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.Common;
 using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
 using AgentNet.Messages;

@@ -2,10 +2,10 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
 using AgentNet.Durable.Undo;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
-using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 

@@ -1,4 +1,5 @@
-using AgentNet.CallRules;
+using AgentNet.Agents.Contexts.CallRules;
+using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.Tenants;

@@ -1,8 +1,8 @@
 using System.ComponentModel;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.State;
-using AgentNet.Tenants;
 
 namespace AgentNet;
 

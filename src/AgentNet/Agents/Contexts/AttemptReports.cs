@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Contexts;
+namespace AgentNet.Agents.Contexts;
 
 /// <summary>Where a running attempt reports its progress and the parts of its result.</summary>
 internal sealed record AttemptReports(Action<Progress> Progress, Action<Payload> Part);

@@ -1,7 +1,7 @@
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Contexts;
+namespace AgentNet.Agents.Contexts;
 
 /// <summary>Reads for a <see cref="TaskContext"/> what conversations keep in forms of their own.</summary>
 internal interface ITaskContent

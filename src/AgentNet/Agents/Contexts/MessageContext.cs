@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using System.Text;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.State;
 using AgentNet.Tasks;
-using AgentNet.Tenants;
+using AgentNet.Tasks.Client;
 
 namespace AgentNet;
 

@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tenants;

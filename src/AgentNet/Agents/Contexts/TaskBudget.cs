@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Messages;

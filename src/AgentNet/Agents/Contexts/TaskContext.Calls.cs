@@ -3,6 +3,8 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Messages;

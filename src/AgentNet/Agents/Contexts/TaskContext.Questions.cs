@@ -4,6 +4,7 @@ using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
+using AgentNet.Tasks.People;
 
 namespace AgentNet;
 

@@ -1,8 +1,10 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Signals;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet;
 

@@ -1,5 +1,6 @@
 using AgentNet.Durable;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 
 namespace AgentNet;
 

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
+using AgentNet.Agents.Contexts;
 using AgentNet.Audit;
-using AgentNet.Contexts;
+using AgentNet.Common;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.Messaging;

@@ -1,7 +1,7 @@
+using AgentNet.Agents.Running;
 using AgentNet.Durable;
 using AgentNet.Durable.Undo;
 using AgentNet.Messages;
-using AgentNet.Running;
 
 namespace AgentNet.Agents;
 

@@ -1,12 +1,13 @@
 using System.Text;
+using AgentNet.Agents.Contexts;
+using AgentNet.Agents.Running;
 using AgentNet.Audit;
-using AgentNet.Contexts;
+using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Undo;
 using AgentNet.Messages;
 using AgentNet.Messaging;
-using AgentNet.Running;
 using AgentNet.Signals;
 using AgentNet.State;
 using AgentNet.Storage;

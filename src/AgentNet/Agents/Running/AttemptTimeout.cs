@@ -1,7 +1,7 @@
 using System.Data.Common;
 using AgentNet.Tasks;
 
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 /// <summary>Cancels an attempt that takes too long. The coordinator knows which of its time does not count.</summary>
 internal sealed class AttemptTimeout : IDisposable

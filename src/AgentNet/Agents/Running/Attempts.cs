@@ -1,5 +1,6 @@
+using AgentNet.Agents.Running;
+using AgentNet.Common;
 using AgentNet.Messages;
-using AgentNet.Running;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Wire;

@@ -1,8 +1,9 @@
 using System.Diagnostics;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Wire;
 
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 /// <summary>Carries attempts from their agents to nodes with another version, together with their conversations, which may exceed a frame.</summary>
 internal sealed class HandOvers

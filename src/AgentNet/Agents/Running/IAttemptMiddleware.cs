@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 /// <summary>Surrounds the method of each task. Conversations and language models are attached here, so that the engine knows neither.</summary>
 internal interface IAttemptMiddleware

@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 /// <summary>
 /// Tells whether the lease of an attempt surely still holds when the attempt arrives. It may have waited in a socket or a mailbox, for example while

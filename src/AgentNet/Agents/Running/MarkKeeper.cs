@@ -1,10 +1,10 @@
-using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
-using AgentNet.Tenants;
 
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 /// <summary>Stores the <see cref="UntrustedMark"/> of work: with its task, and with its conversation, also if the turn never completes.</summary>
 internal sealed class MarkKeeper(TaskClient tasks, AgentRegions regions, PayloadStore payloads)

@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using AgentNet.Agents;
+using AgentNet.Agents.Running;
+using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.Registry;
-using AgentNet.Running;
 using AgentNet.State;
 using AgentNet.Storage;
 using AgentNet.Tasks;

@@ -1,9 +1,8 @@
-using AgentNet.Agents;
-using AgentNet.Contexts;
+using AgentNet.Agents.Contexts;
 using AgentNet.Durable.Undo;
 using AgentNet.Messages;
 
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 /// <summary>The call of a task's method in one attempt. An <see cref="IAttemptMiddleware"/> may change it before it runs.</summary>
 internal sealed class MethodInvocation(RunAttempt run, CapabilityMethod capability, TaskContext context, AttemptReports reports)

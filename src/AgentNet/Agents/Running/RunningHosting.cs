@@ -1,8 +1,8 @@
-using AgentNet.Agents;
-using AgentNet.CallRules;
+using AgentNet.Agents.Contexts.CallRules;
+using AgentNet.Common;
 using AgentNet.Messaging;
 
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 internal static class RunningHosting
 {

@@ -1,4 +1,4 @@
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 internal static class ScopeFactoryExtensions
 {

@@ -1,10 +1,9 @@
-using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Storage;
 using AgentNet.Tenants;
 
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 /// <summary>Answers the <see cref="StandardMessages"/> for agents that have no handler of their own.</summary>
 [Agent("standard")]

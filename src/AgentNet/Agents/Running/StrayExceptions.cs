@@ -1,6 +1,6 @@
 using System.Runtime.ExceptionServices;
 
-namespace AgentNet.Running;
+namespace AgentNet.Agents.Running;
 
 /// <summary>
 /// Keeps the process alive when the code of a task throws where nothing can catch it: in an async void method, a timer or a thread. The network itself

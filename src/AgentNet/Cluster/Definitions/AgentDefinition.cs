@@ -1,9 +1,10 @@
 using System.Reflection;
+using AgentNet.Common;
 using AgentNet.Definitions;
 using AgentNet.Messages;
+using AgentNet.Orchestration.Schedules;
 using AgentNet.People;
 using AgentNet.Resources;
-using AgentNet.Schedules;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Semver;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using AgentNet.Common.Security;
 using AgentNet.Sealing;
-using AgentNet.Security;
 using AgentNet.Storage;
 
 namespace AgentNet.Joining;

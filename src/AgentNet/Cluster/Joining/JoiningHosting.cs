@@ -1,3 +1,5 @@
+using AgentNet.Common;
+using AgentNet.Common.Security;
 using AgentNet.Security;
 using AgentNet.Storage;
 

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
+using AgentNet.Common;
 using AgentNet.Storage;
 using Akka;
 

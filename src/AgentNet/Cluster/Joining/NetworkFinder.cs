@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using AgentNet.Common;
 using AgentNet.Storage;
 
 namespace AgentNet.Joining;

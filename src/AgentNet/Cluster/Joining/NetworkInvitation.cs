@@ -4,6 +4,7 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Security.Cryptography.X509Certificates;
 using AgentNet.Agents;
+using AgentNet.Common;
 
 namespace AgentNet.Joining;
 

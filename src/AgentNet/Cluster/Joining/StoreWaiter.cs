@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AgentNet.Common;
 using AgentNet.Storage;
 
 namespace AgentNet.Joining;

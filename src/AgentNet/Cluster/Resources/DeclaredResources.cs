@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.State;
 using AgentNet.Storage;
 

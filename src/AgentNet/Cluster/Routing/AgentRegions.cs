@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Workers;

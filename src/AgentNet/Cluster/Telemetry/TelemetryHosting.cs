@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;

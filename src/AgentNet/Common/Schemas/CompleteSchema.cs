@@ -2,7 +2,7 @@ using AgentNet.Sealing;
 using Json.Pointer;
 using Json.Schema;
 
-namespace AgentNet.Schemas;
+namespace AgentNet.Common.Schemas;
 
 /// <summary>Evaluates all keywords of a JSON Schema, and explains violations. The constructor throws if the schema is invalid.</summary>
 internal sealed class CompleteSchema(string text)

@@ -1,7 +1,8 @@
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
+using AgentNet.Schemas;
 
-namespace AgentNet.Schemas;
+namespace AgentNet.Common.Schemas;
 
 /// <summary>
 /// Works around an error of the schema generator: it fails for a record with "DateTime Since = default", since reflection reports the default

@@ -2,7 +2,7 @@ using AgentNet.Messages;
 using AgentNet.Tasks;
 using Json.Pointer;
 
-namespace AgentNet.Schemas;
+namespace AgentNet.Common.Schemas;
 
 /// <summary>A <see cref="ResultOf"/> in the input of a task.</summary>
 /// <param name="Place">The JSON Pointer of its place in the input.</param>

@@ -1,5 +1,5 @@
 using System.Reflection;
-using AgentNet.Schemas;
+using AgentNet.Common.Schemas;
 
 namespace AgentNet.Agents;
 

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace AgentNet.Schemas;
+namespace AgentNet.Common.Schemas;
 
 /// <summary>
 /// Recognizes JSON that fits a schema with only the most common keywords, without building a document. The complete evaluation takes about twenty

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using AgentNet.Agents;
 
-namespace AgentNet.Schemas;
+namespace AgentNet.Common.Schemas;
 
 /// <summary>Reads what another program has written, such as a result or a signal. It may add fields at any time, so unknown ones are ignored.</summary>
 /// <param name="strict">The options that refuse unknown fields.</param>

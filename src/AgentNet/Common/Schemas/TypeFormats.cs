@@ -1,9 +1,10 @@
 using System.Buffers.Text;
 using System.Globalization;
+using AgentNet.Schemas;
 using AgentNet.Sealing;
 using Json.Schema;
 
-namespace AgentNet.Schemas;
+namespace AgentNet.Common.Schemas;
 
 /// <summary>
 /// The "format" of C# types in their schemas, named as in OpenAPI. It rejects values that the type cannot hold: JSON Schema alone would accept 3000000000 for an int.

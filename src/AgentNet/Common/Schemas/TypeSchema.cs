@@ -6,7 +6,7 @@ using AgentNet.Agents;
 using AgentNet.Sealing;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.Schemas;
+namespace AgentNet.Common.Schemas;
 
 /// <summary>
 /// Creates the JSON Schema of a C# type. It accepts every value that the serializer writes, and the serializer can read every value that

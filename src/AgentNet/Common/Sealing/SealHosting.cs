@@ -1,4 +1,6 @@
-namespace AgentNet.Sealing;
+using AgentNet.Sealing;
+
+namespace AgentNet.Common.Sealing;
 
 internal static class SealHosting
 {

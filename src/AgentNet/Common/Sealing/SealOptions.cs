@@ -1,3 +1,5 @@
+using AgentNet.Common.Sealing;
+
 namespace AgentNet.Sealing;
 
 /// <summary>The keys with which the network encrypts inputs, results and conversations before they are stored, and those of sealed values.</summary>

@@ -1,5 +1,5 @@
 using AgentNet.Agents;
-using AgentNet.Sealing;
+using AgentNet.Common.Sealing;
 using AgentNet.Tasks.Inputs;
 
 namespace AgentNet;

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
+using AgentNet.Sealing;
 using Jose;
 
-namespace AgentNet.Sealing;
+namespace AgentNet.Common.Sealing;
 
 /// <summary>The key of a service, for sealed values. A private key can also seal. Settings have each key as the base64 of its PEM file.</summary>
 internal sealed class ServiceKey

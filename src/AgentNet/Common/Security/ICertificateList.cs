@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 
-namespace AgentNet.Security;
+namespace AgentNet.Common.Security;
 
 /// <summary>Certificates that nodes accept without an authority.</summary>
 internal interface ICertificateList

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using AgentNet.Common.Security;
 using Akka.Event;
 
 namespace AgentNet.Security;

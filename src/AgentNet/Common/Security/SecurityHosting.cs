@@ -1,6 +1,7 @@
 using AgentNet.Gateway;
+using AgentNet.Security;
 
-namespace AgentNet.Security;
+namespace AgentNet.Common.Security;
 
 internal static class SecurityHosting
 {

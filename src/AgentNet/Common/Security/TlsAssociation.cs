@@ -6,7 +6,7 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using Akka.Remote.Transport;
 
-namespace AgentNet.Security;
+namespace AgentNet.Common.Security;
 
 /// <summary>A connection between two nodes. The length of each message precedes it in four bytes.</summary>
 internal sealed class TlsAssociation : AssociationHandle

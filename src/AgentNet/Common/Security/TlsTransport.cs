@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using AgentNet.Common.Security;
 using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Event;

@@ -4,6 +4,8 @@ using AgentNet.Agents;
 using AgentNet.Audit;
 using AgentNet.Balancing;
 using AgentNet.Caps;
+using AgentNet.Common;
+using AgentNet.Common.Settings;
 using AgentNet.HostedWorkers;
 using AgentNet.Pools;
 using AgentNet.Resources;
@@ -13,6 +15,7 @@ using AgentNet.Signals;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using AgentNet.Workers;
+using AgentNet.Workers.HostedWorkers;
 using AgentNet.Zones;
 
 namespace AgentNet;

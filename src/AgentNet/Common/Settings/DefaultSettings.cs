@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace AgentNet;
+namespace AgentNet.Common.Settings;
 
 /// <summary>
 /// The values of AgentNet:Defaults. A better default that would change what a released program does is listed here, and applies only to programs that

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AgentNet;
+namespace AgentNet.Common.Settings;
 
 /// <summary>
 /// The settings after which data is deleted. Release 0.2a read them with TimeSpan.Parse, for which "30" is 30 days and "72:00:00" is 72 days.

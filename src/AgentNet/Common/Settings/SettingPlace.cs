@@ -1,4 +1,4 @@
-namespace AgentNet;
+namespace AgentNet.Common.Settings;
 
 /// <summary>Finds where a setting was written, for error messages.</summary>
 internal static class SettingPlace

@@ -2,7 +2,7 @@ using System.Globalization;
 using AgentNet.Agents;
 using Microsoft.Extensions.Configuration.Json;
 
-namespace AgentNet;
+namespace AgentNet.Common.Settings;
 
 /// <summary>
 /// Reads the Input of schedules and triggers. The configuration of .NET has only texts: it turns false into "False", and cannot tell "10115" from

@@ -5,7 +5,7 @@ using System.Reflection;
 using AgentNet.Schedules;
 using AgentNet.Tasks;
 
-namespace AgentNet;
+namespace AgentNet.Common.Settings;
 
 /// <summary>
 /// Reads options from a section of the configuration, and rejects invalid settings. The binder of .NET ignores unknown names and a

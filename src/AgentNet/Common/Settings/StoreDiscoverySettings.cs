@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 
-namespace AgentNet;
+namespace AgentNet.Common.Settings;
 
 /// <summary>Completes the options of AgentNet:Discovery=store with what differs between instances that have the same settings.</summary>
 internal static class StoreDiscoverySettings

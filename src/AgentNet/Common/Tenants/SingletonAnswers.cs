@@ -1,6 +1,7 @@
 using AgentNet.Messages;
+using AgentNet.Tenants;
 
-namespace AgentNet.Tenants;
+namespace AgentNet.Common.Tenants;
 
 /// <summary>Turns the refusals of cluster singletons into exceptions, with ids as the current tenant sees them.</summary>
 internal static class SingletonAnswers

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.People;
 using Google.Protobuf.Collections;

@@ -1,3 +1,4 @@
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 
 namespace AgentNet.Tenants;

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using AgentNet.Messages;
+using AgentNet.Tenants;
 
-namespace AgentNet.Tenants;
+namespace AgentNet.Common.Tenants;
 
 /// <summary>The untrusted sources that one attempt or handler has read. See docs/secure/prompt-injection.md.</summary>
 /// <param name="atStart">What its code sees at the beginning.</param>

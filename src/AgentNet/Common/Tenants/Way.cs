@@ -1,4 +1,4 @@
-namespace AgentNet.Tenants;
+namespace AgentNet.Common.Tenants;
 
 /// <summary>The ways in which an agent begins work that is no sub-task. <see cref="Work.PassOn"/> decides what each of them carries.</summary>
 internal enum Way

@@ -1,8 +1,9 @@
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 
-namespace AgentNet.Tenants;
+namespace AgentNet.Common.Tenants;
 
 /// <summary>The task or message on which an agent works, and so the origin of all that its code begins. See docs/secure/origin.md.</summary>
 /// <param name="Task">A message is described as the task that it would be if it were durable.</param>

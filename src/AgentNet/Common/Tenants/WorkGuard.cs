@@ -1,6 +1,7 @@
 using AgentNet.Messages;
+using AgentNet.Tenants;
 
-namespace AgentNet.Tenants;
+namespace AgentNet.Common.Tenants;
 
 /// <summary>
 /// Decides whether the running code may begin work. Each <see cref="Way"/> asks it before anything is stored or sent. It is

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Durable.Values;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;

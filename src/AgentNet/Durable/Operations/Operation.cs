@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.Common.Schemas;
 using AgentNet.Durable.Matching;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Scheduling;
 using AgentNet.Durable.Values;
 using AgentNet.Messages;
-using AgentNet.Schemas;
 
 namespace AgentNet.Durable.Operations;
 

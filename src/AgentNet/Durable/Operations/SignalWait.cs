@@ -1,6 +1,8 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
+using AgentNet.Messaging.Signals;
 using AgentNet.Signals;
 
 namespace AgentNet.Durable.Operations;

@@ -1,5 +1,5 @@
 using AgentNet.Messages;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Durable.Operations;
 

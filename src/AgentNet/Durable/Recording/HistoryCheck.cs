@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AgentNet.Common;
 
 namespace AgentNet.Durable.Recording;
 

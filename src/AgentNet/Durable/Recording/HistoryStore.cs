@@ -1,4 +1,5 @@
 using System.Globalization;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Storage;
 

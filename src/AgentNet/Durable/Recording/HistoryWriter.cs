@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Durable.Matching;
 using AgentNet.Durable.Values;
 using AgentNet.Messages;

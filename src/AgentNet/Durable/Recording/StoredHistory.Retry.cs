@@ -1,4 +1,5 @@
 using System.Globalization;
+using AgentNet.Common;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Undo;
 using AgentNet.Messages;

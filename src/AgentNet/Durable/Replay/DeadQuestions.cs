@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Warnings;

@@ -3,7 +3,7 @@ using AgentNet.Durable.Operations;
 using AgentNet.Durable.Values;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Durable.Scheduling;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using AgentNet.Common;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;

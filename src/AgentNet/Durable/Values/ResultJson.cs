@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using AgentNet.Agents;
-using AgentNet.Schemas;
+using AgentNet.Common.Schemas;
 
 namespace AgentNet.Durable.Values;
 

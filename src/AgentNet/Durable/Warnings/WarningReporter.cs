@@ -2,7 +2,7 @@ using System.Diagnostics;
 using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
 using AgentNet.Storage;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Durable.Warnings;
 

@@ -1,3 +1,4 @@
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;

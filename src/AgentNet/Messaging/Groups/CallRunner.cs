@@ -1,11 +1,12 @@
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Groups;
 using AgentNet.Messages;
-using AgentNet.Messaging;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.Groups;
+namespace AgentNet.Messaging.Groups;
 
 /// <summary>Asks the members for their bids, and runs the task of the winner. Both are safe to repeat, which a new <see cref="GroupManager"/> does.</summary>
 internal sealed class CallRunner(

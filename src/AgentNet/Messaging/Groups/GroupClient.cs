@@ -1,4 +1,6 @@
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Registry;

@@ -1,4 +1,7 @@
-namespace AgentNet.Groups;
+using AgentNet.Common;
+using AgentNet.Groups;
+
+namespace AgentNet.Messaging.Groups;
 
 internal static class GroupHosting
 {

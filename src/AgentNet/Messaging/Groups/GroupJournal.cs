@@ -1,7 +1,7 @@
 using AgentNet.Storage;
 using LinqToDB.Mapping;
 
-namespace AgentNet.Groups;
+namespace AgentNet.Messaging.Groups;
 
 /// <summary>Deletes the events of groups that are older than the retention of tasks.</summary>
 internal sealed class GroupJournal(Database database, AgentNetOptions options)

@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.Messaging.Groups;
 using Akka.DependencyInjection;
 
 namespace AgentNet.Groups;

@@ -1,3 +1,4 @@
+using AgentNet.Messaging.Groups;
 using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Persistence;

@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Messaging;
+using AgentNet.Messaging.Groups;
 using AgentNet.Registry;
 using AgentNet.Storage;
 using AgentNet.Tenants;

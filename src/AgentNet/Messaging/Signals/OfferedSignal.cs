@@ -1,4 +1,4 @@
-namespace AgentNet.Signals;
+namespace AgentNet.Messaging.Signals;
 
 /// <summary>A signal that a task can take, unless another task is faster.</summary>
 /// <param name="Id">Includes the tenant.</param>

@@ -1,4 +1,4 @@
-using AgentNet.Schemas;
+using AgentNet.Common.Schemas;
 
 namespace AgentNet.Signals;
 

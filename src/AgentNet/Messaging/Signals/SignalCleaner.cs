@@ -1,6 +1,7 @@
+using AgentNet.Common;
 using AgentNet.Storage;
 
-namespace AgentNet.Signals;
+namespace AgentNet.Messaging.Signals;
 
 /// <summary>Deletes expired signals, and offers signals that were not taken to other tasks.</summary>
 internal sealed class SignalCleaner(SignalStore signals, Database database, TimeProvider clock) : ILeaderJob

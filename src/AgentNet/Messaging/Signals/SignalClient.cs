@@ -1,8 +1,12 @@
 using System.Collections.Concurrent;
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
+using AgentNet.Messaging.Signals;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 using AgentNet.Tenants;
 
 namespace AgentNet.Signals;

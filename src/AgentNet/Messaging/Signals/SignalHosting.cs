@@ -1,6 +1,8 @@
+using AgentNet.Common;
+using AgentNet.Signals;
 using AgentNet.Storage;
 
-namespace AgentNet.Signals;
+namespace AgentNet.Messaging.Signals;
 
 internal static class SignalHosting
 {

@@ -1,5 +1,5 @@
 using System.ComponentModel.DataAnnotations;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Signals;
 

@@ -1,4 +1,5 @@
-using AgentNet.Tasks;
+using AgentNet.Common;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Storage;
 

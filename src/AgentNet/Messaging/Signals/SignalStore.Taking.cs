@@ -1,4 +1,6 @@
 using System.Data.Common;
+using AgentNet.Common;
+using AgentNet.Messaging.Signals;
 using AgentNet.Signals;
 
 namespace AgentNet.Storage;

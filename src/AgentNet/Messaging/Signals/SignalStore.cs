@@ -1,5 +1,5 @@
 using System.Data.Common;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 using LinqToDB;
 using LinqToDB.Async;
 

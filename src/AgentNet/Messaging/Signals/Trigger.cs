@@ -1,9 +1,13 @@
+using AgentNet.Common;
+using AgentNet.Common.Settings;
 using AgentNet.Messages;
+using AgentNet.Signals;
 using AgentNet.Tasks;
-using AgentNet.WorkflowFiles;
+using AgentNet.Tasks.Waits;
 using AgentNet.Workflows;
+using AgentNet.Workflows.Files;
 
-namespace AgentNet.Signals;
+namespace AgentNet.Messaging.Signals;
 
 /// <summary>Creates a task for each signal of a name.</summary>
 internal sealed class Trigger

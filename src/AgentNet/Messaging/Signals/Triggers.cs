@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Messaging.Signals;
 
 namespace AgentNet.Signals;
 

@@ -2,8 +2,9 @@ using System.Globalization;
 using System.Text;
 using AgentNet.Signals;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
-namespace AgentNet.Webhooks;
+namespace AgentNet.Messaging.Webhooks;
 
 /// <summary>An event that another service has reported, and whose signature is valid.</summary>
 /// <param name="Webhook">The name of the webhook that has received it.</param>

@@ -1,6 +1,4 @@
-using AgentNet.Messaging;
-
-namespace AgentNet.Webhooks;
+namespace AgentNet.Messaging.Webhooks;
 
 internal static class WebhookHosting
 {

@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.IO.Enumeration;
 using System.Text;
+using AgentNet.Common;
 using AgentNet.Tenants;
 
 namespace AgentNet.Signals;

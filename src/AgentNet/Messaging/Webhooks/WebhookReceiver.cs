@@ -1,4 +1,5 @@
 using System.Text;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Signals;
 using AgentNet.Storage;
@@ -6,7 +7,7 @@ using AgentNet.Tasks;
 using AgentNet.Telemetry;
 using AgentNet.Tenants;
 
-namespace AgentNet.Webhooks;
+namespace AgentNet.Messaging.Webhooks;
 
 /// <summary>
 /// Sends the events of webhooks as signals, and stores those that cannot be sent as dead letters. Refusing them would not help: Stripe switches off an

@@ -1,4 +1,6 @@
-namespace AgentNet.Diagnosis;
+using AgentNet.Diagnosis;
+
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>The rules for a database that is unavailable, or has lost writes.</summary>
 internal static class DatabaseFindings

@@ -1,4 +1,7 @@
-namespace AgentNet.Diagnosis;
+using AgentNet.Common.Settings;
+using AgentNet.Diagnosis;
+
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>Reports a program that names no defaults, or whose configuration overrides those in its code.</summary>
 internal sealed class DefaultsCheck(

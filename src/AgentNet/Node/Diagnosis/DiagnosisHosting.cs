@@ -1,4 +1,6 @@
-namespace AgentNet.Diagnosis;
+using AgentNet.Common;
+
+namespace AgentNet.Node.Diagnosis;
 
 internal static class DiagnosisHosting
 {

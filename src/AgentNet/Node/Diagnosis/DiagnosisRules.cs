@@ -1,9 +1,10 @@
+using AgentNet.Diagnosis;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.People;
 using AgentNet.Storage.Replication;
 
-namespace AgentNet.Diagnosis;
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>The rules for what is wrong with a network, and what to do about it.</summary>
 internal static class DiagnosisRules

@@ -3,7 +3,7 @@ using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Telemetry;
 
-namespace AgentNet.Diagnosis;
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>Reports the number of held tasks. Only the coordinator's node does, so that sums over all nodes are right.</summary>
 internal sealed class HeldTaskMetrics(AgentNetMetrics metrics, TaskClient tasks, IMeterFactory meters, TimeProvider clock) : BackgroundService

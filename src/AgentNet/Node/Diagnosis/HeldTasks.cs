@@ -1,7 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Tasks;
 
-namespace AgentNet.Diagnosis;
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>The held tasks of one capability.</summary>
 internal sealed record HeldTasks(int Count, TaskInfo Newest)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using AgentNet.Messages;
+using AgentNet.Node.Diagnosis;
 using AgentNet.Registry;
 using AgentNet.Schedules;
 using AgentNet.Storage;

@@ -1,9 +1,10 @@
+using AgentNet.Diagnosis;
 using AgentNet.Messages;
 using AgentNet.Schedules;
 using AgentNet.Storage.Replication;
 using AgentNet.Zones;
 
-namespace AgentNet.Diagnosis;
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>The network at one moment, as one node sees it.</summary>
 /// <param name="Statistics">The coordinator's last answer; null before the first one.</param>

@@ -2,8 +2,9 @@ using AgentNet.Agents;
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
+using AgentNet.Common;
 
-namespace AgentNet.Diagnosis;
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>Warns about settings that are valid, but probably do not do what they were meant to.</summary>
 internal sealed class SettingWarnings(

@@ -1,8 +1,9 @@
 using AgentNet.Agents;
+using AgentNet.Diagnosis;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 
-namespace AgentNet.Diagnosis;
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>Finds tasks that wait for a region or a receiver that the network does not have, although other agents may offer their capability.</summary>
 internal static class StrandedTasks

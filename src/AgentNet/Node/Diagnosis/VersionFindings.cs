@@ -1,6 +1,7 @@
-using AgentNet.Versions;
+using AgentNet.Diagnosis;
+using AgentNet.Node.Versions;
 
-namespace AgentNet.Diagnosis;
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>Finds versions that have gone too early, or that the network has withdrawn.</summary>
 internal static class VersionFindings

@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Diagnosis;
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>The coordinator's counts at one moment. The difference between two samples is a rate.</summary>
 internal sealed record WorkSample(DateTimeOffset At, long Completed, long Failed, long Queued, long Running, IReadOnlyDictionary<string, (long Completed, long Failed)> Capabilities)

@@ -1,4 +1,6 @@
-namespace AgentNet.Diagnosis;
+using AgentNet.Diagnosis;
+
+namespace AgentNet.Node.Diagnosis;
 
 /// <summary>Finds a zone without which the replicated store would stop.</summary>
 internal static class ZoneFindings

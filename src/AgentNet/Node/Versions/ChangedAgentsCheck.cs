@@ -2,9 +2,10 @@ using System.Data.Common;
 using System.Security.Cryptography;
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.Versions;
 using AgentNet.Workflows;
 
-namespace AgentNet.Versions;
+namespace AgentNet.Node.Versions;
 
 /// <summary>Warns at the start of a node if its agents have changed and its version has not, since the network could not tell the two builds apart.</summary>
 internal sealed class ChangedAgentsCheck(AgentCatalog catalog, AgentNetOptions options, VersionStore store, ILogger<ChangedAgentsCheck> logger)

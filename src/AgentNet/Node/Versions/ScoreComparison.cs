@@ -1,7 +1,8 @@
 using AgentNet.AI.Evaluation.Scores;
+using AgentNet.Versions;
 using static System.FormattableString;
 
-namespace AgentNet.Versions;
+namespace AgentNet.Node.Versions;
 
 /// <summary>The scores with one name for one capability, on a new version and on its baseline. Each has a sum for each tenant.</summary>
 internal sealed class ScoreComparison(IReadOnlyList<ScoreSums> candidate, IReadOnlyList<ScoreSums> baseline)

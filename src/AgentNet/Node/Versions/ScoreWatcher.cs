@@ -1,9 +1,10 @@
 using AgentNet.AI.Evaluation.Scores;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
 
-namespace AgentNet.Versions;
+namespace AgentNet.Node.Versions;
 
 /// <summary>Withdraws a new version whose scores are clearly lower. The coordinator compares only failures and costs, since scores are in the store.</summary>
 internal sealed class ScoreWatcher(TaskClient tasks, VersionClient versions, ScoreStore scores, AgentRegistry registry) : ILeaderJob

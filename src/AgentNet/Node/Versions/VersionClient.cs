@@ -1,9 +1,10 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
 using Semver;
 
-namespace AgentNet.Versions;
+namespace AgentNet.Node.Versions;
 
 /// <summary>Reads the versions of programs from the coordinator, and changes which of them get work.</summary>
 internal sealed class VersionClient(TaskClient tasks, AgentRegistry registry, ActorSystem system)

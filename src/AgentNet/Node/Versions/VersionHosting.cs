@@ -1,4 +1,6 @@
-namespace AgentNet.Versions;
+using AgentNet.Common;
+
+namespace AgentNet.Node.Versions;
 
 internal static class VersionHosting
 {

@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Versions;
+namespace AgentNet.Node.Versions;
 
 /// <summary>One version of a program, as the API shows it.</summary>
 /// <param name="State">serving, sharing, finishing, unneeded, missing, withdrawn or retired.</param>

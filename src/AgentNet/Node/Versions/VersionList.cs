@@ -1,7 +1,7 @@
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Messages;
 
-namespace AgentNet.Versions;
+namespace AgentNet.Node.Versions;
 
 /// <summary>The versions of all programs.</summary>
 /// <param name="Capabilities">Statistics by version. The answer to a change has none.</param>

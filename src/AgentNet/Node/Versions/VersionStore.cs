@@ -1,6 +1,7 @@
 using AgentNet.Storage;
+using AgentNet.Versions;
 
-namespace AgentNet.Versions;
+namespace AgentNet.Node.Versions;
 
 /// <summary>Remembers the agents with which each version of a program has started last, by their names.</summary>
 internal sealed class VersionStore(Database database)

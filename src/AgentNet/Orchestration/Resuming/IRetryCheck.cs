@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Retries;
+namespace AgentNet.Orchestration.Resuming;
 
 /// <summary>Knows a reason, beyond its state, why a failed task must not be retried.</summary>
 internal interface IRetryCheck

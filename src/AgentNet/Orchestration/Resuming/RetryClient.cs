@@ -1,9 +1,11 @@
+using AgentNet.Common;
 using AgentNet.Durable.Matching;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Undo;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Messaging;
+using AgentNet.Orchestration.Resuming;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;

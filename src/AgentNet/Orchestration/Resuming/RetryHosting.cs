@@ -1,8 +1,9 @@
 using AgentNet.Durable.Recording;
+using AgentNet.Retries;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 
-namespace AgentNet.Retries;
+namespace AgentNet.Orchestration.Resuming;
 
 internal static class RetryHosting
 {

@@ -3,11 +3,12 @@ using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Registry;
+using AgentNet.Retries;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 
-namespace AgentNet.Retries;
+namespace AgentNet.Orchestration.Resuming;
 
 /// <summary>Finds out what a failed task has done, and which of it a retry would keep or repeat.</summary>
 internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, HistoryStore histories, AgentRegistry registry, TimeProvider clock)

@@ -1,10 +1,10 @@
+using AgentNet.Common.Schemas;
 using AgentNet.Messages;
-using AgentNet.Schemas;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Json.Pointer;
 
-namespace AgentNet.Retries;
+namespace AgentNet.Orchestration.Resuming;
 
 /// <summary>Creates the request of a retry from the task that has failed.</summary>
 internal static class RetryRequests

@@ -1,12 +1,15 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Messages;
+using AgentNet.Orchestration.Workflows;
+using AgentNet.Retries;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
-using AgentNet.WorkflowFiles;
 using AgentNet.Workflows;
+using AgentNet.Workflows.Files;
 
-namespace AgentNet.Retries;
+namespace AgentNet.Orchestration.Resuming;
 
 /// <summary>Describes the stages of a run, and what its retry would do with them.</summary>
 internal sealed class WorkflowPlanner

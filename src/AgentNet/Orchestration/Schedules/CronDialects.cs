@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace AgentNet.Schedules;
+namespace AgentNet.Orchestration.Schedules;
 
 /// <summary>Translates the expressions of AWS EventBridge, Quartz and Go. Cronos accepts many of them, but finds other times.</summary>
 internal static partial class CronDialects

@@ -1,8 +1,9 @@
 using System.Reflection;
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.Schedules;
 
-namespace AgentNet.Schedules;
+namespace AgentNet.Orchestration.Schedules;
 
 /// <summary>The schedules that a program has in its code and settings.</summary>
 internal static class DeclaredSchedules

@@ -1,4 +1,7 @@
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
+using AgentNet.Orchestration.Schedules;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;

@@ -1,6 +1,8 @@
+using AgentNet.Common;
+using AgentNet.Schedules;
 using AgentNet.Storage;
 
-namespace AgentNet.Schedules;
+namespace AgentNet.Orchestration.Schedules;
 
 internal static class ScheduleHosting
 {

@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Orchestration.Schedules;
 
 namespace AgentNet.Schedules;
 

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using AgentNet.Common.Settings;
 using AgentNet.Messages;
 
 namespace AgentNet.Schedules;

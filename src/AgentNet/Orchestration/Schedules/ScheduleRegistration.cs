@@ -1,9 +1,11 @@
 using AgentNet.Agents;
+using AgentNet.Common.Settings;
 using AgentNet.Messages;
 using AgentNet.Registry;
+using AgentNet.Schedules;
 using AgentNet.Storage;
 
-namespace AgentNet.Schedules;
+namespace AgentNet.Orchestration.Schedules;
 
 /// <summary>
 /// Stores the schedules that this program has in its code and settings, and removes those that it no longer has. One node does this for all nodes

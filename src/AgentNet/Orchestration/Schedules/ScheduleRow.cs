@@ -1,7 +1,8 @@
 using AgentNet.Messages;
+using AgentNet.Schedules;
 using LinqToDB.Mapping;
 
-namespace AgentNet.Schedules;
+namespace AgentNet.Orchestration.Schedules;
 
 /// <summary>A schedule in the store. Clients and programs write the definition, and only the <see cref="ScheduleManager"/> writes how far it has come.</summary>
 [Table("schedules")]

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using AgentNet.Common;
 using AgentNet.Messages;
+using AgentNet.Orchestration.Schedules;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 

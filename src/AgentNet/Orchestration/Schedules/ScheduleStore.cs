@@ -1,4 +1,4 @@
-using AgentNet.Schedules;
+using AgentNet.Orchestration.Schedules;
 using LinqToDB;
 using LinqToDB.Async;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using AgentNet.Messages;
 using Cronos;
 
-namespace AgentNet.Schedules;
+namespace AgentNet.Orchestration.Schedules;
 
 /// <summary>The due times of a schedule: a cron expression in a time zone, or a fixed interval.</summary>
 internal sealed class ScheduleTimes

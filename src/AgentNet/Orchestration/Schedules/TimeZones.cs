@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using AgentNet.Common;
 using TimeZoneConverter;
 
-namespace AgentNet.Schedules;
+namespace AgentNet.Orchestration.Schedules;
 
 /// <summary>Finds time zones by their names in the IANA database or in Windows, on every system.</summary>
 internal static partial class TimeZones

@@ -3,9 +3,10 @@ using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
-using AgentNet.WorkflowFiles;
+using AgentNet.Workflows;
+using AgentNet.Workflows.Files;
 
-namespace AgentNet.Workflows;
+namespace AgentNet.Orchestration.Workflows;
 
 /// <summary>
 /// What the failed runs before a retry have done. Nothing is copied from run to run: each stage takes the newest outcome that any of them has,

@@ -1,6 +1,7 @@
 using AgentNet.Messages;
+using AgentNet.Workflows;
 
-namespace AgentNet.Workflows;
+namespace AgentNet.Orchestration.Workflows;
 
 /// <summary>What the failed runs before a retry have done in one stage. See <see cref="EarlierRuns"/>.</summary>
 internal sealed class EarlierStage

@@ -3,7 +3,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 
-namespace AgentNet.Workflows;
+namespace AgentNet.Orchestration.Workflows;
 
 /// <summary>
 /// Applies the rules over calls to the tasks of stages. While a task waits for an approval, the run follows the question in its

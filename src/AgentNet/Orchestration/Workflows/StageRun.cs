@@ -1,7 +1,8 @@
 using AgentNet.Messages;
-using AgentNet.WorkflowFiles;
+using AgentNet.Workflows;
+using AgentNet.Workflows.Files;
 
-namespace AgentNet.Workflows;
+namespace AgentNet.Orchestration.Workflows;
 
 /// <summary>The progress of one stage in a run, and the outcomes of its tasks.</summary>
 internal sealed class StageRun

@@ -1,10 +1,11 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Signals;
-using AgentNet.Tasks;
-using AgentNet.WorkflowFiles;
+using AgentNet.Tasks.Waits;
+using AgentNet.Workflows.Files;
 
-namespace AgentNet.Workflows;
+namespace AgentNet.Orchestration.Workflows;
 
 /// <summary>The stages of a run that wait for a time or a signal.</summary>
 internal sealed class StageWaits(TaskContext context)

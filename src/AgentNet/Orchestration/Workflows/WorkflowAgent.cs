@@ -1,4 +1,6 @@
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Orchestration.Workflows;
 using AgentNet.Registry;
 using AgentNet.Storage;
 using AgentNet.Tasks;

@@ -1,12 +1,15 @@
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
-using AgentNet.WorkflowFiles;
+using AgentNet.Workflows;
+using AgentNet.Workflows.Files;
 
-namespace AgentNet.Workflows;
+namespace AgentNet.Orchestration.Workflows;
 
 /// <summary>Runs the stages of a workflow. A new attempt submits the same sub-tasks again, learns which of them exist already, and continues from there.</summary>
 internal sealed class WorkflowRun(

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AgentNet.Audit;
+namespace AgentNet.Storage.Audit;
 
 /// <summary>Names a row by its number and hash, such as "1234-9f86d0...". The head is the newest row.</summary>
 internal readonly record struct AuditHead(long Number, string Hash)

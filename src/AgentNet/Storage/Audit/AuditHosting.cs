@@ -1,6 +1,7 @@
-using AgentNet.Storage;
+using AgentNet.Audit;
+using AgentNet.Common;
 
-namespace AgentNet.Audit;
+namespace AgentNet.Storage.Audit;
 
 internal static class AuditHosting
 {

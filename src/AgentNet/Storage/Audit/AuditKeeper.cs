@@ -1,6 +1,7 @@
-using AgentNet.Storage;
+using AgentNet.Audit;
+using AgentNet.Common;
 
-namespace AgentNet.Audit;
+namespace AgentNet.Storage.Audit;
 
 /// <summary>Deletes expired rows of the audit log, and logs the newest row, so that its hash is also kept outside of the database.</summary>
 internal sealed class AuditKeeper(AuditStore store, Database database, AgentNetOptions options, TimeProvider clock, ILogger<AuditKeeper> logger) : ILeaderJob

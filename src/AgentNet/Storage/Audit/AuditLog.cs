@@ -3,6 +3,7 @@ using System.Text;
 using System.Threading.Channels;
 using AgentNet.Agents;
 using AgentNet.Storage;
+using AgentNet.Storage.Audit;
 
 namespace AgentNet.Audit;
 

@@ -1,10 +1,11 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.Audit;
 using AgentNet.Messages;
 using LinqToDB.Mapping;
 
-namespace AgentNet.Audit;
+namespace AgentNet.Storage.Audit;
 
 /// <summary>A row of the audit log.</summary>
 [Table("audit")]

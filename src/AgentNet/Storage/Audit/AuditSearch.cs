@@ -1,9 +1,9 @@
-using AgentNet.Storage;
+using AgentNet.Audit;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;
 
-namespace AgentNet.Audit;
+namespace AgentNet.Storage.Audit;
 
 /// <summary>Searches the audit log. Most of its indexes contain only the rows that meet a condition, which a query must repeat to use them.</summary>
 internal static class AuditSearch

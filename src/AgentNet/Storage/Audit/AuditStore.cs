@@ -5,6 +5,7 @@ using System.Text;
 using AgentNet.Audit;
 using AgentNet.Messages;
 using AgentNet.Sealing;
+using AgentNet.Storage.Audit;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;

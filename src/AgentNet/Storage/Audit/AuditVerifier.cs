@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using AgentNet.Messages;
 using AgentNet.Storage;
+using AgentNet.Storage.Audit;
 
 namespace AgentNet.Audit;
 

@@ -1,7 +1,8 @@
+using AgentNet.Common;
 using LinqToDB.Data;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>
 /// Builds the new indexes of large tables on PostgreSQL, while the network works. In the transaction of a node's start, that would block the writes of

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
+using AgentNet.Common;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>
 /// Reads the forms in which operators and hosting companies print the address of a database: a .NET connection string, a URI such as

@@ -1,6 +1,6 @@
 using LinqToDB.Data;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>
 /// What a PostgreSQL database contains under the names that a store needs. It decides where the store is, and which tables belong to other programs.

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>
 /// Owns all connections to PostgreSQL, and keeps them on one server: the primary. A server is known by the time of its start, since a name may lead to

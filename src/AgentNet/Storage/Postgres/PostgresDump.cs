@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>
 /// A file that pg_dump has written. Those of earlier releases contain the whole database. pg_restore only turns the file into SQL: it could not

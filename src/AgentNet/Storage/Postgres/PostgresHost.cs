@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>One host of the connection string, with its data sources. Each is built when it is first needed.</summary>
 internal sealed class PostgresHost

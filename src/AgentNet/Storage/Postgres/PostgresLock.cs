@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>The <see cref="StoreLock"/> in PostgreSQL. It lasts as long as this process, even if the database restarts or fails over.</summary>
 internal sealed class PostgresLock : IDisposable

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>Recognizes a connection pooler such as PgBouncer in front of PostgreSQL, and refuses one that would lose the <see cref="PostgresLock"/>.</summary>
 internal static class PostgresPooler

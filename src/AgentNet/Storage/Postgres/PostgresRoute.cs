@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>Finds the address from which this machine reaches PostgreSQL. Other nodes of the same server most likely reach that address too.</summary>
 internal static class PostgresRoute

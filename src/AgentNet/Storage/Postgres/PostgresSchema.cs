@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using LinqToDB.Data;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>The schema of a PostgreSQL database that contains the store, or will. Applications and other networks may use the same database.</summary>
 /// <param name="ConnectionString">The connection string whose queries find the tables of this schema.</param>

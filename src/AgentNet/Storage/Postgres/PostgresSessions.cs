@@ -2,7 +2,7 @@ using LinqToDB;
 using LinqToDB.DataProvider.PostgreSQL;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>
 /// Gives sessions of PostgreSQL the settings that a node needs. A query sets them, since poolers refuse or drop settings that are sent with

@@ -1,6 +1,6 @@
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>What the program of a node adds to its connections to PostgreSQL: its own code for data sources, and settings that may change.</summary>
 internal sealed class PostgresSetup(IServiceProvider services, IConfiguration configuration, IEnumerable<PostgresSetup.Hook> hooks)

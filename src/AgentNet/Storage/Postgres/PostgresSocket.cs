@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Reflection;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>
 /// Ends the queries that wait for a silent machine. Npgsql cannot: to cancel a query, it first connects to the same machine. So this reads two of its

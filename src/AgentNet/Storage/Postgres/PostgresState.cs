@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>What a PostgreSQL server says about itself.</summary>
 /// <param name="IsReadOnly">True for a standby, and for a primary that was switched to read-only, as hosting companies do when its disk is full.</param>

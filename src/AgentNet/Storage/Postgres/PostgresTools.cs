@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>Runs pg_dump and pg_restore, which are part of PostgreSQL's client.</summary>
 internal static class PostgresTools

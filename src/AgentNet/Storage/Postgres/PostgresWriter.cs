@@ -1,6 +1,6 @@
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>Writes to PostgreSQL. It uses the driver itself, since linq2db would need longer to set up each write than the database needs for it.</summary>
 internal sealed class PostgresWriter(PostgresConnector connector, ConnectionRetry retry, WriteLease lease)

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Npgsql;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Postgres;
 
 /// <summary>Runs statements that PostgreSQL parses and plans only once for each connection, see <see cref="Statement.Prepare"/>.</summary>
 internal static class PreparedStatements

@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Storage.Sqlite;
 using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 using Microsoft.Data.Sqlite;

@@ -3,7 +3,7 @@ using LinqToDB.Data;
 using LinqToDB.DataProvider.SQLite;
 using Microsoft.Data.Sqlite;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Sqlite;
 
 /// <summary>
 /// Opens the databases of all test networks with the same options. linq2db translates each query again for options with another connection string,

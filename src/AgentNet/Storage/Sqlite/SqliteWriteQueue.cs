@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.Data.Sqlite;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Sqlite;
 
 /// <summary>Lets writes that wait for each other share a transaction, so that they wait for the disk only once. Each still succeeds or fails on its own.</summary>
 internal sealed class SqliteWriteQueue(SqliteWriter writer) : IDisposable

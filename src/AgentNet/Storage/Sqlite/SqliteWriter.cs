@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Storage.Sqlite;
 
 /// <summary>
 /// Writes to the SQLite file, one transaction after the other. The connection stays open, and statements that insert rows are parsed only once:

@@ -1,8 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
-using AgentNet.Storage;
 
-namespace AgentNet.Standby;
+namespace AgentNet.Storage.Standby;
 
 /// <summary>
 /// Keeps a node from working while another region may have taken over. The lease counts from the last moment at which the standby provably was not

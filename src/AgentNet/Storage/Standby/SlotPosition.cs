@@ -1,4 +1,4 @@
-namespace AgentNet.Standby;
+namespace AgentNet.Storage.Standby;
 
 /// <summary>How far a standby has come in the write-ahead log of the primary, in bytes.</summary>
 /// <param name="Written">The end of the log.</param>

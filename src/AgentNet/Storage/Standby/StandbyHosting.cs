@@ -1,4 +1,6 @@
-namespace AgentNet.Standby;
+using AgentNet.Common;
+
+namespace AgentNet.Storage.Standby;
 
 internal static class StandbyHosting
 {

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using AgentNet.Messages;
-using AgentNet.Storage;
 
-namespace AgentNet.Standby;
+namespace AgentNet.Storage.Standby;
 
 /// <summary>Does the work of `agentnet standby`. It needs one PostgreSQL server and no node, and an interrupted operation can be repeated.</summary>
 internal sealed class StandbyManager(Database database, CancellationToken cancellationToken)

@@ -1,4 +1,4 @@
-namespace AgentNet.Standby;
+namespace AgentNet.Storage.Standby;
 
 /// <summary>What one PostgreSQL server knows about the standby of its store.</summary>
 /// <param name="Slot">The replication slot of the standby. It stays after `agentnet standby disable`, so that nodes never start there by accident.</param>

@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Standby;
+namespace AgentNet.Storage.Standby;
 
 /// <summary>How far the standby is behind, as one of the two servers sees it.</summary>
 /// <param name="Server">The server that was asked: "primary", "standby", or "promoted" until the take-over has finished.</param>

@@ -1,8 +1,8 @@
-using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 using LinqToDB.Data;
 using Npgsql;
 
-namespace AgentNet.Standby;
+namespace AgentNet.Storage.Standby;
 
 /// <summary>Keeps the lease in the store, where it binds every node and reaches the standby. Only <see cref="Promote"/> needs a special right.</summary>
 internal sealed class StandbyStore(Database database)

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Client;
 
 /// <summary>
 /// Creates ids for tasks that have none: UUIDs of version 7, without hyphens. <see cref="Guid.CreateVersion7()"/> needs a system call for each, and those

@@ -1,7 +1,8 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Wire;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Client;
 
 /// <summary>Sends submissions to the coordinator. Those of the same moment share one message.</summary>
 internal sealed class SubmissionSender

@@ -1,11 +1,12 @@
 using System.Text.Json.Serialization.Metadata;
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Schemas;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.People;
 using AgentNet.Registry;
 using AgentNet.Resources;
-using AgentNet.Schemas;
 using AgentNet.Storage;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using AgentNet.Messages;
 using AgentNet.Storage;
+using AgentNet.Tasks.Waits;
 using AgentNet.Tenants;
 
 namespace AgentNet.Tasks;

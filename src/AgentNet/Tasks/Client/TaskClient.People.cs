@@ -1,6 +1,6 @@
+using AgentNet.Common.Schemas;
 using AgentNet.Messages;
 using AgentNet.People;
-using AgentNet.Schemas;
 using AgentNet.Tenants;
 
 namespace AgentNet.Tasks;

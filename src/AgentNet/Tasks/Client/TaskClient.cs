@@ -1,9 +1,13 @@
 using System.Data.Common;
 using System.Diagnostics;
 using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Schemas;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
-using AgentNet.Schemas;
 using AgentNet.Storage;
+using AgentNet.Tasks.Client;
+using AgentNet.Tasks.Store;
 using AgentNet.Telemetry;
 using AgentNet.Tenants;
 

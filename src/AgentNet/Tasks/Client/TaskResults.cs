@@ -1,5 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Storage;
+using AgentNet.Tasks.Feed;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Tasks;
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using AgentNet.Messages;
+using AgentNet.Tasks;
 using LinqToDB.Mapping;
 
 namespace AgentNet.Storage;

@@ -1,5 +1,7 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Sealing;
+using AgentNet.Storage.Postgres;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Mapping;

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Encodings.Web;
+using AgentNet.Common.Schemas;
 using AgentNet.Messages;
-using AgentNet.Schemas;
 using AgentNet.Storage;
 using Json.Pointer;
 

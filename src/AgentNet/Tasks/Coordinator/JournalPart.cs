@@ -4,7 +4,7 @@ using AgentNet.Agents;
 using AgentNet.Costs;
 using AgentNet.Messages;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Tasks;
 
 /// <summary>Consecutive turns of the journal, or a snapshot, with a hash of each task, conversation and person that they mention.</summary>
 internal sealed class JournalPart(long firstTurn)

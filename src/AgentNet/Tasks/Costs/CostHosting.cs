@@ -1,4 +1,6 @@
-namespace AgentNet.Costs;
+using AgentNet.Common;
+
+namespace AgentNet.Tasks.Costs;
 
 internal static class CostHosting
 {

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AgentNet.Costs;
+namespace AgentNet.Tasks.Costs;
 
 /// <summary>The words of a report, for the command and the dashboard.</summary>
 internal static class CostNotes

@@ -1,4 +1,4 @@
-namespace AgentNet.Costs;
+namespace AgentNet.Tasks.Costs;
 
 /// <summary>Asks for the sums of whole days in UTC.</summary>
 /// <param name="By">One of <see cref="Dimensions"/>.</param>

@@ -1,4 +1,4 @@
-namespace AgentNet.Costs;
+namespace AgentNet.Tasks.Costs;
 
 /// <summary>What models have cost from one day to another, both included.</summary>
 /// <param name="Rows">The most expensive first.</param>

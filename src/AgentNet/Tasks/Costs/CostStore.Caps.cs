@@ -1,7 +1,8 @@
+using AgentNet.Costs;
 using AgentNet.People;
 using AgentNet.Storage;
 
-namespace AgentNet.Costs;
+namespace AgentNet.Tasks.Costs;
 
 /// <summary>Reads what counts towards caps.</summary>
 internal sealed partial class CostStore

@@ -1,8 +1,9 @@
 using System.Data.Common;
+using AgentNet.Costs;
 using AgentNet.Storage;
 using LinqToDB.Data;
 
-namespace AgentNet.Costs;
+namespace AgentNet.Tasks.Costs;
 
 /// <summary>Reads the sums.</summary>
 internal sealed partial class CostStore

@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using System.Text;
+using AgentNet.Costs;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 
-namespace AgentNet.Costs;
+namespace AgentNet.Tasks.Costs;
 
 /// <summary>Keeps the sums of what models have cost. They do not expire with their tasks.</summary>
 internal sealed partial class CostStore(Database database)

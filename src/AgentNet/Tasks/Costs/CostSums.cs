@@ -1,7 +1,8 @@
 using System.Data.Common;
+using AgentNet.Costs;
 using AgentNet.Messages;
 
-namespace AgentNet.Costs;
+namespace AgentNet.Tasks.Costs;
 
 /// <summary>What requests to models have used. Cached tokens are part of the input, and reasoning tokens are part of the output.</summary>
 /// <param name="EstimatedRequests">Requests whose tokens are estimated, since the model did not report them.</param>

@@ -1,4 +1,4 @@
-namespace AgentNet.Costs;
+namespace AgentNet.Tasks.Costs;
 
 /// <summary>
 /// The labels that have sums of their own, for one tenant on one day. Without a limit, a label such as the id of an order would need a row for each task.

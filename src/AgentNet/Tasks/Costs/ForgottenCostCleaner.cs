@@ -1,4 +1,6 @@
-namespace AgentNet.Costs;
+using AgentNet.Common;
+
+namespace AgentNet.Tasks.Costs;
 
 /// <summary>Deletes the hashes of forgotten people from the costs of past months.</summary>
 internal sealed class ForgottenCostCleaner(CostStore costs) : ILeaderJob

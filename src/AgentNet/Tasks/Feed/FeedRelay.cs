@@ -1,7 +1,8 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Wire;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Feed;
 
 /// <summary>Sends other nodes the results and events that they wait for, from this node's feed. See <see cref="RelayChooser"/>.</summary>
 internal sealed class FeedRelay : ReceiveActor

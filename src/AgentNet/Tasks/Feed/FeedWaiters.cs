@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Feed;
 
 /// <summary>Readers that wait for the events of certain tasks. With a thousand streams open, a turn then wakes only the few that it concerns.</summary>
 internal sealed class FeedWaiters

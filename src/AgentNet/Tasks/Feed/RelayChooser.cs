@@ -2,7 +2,7 @@ using AgentNet.Joining;
 using AgentNet.Messages;
 using Akka.Event;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Feed;
 
 /// <summary>
 /// Chooses this node's relay among the oldest nodes, and receives results from it. Those nodes follow all turns, since one of them is the next

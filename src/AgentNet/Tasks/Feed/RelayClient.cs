@@ -1,6 +1,7 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Feed;
 
 /// <summary>Asks the <see cref="FeedRelay"/> of another node for results and events. Each request is complete, so any relay can answer the next one.</summary>
 internal sealed class RelayClient : IDisposable

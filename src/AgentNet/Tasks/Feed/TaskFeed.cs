@@ -1,6 +1,7 @@
 using AgentNet.Messages;
+using AgentNet.Tasks.Feed;
 using Akka.Event;
-using static AgentNet.Tasks.FeedWaiters;
+using static AgentNet.Tasks.Feed.FeedWaiters;
 
 namespace AgentNet.Tasks;
 

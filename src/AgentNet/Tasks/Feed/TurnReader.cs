@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Storage;
 

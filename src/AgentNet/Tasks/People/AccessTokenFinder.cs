@@ -1,8 +1,10 @@
+using AgentNet.Common;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tenants;
 
-namespace AgentNet.People;
+namespace AgentNet.Tasks.People;
 
 /// <summary>Finds the token of a task's person, or writes the question that asks for their consent. See docs/secure/oauth.md.</summary>
 internal sealed class AccessTokenFinder(IServiceScopeFactory scopes, StoreFormat format, IOAuthAccounts? accounts = null)

@@ -1,7 +1,8 @@
+using AgentNet.People;
 using AgentNet.Sealing;
 using AgentNet.Storage;
 
-namespace AgentNet.People;
+namespace AgentNet.Tasks.People;
 
 /// <summary>
 /// Stores the secrets of a person's accounts as payloads, and only encrypted. A change names the row that it replaces. No two encryptions are equal, so

@@ -1,6 +1,7 @@
-using AgentNet.Schemas;
+using AgentNet.Common.Schemas;
+using AgentNet.People;
 
-namespace AgentNet.People;
+namespace AgentNet.Tasks.People;
 
 /// <summary>A field of an <see cref="AnswerForm"/>.</summary>
 /// <param name="Name">Empty if the whole answer is one value.</param>

@@ -1,7 +1,8 @@
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.People;
 
-namespace AgentNet.People;
+namespace AgentNet.Tasks.People;
 
 /// <summary>The fields of a typed answer. It turns what a person sends into JSON that fits the schema of the question.</summary>
 internal sealed class AnswerForm

@@ -1,3 +1,5 @@
+using AgentNet.Tasks.People;
+
 namespace AgentNet.People;
 
 /// <summary>The arguments of a call that a person may change when they approve it.</summary>

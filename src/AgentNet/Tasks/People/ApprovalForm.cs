@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
 using AgentNet.Agents;
+using AgentNet.People;
 
-namespace AgentNet.People;
+namespace AgentNet.Tasks.People;
 
 /// <summary>Reads and checks the answers to approvals. Every way of answering ends here as a text, so none can lose an edit.</summary>
 internal static partial class ApprovalForm

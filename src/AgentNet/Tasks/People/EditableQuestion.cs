@@ -1,10 +1,10 @@
 using System.Text.Json.Serialization;
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Storage;
-using AgentNet.Tasks;
 
-namespace AgentNet.People;
+namespace AgentNet.Tasks.People;
 
 /// <summary>The input of a <see cref="Question"/>, with its edit or link. Its content type tells it from those that clients and models write.</summary>
 /// <param name="Edit">Has all arguments of the call, so that one which a client merely repeats does not count as changed.</param>

@@ -1,4 +1,6 @@
-namespace AgentNet.People;
+using AgentNet.People;
+
+namespace AgentNet.Tasks.People;
 
 /// <summary>The accounts that people have connected by OAuth. The gateway implements this, since consent needs HTTP.</summary>
 internal interface IOAuthAccounts : IAccessTokenSource

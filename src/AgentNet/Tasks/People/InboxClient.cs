@@ -1,8 +1,10 @@
 using AgentNet.Agents;
 using AgentNet.Audit;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.People;
 using AgentNet.Tenants;
 
 namespace AgentNet.People;

@@ -1,7 +1,7 @@
-using AgentNet.Audit;
-using AgentNet.Tasks;
+using AgentNet.Common;
+using AgentNet.People;
 
-namespace AgentNet.People;
+namespace AgentNet.Tasks.People;
 
 internal static class PeopleHosting
 {

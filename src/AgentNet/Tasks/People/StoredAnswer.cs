@@ -1,7 +1,8 @@
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.People;
 
-namespace AgentNet.People;
+namespace AgentNet.Tasks.People;
 
 /// <summary>
 /// An <see cref="Answer"/> whose text is the JSON of a <typeparamref name="T"/>. It reads that when it is read itself, so that an answer which no longer

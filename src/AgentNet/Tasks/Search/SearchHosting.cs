@@ -1,7 +1,7 @@
 using AgentNet.Language;
 using AgentNet.Registry;
 
-namespace AgentNet.Search;
+namespace AgentNet.Tasks.Search;
 
 internal static class SearchHosting
 {

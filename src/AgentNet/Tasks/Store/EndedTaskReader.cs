@@ -1,7 +1,8 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Storage;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Store;
 
 /// <summary>Finds ended tasks by their ids. Requests share a query, since each query costs more than its ids.</summary>
 internal sealed class EndedTaskReader(TaskStore store)

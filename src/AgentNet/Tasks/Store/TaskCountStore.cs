@@ -1,8 +1,9 @@
 using AgentNet.Messages;
+using AgentNet.Storage;
 using AgentNet.Tenants;
 using LinqToDB.Data;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Tasks.Store;
 
 /// <summary>
 /// Counts the stored tasks of each tenant by state, in the transactions that add and delete them. Each span of task numbers has its own rows, so that the

@@ -2,10 +2,10 @@ using System.Data.Common;
 using System.Runtime.CompilerServices;
 using AgentNet.Agents;
 using AgentNet.Messages;
-using AgentNet.Tasks;
+using AgentNet.Storage;
 using LinqToDB.Data;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Tasks.Store;
 
 /// <summary>
 /// Says in which blocks of 64 task numbers a <see cref="TaskTerms">term</see> occurs, so that searches and the retention read only those blocks. Indexes

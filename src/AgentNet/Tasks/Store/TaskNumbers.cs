@@ -1,4 +1,6 @@
-namespace AgentNet.Storage;
+using AgentNet.Storage;
+
+namespace AgentNet.Tasks.Store;
 
 /// <summary>The numbers of tasks from <see cref="Start"/> to just before <see cref="End"/>.</summary>
 internal readonly record struct TaskNumbers(long Start, long End)

@@ -1,3 +1,4 @@
+using AgentNet.Tasks.Store;
 using LinqToDB;
 using LinqToDB.Async;
 

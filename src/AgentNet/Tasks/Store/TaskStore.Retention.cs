@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Store;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Mapping;

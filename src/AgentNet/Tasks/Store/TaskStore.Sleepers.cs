@@ -1,5 +1,7 @@
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Store;
+using AgentNet.Tasks.Waits;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;

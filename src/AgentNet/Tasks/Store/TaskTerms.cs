@@ -1,7 +1,8 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.Storage;
 
-namespace AgentNet.Storage;
+namespace AgentNet.Tasks.Store;
 
 /// <summary>
 /// The terms of the <see cref="TaskIndexStore"/>. A text becomes a hash of 32 bits, and the terms of times lie above those in the order of their minutes.

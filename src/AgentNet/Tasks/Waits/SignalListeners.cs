@@ -1,4 +1,4 @@
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Waits;
 
 /// <summary>
 /// The attempts on this node that wait for signals while they are awake. They learn here when to look for one. That news can be lost, so they also

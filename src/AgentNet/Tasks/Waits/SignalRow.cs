@@ -1,6 +1,6 @@
 using LinqToDB.Mapping;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Waits;
 
 /// <summary>A signal. Its content is a payload.</summary>
 [Table("signals")]

@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.Common;
 using AgentNet.Tenants;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Waits;
 
 /// <summary>What the name, the key and the times of a signal may be.</summary>
 internal static class SignalRules

@@ -3,7 +3,7 @@ using AgentNet.Storage;
 using AgentNet.Tenants;
 using LinqToDB.Data;
 
-namespace AgentNet.Tasks;
+namespace AgentNet.Tasks.Waits;
 
 /// <summary>
 /// The table "signal_waits", which lists the signals that sleeping tasks wait for. A new signal marks the tasks that wait for it. A task that begins to

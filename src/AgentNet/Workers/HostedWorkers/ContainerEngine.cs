@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Formats.Tar;
 using System.Net.Sockets;
+using AgentNet.Common;
+using AgentNet.HostedWorkers;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>Starts containers by the Docker Engine API, which Podman has too, and removes those that other nodes have left behind.</summary>
 /// <param name="address">The address of the engine; null for that of the command `docker`.</param>

@@ -1,6 +1,7 @@
+using AgentNet.HostedWorkers;
 using Docker.DotNet.Models;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>Decides whether a container can reach its node. By default it shares the network of the machine, where the node is at localhost.</summary>
 internal static class ContainerNetwork

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>Limits the processes of an instance by a control group of Linux (cgroup v2), below that of this node.</summary>
 internal sealed class ControlGroup : IDisposable

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Docker.DotNet;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>Explains why a container engine does not do what it should.</summary>
 internal static class EngineProblem

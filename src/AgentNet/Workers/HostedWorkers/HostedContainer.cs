@@ -2,11 +2,12 @@ using System.Globalization;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
+using AgentNet.HostedWorkers;
 using AgentNet.Messages;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>A program that runs in a container. It goes on while its engine restarts, if the engine allows that.</summary>
 /// <param name="forget">Called when the node no longer needs the container.</param>

@@ -1,6 +1,7 @@
+using AgentNet.HostedWorkers;
 using AgentNet.Messages;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>A program that runs as a process of this machine, in a control group where there is one.</summary>
 internal sealed class HostedProcess : IInstanceProgram

@@ -1,8 +1,9 @@
+using AgentNet.Common;
+using AgentNet.HostedWorkers;
 using AgentNet.Messages;
 using AgentNet.Storage;
-using AgentNet.Workers;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>Reports the hosted workers of this node to the <see cref="WorkerManager"/>, and receives its orders.</summary>
 internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers

@@ -1,5 +1,7 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Telemetry;
+using AgentNet.Workers.HostedWorkers;
 
 namespace AgentNet.HostedWorkers;
 

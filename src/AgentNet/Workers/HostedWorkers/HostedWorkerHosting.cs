@@ -1,4 +1,7 @@
-namespace AgentNet.HostedWorkers;
+using AgentNet.Common;
+using AgentNet.HostedWorkers;
+
+namespace AgentNet.Workers.HostedWorkers;
 
 internal static class HostedWorkerHosting
 {

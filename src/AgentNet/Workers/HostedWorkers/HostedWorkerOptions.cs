@@ -1,6 +1,8 @@
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
+using AgentNet.Common;
 using AgentNet.Pools;
+using AgentNet.Workers.HostedWorkers;
 
 namespace AgentNet.HostedWorkers;
 

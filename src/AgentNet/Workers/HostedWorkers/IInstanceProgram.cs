@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>A running program of a hosted worker: a process or a container.</summary>
 internal interface IInstanceProgram : IAsyncDisposable

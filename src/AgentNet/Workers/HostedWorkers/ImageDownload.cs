@@ -1,7 +1,7 @@
 using Docker.DotNet;
 using Docker.DotNet.Models;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>Downloads an image that the engine does not have.</summary>
 internal sealed class ImageDownload(DockerClient client, string worker, string image) : IProgress<JSONMessage>

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>A running program with all processes that it starts. They end together, also when this node is killed.</summary>
 internal sealed class InstanceProcess : IDisposable

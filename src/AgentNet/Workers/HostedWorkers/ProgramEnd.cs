@@ -1,4 +1,4 @@
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>Explains why a program has ended.</summary>
 internal static class ProgramEnd

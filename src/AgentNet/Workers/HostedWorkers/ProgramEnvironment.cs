@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>The environment variables of a worker's program.</summary>
 internal static class ProgramEnvironment

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>Divides what a program prints into lines for the log.</summary>
 internal static class ProgramOutput

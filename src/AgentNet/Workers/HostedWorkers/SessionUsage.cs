@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>The resources that the processes of a session use together.</summary>
 internal readonly record struct SessionUsage(TimeSpan ProcessorTime, long Memory, int Processes)

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 
-namespace AgentNet.HostedWorkers;
+namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>A job object: a process with all that it starts. Windows kills them when the job is closed, and so also when this node dies.</summary>
 [SupportedOSPlatform("windows")]

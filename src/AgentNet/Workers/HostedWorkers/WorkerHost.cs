@@ -5,9 +5,11 @@ using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Security;
 using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 using AgentNet.Tasks;
 using AgentNet.Telemetry;
 using AgentNet.Workers;
+using AgentNet.Workers.HostedWorkers;
 
 namespace AgentNet.HostedWorkers;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using AgentNet.Messages;
+using AgentNet.Workers.HostedWorkers;
 
 namespace AgentNet.HostedWorkers;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.Audit;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;

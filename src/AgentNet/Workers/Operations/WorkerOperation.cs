@@ -1,6 +1,7 @@
 using System.Text;
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
 namespace AgentNet.Workers.Operations;
 

@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;
@@ -6,6 +7,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 using AgentNet.Tenants;
 
 namespace AgentNet.Workers.Operations;

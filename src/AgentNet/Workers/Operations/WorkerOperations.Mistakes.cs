@@ -1,6 +1,7 @@
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 using AgentNet.Tenants;
 
 namespace AgentNet.Workers.Operations;

@@ -1,4 +1,4 @@
-using AgentNet.CallRules;
+using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;

@@ -1,8 +1,9 @@
 using System.Text.RegularExpressions;
+using AgentNet.Common;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace AgentNet.WorkflowFiles;
+namespace AgentNet.Workflows.Files;
 
 /// <summary>Reads the entries of a YAML mapping by name and type, and reports unknown names.</summary>
 internal sealed partial class MappingReader

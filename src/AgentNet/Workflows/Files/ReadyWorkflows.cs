@@ -1,3 +1,5 @@
+using AgentNet.Common;
+
 namespace AgentNet.Workflows;
 
 /// <summary>The workflows that AgentNet includes, from the YAML files in src/samples.</summary>

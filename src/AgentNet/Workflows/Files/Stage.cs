@@ -1,6 +1,6 @@
 using AgentNet.Messages;
 
-namespace AgentNet.WorkflowFiles;
+namespace AgentNet.Workflows.Files;
 
 /// <summary>A stage as the workflow file defines it. Each of its tasks is a copy of <paramref name="Task"/> with its own id and input. A stage that waits has none.</summary>
 /// <param name="Input">The <see cref="Template"/> for the input of its tasks.</param>

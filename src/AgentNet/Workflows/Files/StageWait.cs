@@ -1,7 +1,7 @@
 using AgentNet.Schemas;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 
-namespace AgentNet.WorkflowFiles;
+namespace AgentNet.Workflows.Files;
 
 /// <summary>What a stage waits for, instead of running a task. The texts can contain references.</summary>
 /// <param name="Signal">The signal, such as "payment/17"; null for a stage that waits only for a time.</param>

@@ -1,7 +1,8 @@
 using System.Text.RegularExpressions;
 using AgentNet.Agents;
+using AgentNet.Common;
 
-namespace AgentNet.WorkflowFiles;
+namespace AgentNet.Workflows.Files;
 
 /// <summary>
 /// JSON in which texts can refer to values, such as "${stages.files.result[0].path}". A text that is one reference becomes the

@@ -1,6 +1,6 @@
 using YamlDotNet.Core;
 
-namespace AgentNet.WorkflowFiles;
+namespace AgentNet.Workflows.Files;
 
 /// <summary>Collects all errors in a workflow file, and formats them as compilers do: file:line:column.</summary>
 internal sealed class WorkflowErrors(string file)

@@ -1,5 +1,7 @@
+using AgentNet.Common;
+using AgentNet.Common.Settings;
 using AgentNet.Messages;
-using AgentNet.WorkflowFiles;
+using AgentNet.Workflows.Files;
 using YamlDotNet.Core;
 
 namespace AgentNet.Workflows;

@@ -1,9 +1,9 @@
+using AgentNet.Common;
 using AgentNet.Messages;
-using AgentNet.Workflows;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace AgentNet.WorkflowFiles;
+namespace AgentNet.Workflows.Files;
 
 /// <summary>Builds a workflow from the YAML nodes of its file. Errors are collected with their position, and reading continues.</summary>
 internal sealed class WorkflowReader(WorkflowErrors errors)

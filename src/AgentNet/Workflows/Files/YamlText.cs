@@ -4,7 +4,7 @@ using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
 
-namespace AgentNet.WorkflowFiles;
+namespace AgentNet.Workflows.Files;
 
 /// <summary>Parses YAML 1.2, and therefore JSON, into nodes that know their position in the text.</summary>
 internal static partial class YamlText

@@ -1,4 +1,4 @@
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Models.Servers;

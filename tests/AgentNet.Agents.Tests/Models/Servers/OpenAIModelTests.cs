@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using AgentNet.ReadyAgents.Models;
+using AgentNet.Models.Requests;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Models.Servers;

@@ -1,5 +1,5 @@
 using AgentNet.AI.Metering;
-using AgentNet.ReadyAgents.Models;
+using AgentNet.Models.Requests;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Models.Servers;

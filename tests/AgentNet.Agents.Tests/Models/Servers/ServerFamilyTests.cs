@@ -1,6 +1,5 @@
 using AgentNet.AI.Metering;
-using AgentNet.ReadyAgents.Models;
-using AgentNet.ReadyAgents.Models.Servers;
+using AgentNet.Models.Servers;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.ReadyAgents.Tests.Models.Servers;

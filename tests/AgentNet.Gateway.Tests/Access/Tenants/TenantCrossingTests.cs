@@ -1,8 +1,8 @@
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using AgentNet.Gateway.Outbound.Uplink;
 using AgentNet.Gateway.Tests.A2A;
-using AgentNet.Gateway.Uplink;
 using AgentNet.Groups;
 using AgentNet.Messaging;
 using AgentNet.Tenants;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using AgentNet.Gateway.Audit;
+using AgentNet.Gateway.Api.Audit;
 
 namespace AgentNet.Gateway.Tests.Audit;
 

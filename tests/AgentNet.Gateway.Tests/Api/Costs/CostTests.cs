@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using AgentNet.Agents;
-using AgentNet.Costs;
-using AgentNet.Gateway.Costs;
+using AgentNet.Gateway.Api.Costs;
 using AgentNet.Gateway.Tests.People;
 using AgentNet.Messages;
+using AgentNet.Tasks.Costs;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Gateway.Tests.Costs;

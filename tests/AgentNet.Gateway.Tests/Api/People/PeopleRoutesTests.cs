@@ -2,7 +2,7 @@ using System.Net.Http.Json;
 using System.Security.Claims;
 using System.Text.Json.Nodes;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.People;
+using AgentNet.Gateway.Api.People;
 using AgentNet.Gateway.Tests.Access;
 using AgentNet.Messages;
 using AgentNet.People;

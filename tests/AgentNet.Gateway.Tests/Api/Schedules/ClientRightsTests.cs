@@ -1,5 +1,6 @@
+using AgentNet.Common;
 using AgentNet.Gateway.Access;
-using AgentNet.Gateway.Schedules;
+using AgentNet.Gateway.Api.Schedules;
 using AgentNet.Messages;
 
 namespace AgentNet.Gateway.Tests.Schedules;

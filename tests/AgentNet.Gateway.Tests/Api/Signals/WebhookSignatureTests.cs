@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using AgentNet.Gateway.Signals;
+using AgentNet.Gateway.Api.Signals;
 using AgentNet.Signals;
 using Microsoft.Extensions.Configuration;
 

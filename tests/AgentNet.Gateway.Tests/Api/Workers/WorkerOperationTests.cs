@@ -1,6 +1,6 @@
 using System.Security.Claims;
 using System.Text.Json.Nodes;
-using AgentNet.Gateway.Workers;
+using AgentNet.Gateway.Api.Workers;
 using AgentNet.Tenants;
 using AgentNet.Workers;
 using AgentNet.Workers.Operations;

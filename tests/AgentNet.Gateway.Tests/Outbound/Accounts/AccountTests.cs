@@ -6,6 +6,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.People;
 using AgentNet.Tenants;
 using Microsoft.Extensions.DependencyInjection;
 using static AgentNet.Gateway.Tests.Accounts.ShopNetwork;

@@ -1,5 +1,5 @@
-using AgentNet.Gateway.Accounts;
 using AgentNet.Gateway.Connections;
+using AgentNet.Gateway.Outbound.Accounts;
 using AgentNet.ReadyAgents.Tests.Models;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;

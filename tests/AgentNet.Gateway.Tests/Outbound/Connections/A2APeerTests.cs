@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
-using AgentNet.Gateway.Connections;
+using AgentNet.Gateway.Outbound.Connections;
 
 namespace AgentNet.Gateway.Tests.Connections;
 

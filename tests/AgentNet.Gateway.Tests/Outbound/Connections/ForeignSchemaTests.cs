@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.Agents;
 using AgentNet.Gateway.Connections;
+using AgentNet.Gateway.Outbound.Connections;
 using ModelContextProtocol.Protocol;
 
 namespace AgentNet.Gateway.Tests.Connections;

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Gateway.Http;
 
 namespace AgentNet.Gateway.Tests.Connections;
 

@@ -1,4 +1,5 @@
 using AgentNet.Gateway.Connections;
+using AgentNet.Gateway.Outbound.Connections;
 using AgentNet.Messages;
 using AgentNet.ReadyAgents.Tests.Models;
 using ModelContextProtocol.Protocol;

@@ -1,4 +1,4 @@
-using AgentNet.Gateway.Uplink;
+using AgentNet.Gateway.Outbound.Uplink;
 
 namespace AgentNet.Gateway.Tests.Uplink;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
-using AgentNet.Gateway.Uplink;
+using AgentNet.Gateway.Api.Workers;
+using AgentNet.Gateway.Outbound.Uplink;
 using AgentNet.Gateway.Workers;
 using AgentNet.Workers;
 

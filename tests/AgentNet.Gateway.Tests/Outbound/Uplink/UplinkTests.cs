@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using AgentNet.Gateway.Outbound.Uplink;
 using AgentNet.Gateway.Tests.Tenants;
-using AgentNet.Gateway.Uplink;
 using AgentNet.Storage;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;

@@ -4,7 +4,7 @@ using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using A2A;
-using AgentNet.Gateway.A2A;
+using AgentNet.Gateway.Protocols.A2A;
 using AgentNet.Gateway.Tests.Client;
 using AgentNet.Messages;
 using AgentNet.Tasks;

@@ -1,6 +1,6 @@
 using System.Text;
 using AgentNet.AI.Exchanges;
-using AgentNet.Gateway.Chats;
+using AgentNet.Gateway.Protocols.Chats;
 using Microsoft.AspNetCore.Http;
 
 namespace AgentNet.Gateway.Tests.Chats;

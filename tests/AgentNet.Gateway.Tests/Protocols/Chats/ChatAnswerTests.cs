@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using AgentNet.Gateway.Chats;
+using AgentNet.Gateway.Protocols.Chats;
 using static AgentNet.Gateway.Tests.Chats.ChatPage;
 
 namespace AgentNet.Gateway.Tests.Chats;

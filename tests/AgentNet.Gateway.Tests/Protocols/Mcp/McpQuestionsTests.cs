@@ -1,5 +1,5 @@
 using System.Text.Json;
-using AgentNet.Gateway.Mcp;
+using AgentNet.Gateway.Protocols.Mcp;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using AgentNet.Agents;
+using AgentNet.Agents.Running;
 using AgentNet.Messages;
-using AgentNet.Running;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Akka.Actor;

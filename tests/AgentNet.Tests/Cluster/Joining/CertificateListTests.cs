@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using AgentNet.Common.Security;
 using AgentNet.Joining;
 using AgentNet.Security;
 using AgentNet.Storage;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AgentNet.Common;
 using AgentNet.ReadyAgents.Tests.Models;
 using AgentNet.Storage;
 using Akka.Actor;

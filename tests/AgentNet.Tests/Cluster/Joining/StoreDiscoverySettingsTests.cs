@@ -1,6 +1,7 @@
 using System.Net;
 using AgentNet.Node;
 using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.Tests.Joining;

@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 using System.Text;
 using System.Text.Json;
 using AgentNet.Agents;
-using AgentNet.Schemas;
+using AgentNet.Common.Schemas;
 using Json.Schema;
 
 namespace AgentNet.Tests.Schemas;

@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using AgentNet.Agents;
+using AgentNet.Common;
 
 namespace AgentNet.Tests.Schemas;
 

@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using AgentNet.Agents;
-using AgentNet.Sealing;
+using AgentNet.Common.Sealing;
 using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.Tests.Sealing;

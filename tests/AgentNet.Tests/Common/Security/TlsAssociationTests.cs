@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading.Channels;
-using AgentNet.Security;
+using AgentNet.Common.Security;
 using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Common.Tenants;
 using AgentNet.Exchanges;
 using AgentNet.Groups;
 using AgentNet.Messages;

@@ -1,8 +1,9 @@
 using System.Text;
 using AgentNet.Messages;
+using AgentNet.Messaging.Signals;
 using AgentNet.Signals;
 using AgentNet.Storage;
-using AgentNet.Tasks;
+using AgentNet.Tasks.Waits;
 using AgentNet.Tests.Storage;
 
 namespace AgentNet.Tests.Signals;

@@ -1,5 +1,6 @@
 using AgentNet.Diagnosis;
 using AgentNet.Messages;
+using AgentNet.Node.Diagnosis;
 using AgentNet.Schedules;
 using AgentNet.Storage.Replication;
 

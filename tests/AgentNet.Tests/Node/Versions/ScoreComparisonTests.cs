@@ -1,8 +1,8 @@
 using AgentNet.AI.Evaluation.Scores;
+using AgentNet.Node.Versions;
 using AgentNet.Scores;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
-using AgentNet.Versions;
 
 namespace AgentNet.Tests.Versions;
 

@@ -1,5 +1,6 @@
+using AgentNet.Common;
 using AgentNet.Messages;
-using AgentNet.Retries;
+using AgentNet.Orchestration.Resuming;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 

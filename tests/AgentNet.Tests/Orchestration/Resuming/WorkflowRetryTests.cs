@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Retries;
 using AgentNet.Signals;

@@ -1,6 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
-using AgentNet.Schedules;
+using AgentNet.Orchestration.Schedules;
 using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.Tests.Schedules;

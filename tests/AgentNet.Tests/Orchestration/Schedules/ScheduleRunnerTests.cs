@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.Orchestration.Schedules;
 using AgentNet.Registry;
 using AgentNet.Schedules;
 using AgentNet.State;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using AgentNet.Messages;
-using AgentNet.Schedules;
+using AgentNet.Orchestration.Schedules;
 
 namespace AgentNet.Tests.Schedules;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using AgentNet.Messages;
+using AgentNet.Orchestration.Workflows;
 using AgentNet.Workflows;
 
 namespace AgentNet.Tests.Workflows;

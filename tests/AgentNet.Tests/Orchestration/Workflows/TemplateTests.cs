@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using AgentNet.Agents;
-using AgentNet.WorkflowFiles;
-using AgentNet.Workflows;
+using AgentNet.Workflows.Files;
 
 namespace AgentNet.Tests.Workflows;
 

@@ -1,6 +1,5 @@
 using AgentNet.Agents;
-using AgentNet.WorkflowFiles;
-using AgentNet.Workflows;
+using AgentNet.Workflows.Files;
 
 namespace AgentNet.Tests.Workflows;
 

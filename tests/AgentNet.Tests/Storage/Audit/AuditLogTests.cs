@@ -1,6 +1,7 @@
 using AgentNet.Audit;
 using AgentNet.Rules.Tests;
 using AgentNet.Storage;
+using AgentNet.Storage.Audit;
 using AgentNet.Tests.Storage;
 using LinqToDB.Data;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,7 @@
 using AgentNet.Audit;
 using AgentNet.Messages;
 using AgentNet.Storage;
+using AgentNet.Storage.Audit;
 using AgentNet.Tests.Storage;
 using Google.Protobuf;
 using LinqToDB.Data;

@@ -3,9 +3,11 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using AgentNet.Common;
 using AgentNet.Security;
 using AgentNet.Storage;
 using AgentNet.Storage.Replication;
+using AgentNet.Storage.Sqlite;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -2,6 +2,7 @@ using AgentNet.Costs;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
+using AgentNet.Tasks.Costs;
 using AgentNet.Tests.Storage;
 
 namespace AgentNet.Tests.Costs;

@@ -1,5 +1,5 @@
 using System.ComponentModel.DataAnnotations;
-using AgentNet.People;
+using AgentNet.Tasks.People;
 
 namespace AgentNet.Tests.Tasks.People;
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using AgentNet.HostedWorkers;
 using AgentNet.Messages;
+using AgentNet.Workers.HostedWorkers;
 
 namespace AgentNet.Tests.HostedWorkers;
 

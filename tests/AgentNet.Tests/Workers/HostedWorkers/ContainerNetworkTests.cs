@@ -1,4 +1,5 @@
 using AgentNet.HostedWorkers;
+using AgentNet.Workers.HostedWorkers;
 using Docker.DotNet.Models;
 
 namespace AgentNet.Tests.HostedWorkers;

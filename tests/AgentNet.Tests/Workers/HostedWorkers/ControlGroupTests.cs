@@ -1,4 +1,4 @@
-using AgentNet.HostedWorkers;
+using AgentNet.Workers.HostedWorkers;
 
 namespace AgentNet.Tests.HostedWorkers;
 

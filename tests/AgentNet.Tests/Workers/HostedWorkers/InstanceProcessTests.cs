@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using AgentNet.HostedWorkers;
+using AgentNet.Workers.HostedWorkers;
 
 namespace AgentNet.Tests.HostedWorkers;
 

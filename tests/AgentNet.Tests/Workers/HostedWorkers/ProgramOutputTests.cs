@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
-using AgentNet.HostedWorkers;
+using AgentNet.Workers.HostedWorkers;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AgentNet.Tests.HostedWorkers;

@@ -1,7 +1,9 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Client;
 using AgentNet.Tenants;
 
 namespace AgentNet.AI.Evaluation.Replays;

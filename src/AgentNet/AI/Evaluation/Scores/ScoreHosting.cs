@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Scores;
 
 namespace AgentNet.AI.Evaluation.Scores;

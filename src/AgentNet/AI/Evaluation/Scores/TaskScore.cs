@@ -1,3 +1,5 @@
+using AgentNet.Common;
+
 namespace AgentNet.Scores;
 
 /// <summary>How good the answer of a task was.</summary>

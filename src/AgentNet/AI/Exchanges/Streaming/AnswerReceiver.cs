@@ -1,6 +1,7 @@
 using System.Threading.Channels;
+using AgentNet.Common;
 using AgentNet.Messages;
-using AgentNet.Storage;
+using AgentNet.Tasks.Store;
 
 namespace AgentNet.AI.Exchanges.Streaming;
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
+using AgentNet.Common;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.People;

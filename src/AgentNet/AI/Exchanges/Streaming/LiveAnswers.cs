@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using AgentNet.Common;
 using AgentNet.Messages;
 
 namespace AgentNet.AI.Exchanges.Streaming;

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using AgentNet.CallRules;
+using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.People;

@@ -1,9 +1,8 @@
-using AgentNet.Agents;
 using AgentNet.Durable;
 using AgentNet.Durable.Replay;
 using AgentNet.Messages;
 
-namespace AgentNet.CallRules;
+namespace AgentNet.Agents.Contexts.CallRules;
 
 /// <summary>Gets the verdicts on the calls of one attempt. Each is stored before it has an effect, and later attempts only read it.</summary>
 internal sealed class CallGate(TaskContext context, CallJudge judge)

@@ -1,4 +1,3 @@
-using AgentNet.Agents;
 using AgentNet.Audit;
 using AgentNet.Durable;
 using AgentNet.Durable.Scheduling;
@@ -6,7 +5,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tenants;
 
-namespace AgentNet.CallRules;
+namespace AgentNet.Agents.Contexts.CallRules;
 
 /// <summary>Runs the program's rules over a call, and records their verdict in the audit log.</summary>
 internal sealed class CallJudge(IEnumerable<CallRule> rules, RuleNameCheck names, IServiceScopeFactory scopes, AuditLog audit, ILogger<CallJudge> logger)

@@ -1,6 +1,6 @@
 using AgentNet.People;
 
-namespace AgentNet.CallRules;
+namespace AgentNet.Agents.Contexts.CallRules;
 
 /// <param name="ReportsOnly">Whether its verdict only goes to the audit log.</param>
 /// <param name="Agent">The only agent to whose calls it applies, or null.</param>

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
+using AgentNet.Common;
 using AgentNet.Registry;
 
-namespace AgentNet.CallRules;
+namespace AgentNet.Agents.Contexts.CallRules;
 
 /// <summary>
 /// Warns when a rule misses a call because it has a wrong name for the tool. That cannot be checked at the start: functions may be created for each task,

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
-using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.Messaging;
@@ -8,7 +9,7 @@ using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 
-namespace AgentNet.CallRules;
+namespace AgentNet.Agents.Contexts.CallRules;
 
 /// <summary>Applies the rules to the work that one attempt or handler begins in other ways than by a call.</summary>
 internal sealed class WorkJudge(AgentContext context) : WorkGuard
