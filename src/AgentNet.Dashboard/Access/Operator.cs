@@ -4,6 +4,7 @@ using System.Security.Claims;
 using AgentNet.Agents;
 using AgentNet.AI.Inspection;
 using AgentNet.Audit;
+using AgentNet.Dashboard.Parts;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Api.Audit;
