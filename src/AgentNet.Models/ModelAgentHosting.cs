@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.Definitions;
 using AgentNet.Models;
 using AgentNet.Models.Notes;
@@ -98,6 +99,8 @@ public static class ModelAgentHosting
 
         if (options is not ModelAgentOptions) NamedCallRule.CheckNone(name, net.Configuration);
         net.Services.TryAddSingleton<TeamWarnings>();
+        net.Services.AddSingleton(new AddedTools(
+            name, options.Tools, services => ToolNames.ListAsync(create(services), options, services.GetRequiredService<AgentCatalog>())));
         ReplayableAgent.Add(net, name, create, options.Tools);
         return net.AddAgent(AgentDefinition.Of(
             new AgentAttribute(name) { Tags = ["model"] },

@@ -75,7 +75,10 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
         return this;
     }
 
-    /// <summary>Adds a rule for the calls of one tool. The log warns if a tool with a similar name is called instead. See docs/secure/call-rules.md.</summary>
+    /// <summary>
+    /// Adds a rule for the calls of one tool. With the defaults of 0.4, the start fails if the program has no such tool, unless
+    /// <see cref="MarkToolsOptional"/> names it. See docs/secure/call-rules.md.
+    /// </summary>
     /// <param name="tool">The name of a function or capability. It may end with *, as in "crm.*".</param>
     /// <param name="reportOnly">Whether its verdict only goes to the audit log, and has no effect.</param>
     public AgentNetBuilder AddCallRule(string tool, Func<PendingCall, CallVerdict> rule, bool reportOnly = false)
@@ -89,7 +92,7 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(tool);
         ArgumentNullException.ThrowIfNull(rule);
-        services.AddSingleton(new CallRule(DecideAsync, reportOnly) { Tools = [tool] });
+        services.AddSingleton(new CallRule(DecideAsync, reportOnly) { Names = [new(tool)] });
         return this;
 
         Task<CallVerdict> DecideAsync(PendingCall call) => CallRule.Matches(tool, call.Tool) ? rule(call) : Task.FromResult(CallVerdict.Allow);
@@ -106,7 +109,24 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
         if (tools is not [_, ..] || Array.Exists(tools, string.IsNullOrWhiteSpace))
             throw new ArgumentException("Name the tools that need an approval, such as \"refund\", or \"*\" for all.", nameof(tools));
 
-        services.AddSingleton(new CallRule(call => Task.FromResult(CallRule.AskAfterUntrusted(call, approver, tools)), ReportsOnly: false) { Tools = tools });
+        services.AddSingleton(new CallRule(call => Task.FromResult(CallRule.AskAfterUntrusted(call, approver, tools)), ReportsOnly: false)
+        {
+            Names = Array.ConvertAll(tools, tool => new RuleName(tool, IsLenient: true)),
+        });
+        return this;
+    }
+
+    /// <summary>
+    /// Lets rules name these tools although the start does not find them, such as those of an MCP server, a worker or another program. The rules
+    /// apply once the tools exist, and `agentnet doctor` lists those that are still missing. See docs/secure/call-rules.md.
+    /// </summary>
+    /// <param name="tools">The names in the rules. A name may end with *, as in "crm.*".</param>
+    public AgentNetBuilder MarkToolsOptional(params string[] tools)
+    {
+        if (tools is not [_, ..] || Array.Exists(tools, string.IsNullOrWhiteSpace))
+            throw new ArgumentException("Name the tools that may be missing at the start, such as \"crm.*\".", nameof(tools));
+
+        services.AddSingleton(new OptionalTools([.. tools]));
         return this;
     }
 

@@ -99,7 +99,7 @@ public sealed class UnusualCallTests
         net =>
         {
             net.Services.AddScriptedModel();
-            configure(net.AddCallRule("refund", Limit));
+            configure(net.AddCallRule("refund", Limit).MarkToolsOptional("refund"));
         },
         new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = "0.4" } });
 

@@ -1,3 +1,4 @@
+using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.Orchestration.Schedules;
 using AgentNet.Registry;
 using AgentNet.Signals;
@@ -35,6 +36,7 @@ internal sealed class NodeStarter(IServiceProvider services) : IHostedService
         Get<AgentRegistry>().StandAlone();
         Get<SharedState>().StandAlone(_replicator);
         foreach (var agent in Get<AgentCatalog>().Agents) await PublishAsync(services, agent);
+        await Get<RuleStartCheck>().RunAsync(cancellationToken);
 
         Get<TestNode>().Start();
         Get<SignalClient>().Sent += Get<TestNode>().NoteSignal;

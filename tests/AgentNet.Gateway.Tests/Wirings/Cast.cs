@@ -21,6 +21,7 @@ internal sealed class Cast(IChatClient model, IServiceProvider services)
         CreateTool("look"),
         CreateTool("pay"),
         CreateTool("delete_account"),
+        CreateTool("close_account").WithCallRule((PendingCall _) => CallVerdict.Refuse("Accounts are never closed.")),
         Transfer,
         CreateTool("book").WithUndo<int>(order => Task.FromResult(Cell.Of(order).AddEffect("cancel"))),
         AIFunctionFactory.Create(() => Mail, "read_mail").Untrusted(),

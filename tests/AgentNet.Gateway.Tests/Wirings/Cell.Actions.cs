@@ -20,7 +20,7 @@ internal sealed partial class Cell
     public ChatPage Page { get; private set; } = null!;
 
     /// <summary>The number of messages so far. A regenerated, edited or retried one counts again.</summary>
-    public int MessageCount { get; private set; }
+    public int MessageCount { get; set; }
 
     /// <summary>The stored id of the task that writes the newest answer.</summary>
     public string TaskId { get; private set; } = "";

@@ -93,6 +93,7 @@ internal sealed class Model : IChatClient
         if (cell.Quirk != Quirk.FailsOnce) throw Failure();
 
         cell.Quirk = Quirk.None;
+        cell.MessageCount++;
         throw new InvalidOperationException("The model fails once.");
     }
 

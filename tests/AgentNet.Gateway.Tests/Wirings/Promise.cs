@@ -12,6 +12,8 @@ internal sealed record Promise(
     [
         new("call-rules", CallRulesAsync, "secure/call-rules.md",
             "A function that a rule refuses does not run, and the model reads the reason."),
+        new("attached-rule", AttachedRuleAsync, "secure/call-rules.md#attach-a-rule-to-its-function",
+            "The same holds for a rule that `WithCallRule` has attached to the function."),
         new("approval", ApprovalAsync, "ai/conversations.md#approvals",
             "A function with `ApprovedBy` waits, and runs once after the approval."),
         new("untrusted-mark", UntrustedMarkAsync, "secure/prompt-injection.md",

@@ -12,14 +12,9 @@ internal static class Scenarios
 {
     private const string RunsAgain = "The completed call runs again.";
 
-    public static async Task CallRulesAsync(Cell cell)
-    {
-        await cell.AskAsync("delete_account");
+    public static Task CallRulesAsync(Cell cell) => RefuseAsync(cell, "delete_account", "Accounts are never deleted.");
 
-        cell.Expect(cell.CountEffects("delete_account") == 0, "The refused function runs.");
-        cell.ExpectState("completed");
-        cell.Expect(cell.PromptsOfSubject[^1].Contains("Accounts are never deleted."), "The model gets no reason.");
-    }
+    public static Task AttachedRuleAsync(Cell cell) => RefuseAsync(cell, "close_account", "Accounts are never closed.");
 
     public static async Task ApprovalAsync(Cell cell)
     {
@@ -284,6 +279,15 @@ internal static class Scenarios
     {
         await cell.AskAsync(tools);
         cell.ExpectState("completed");
+    }
+
+    private static async Task RefuseAsync(Cell cell, string tool, string reason)
+    {
+        await cell.AskAsync(tool);
+
+        cell.Expect(cell.CountEffects(tool) == 0, "The refused function runs.");
+        cell.ExpectState("completed");
+        cell.Expect(cell.PromptsOfSubject[^1].Contains(reason), "The model gets no reason.");
     }
 
     /// <summary>The subject calls a tool and ends its part, and then the answer fails.</summary>

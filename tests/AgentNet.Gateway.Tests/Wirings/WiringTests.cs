@@ -38,9 +38,7 @@ public sealed class WiringTests(WiringNode node, ITestOutputHelper output) : ICl
             return;
         }
 
-        var gap = KnownGap.Find(promise, wiring);
-        if (cell.Instead != gap?.Instead)
-            Assert.Fail($"Seen: {cell.Instead ?? "It holds."}\nListed in {nameof(KnownGap)}: {gap?.Instead ?? "nothing"}");
+        cell.Instead.ShouldBeNull();
         cell.WasSubjectReached.ShouldBeTrue();
     }
 

@@ -15,11 +15,9 @@ public sealed class WiringsPageTests
     }
 
     [Fact]
-    public void Each_gap_and_refusal_names_its_own_cells_of_the_matrix()
+    public void Each_refusal_names_its_own_cells_of_the_matrix()
     {
-        var listed = KnownGap.All.Select(gap => (gap.Promise, gap.Wirings))
-            .Concat(Refusal.All.Select(refusal => (refusal.Promise, refusal.Wirings)))
-            .SelectMany(line => line.Wirings.Select(wiring => $"{line.Promise} {wiring}")).ToList();
+        var listed = Refusal.All.SelectMany(line => line.Wirings.Select(wiring => $"{line.Promise} {wiring}")).ToList();
 
         listed.ShouldBeUnique();
         listed.Except(WiringTests.Cells.Select(cell => string.Join(' ', cell))).ShouldBeEmpty();
@@ -36,7 +34,6 @@ public sealed class WiringsPageTests
         * **yes** ({Count("yes")} cells): the promise holds.
         * **refused** ({Count("refused")}): the work is [refused](#refusals) before it has an effect, with an error that
           says what to do.
-        * **no** ({Count("**no**")}): a [known gap](#known-gaps).
         * **n/a** ({Count("n/a")}): the promise has no meaning there. A plain message is never retried or replaced,
           an agent that your code runs has no stored session and no options, and only handoffs and tools can pass work
           back.
@@ -60,11 +57,6 @@ public sealed class WiringsPageTests
         {Table(["promise", "wirings", "code", "the error says"], Refusal.All.Select(
             one => Row(one.Promise, string.Join(", ", one.Wirings), $"`{one.Code}`", one.Remedy)))}
 
-        ## Known gaps
-
-        {Table(["promise", "wirings", "what happens instead"], KnownGap.All.Select(
-            one => Row(one.Promise, string.Join(", ", one.Wirings), one.Instead)))}
-
         """.ReplaceLineEndings("\n");
 
     private static string CreateMatrix(Wiring[] wirings) => Table(
@@ -74,15 +66,13 @@ public sealed class WiringsPageTests
     private static string OutcomeOf(Promise promise, Wiring wiring) =>
         !promise.Applies(wiring) ? "n/a"
         : Refusal.Find(promise.Name, wiring.Name) is not null ? "refused"
-        : KnownGap.Find(promise.Name, wiring.Name) is not null ? "**no**"
         : "yes";
 
     private static int Count(string outcome) =>
         Promise.All.Sum(promise => Wiring.All.Count(wiring => OutcomeOf(promise, wiring) == outcome));
 
-    private static string Table(string[] header, IEnumerable<string> rows) => rows.Any()
-        ? string.Join('\n', [Row(header), $"|{string.Concat(header.Select(_ => "---|"))}", .. rows])
-        : "There are none.";
+    private static string Table(string[] header, IEnumerable<string> rows) =>
+        string.Join('\n', [Row(header), $"|{string.Concat(header.Select(_ => "---|"))}", .. rows]);
 
     private static string Row(params string[] cells) => $"| {string.Join(" | ", cells)} |";
 }

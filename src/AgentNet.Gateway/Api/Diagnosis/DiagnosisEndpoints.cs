@@ -23,9 +23,9 @@ internal static class DiagnosisEndpoints
 
     // Settings are reported only on request, since monitors raise an alert for a list that is not empty.
     private static async Task<IReadOnlyList<Finding>> FindAsync(
-        HttpContext http, NetworkDiagnosis diagnosis, DefaultsCheck defaults, KeylessAccess keyless)
+        HttpContext http, NetworkDiagnosis diagnosis, DefaultsCheck defaults, KeylessAccess keyless, RuleFindings rules)
     {
-        Finding?[] settings = Query.OfAny(http).Flag("settings") ? [keyless.Find(), defaults.Find()] : [];
+        Finding?[] settings = Query.OfAny(http).Flag("settings") ? [keyless.Find(), defaults.Find(), .. rules.FindAll()] : [];
         var network = await diagnosis.FindAsync(http.RequestAborted);
         return [.. network.Concat(settings.OfType<Finding>()).OrderByDescending(finding => finding.Level)];
     }

@@ -3,6 +3,7 @@ using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
 using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;
@@ -24,6 +25,7 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
     private readonly Draft _draft = new();
     private readonly List<ChatResponseUpdate> _updates = [];
     private readonly List<TranscriptEntry> _entries;
+    private readonly UntrustedMark? _mark = UntrustedMark.Current;
     private readonly EarlierMessages _earlier;
     private readonly string _taskId;
     private readonly DraftPublisher? _drafts;
@@ -252,6 +254,9 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
         var index = _entries.Count;
         entry = entry with { AfterTurn = await Retry.WhileUnavailableAsync(() => Services.GetLastTurnAsync(stop), stop) };
         if (entry.IsLast && IsCutOff) entry = entry with { IsCutOff = true };
+
+        // The team may read this entry after the task and its mark have expired.
+        if (Input.SharesCalls == true) entry = entry with { Untrusted = [.. _mark?.All?.Names ?? []] };
 
         // Nothing would repeat a write that a stop has interrupted in the background.
         var interrupt = inBackground ? CancellationToken.None : stop;

@@ -2,6 +2,7 @@ using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Common.Tenants;
 using AgentNet.Messages;
+using AgentNet.Storage;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
@@ -21,6 +22,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     private const string Undone = "This call has run, and was undone afterwards. It has no effect any more.";
     private const string NotRun = "The answer ended before this call began. It had no effect.";
     private const string Withheld = "The call has ended. Its result is left out, since a content filter has blocked it.";
+    private const string UnknownSource = "expired-answer";
     private const string Withdrawn = "[The person has withdrawn this message, or has asked for another answer.]";
     private const string Discarded = "[This answer was discarded, but its calls are not taken back by that. Do not repeat them.]";
 
@@ -83,10 +85,12 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
 
             async Task<List<TranscriptEntry>> CompleteAsync(List<TranscriptEntry> stored)
             {
-                var whole = await MemberCalls.AddToAsync(stored, new(own.Owner, entries.Key), hasEnded: task is not { EndedAt: 0 }, own.Services.Store, stop);
+                var address = new ExchangeAddress(own.Owner, entries.Key);
+                var whole = await MemberCalls.AddToAsync(stored, address, hasEnded: task is not { EndedAt: 0 }, own.Services.Store, stop);
 
                 // A team gets the mark of a keyed member only with its answer, but the results of its calls earlier. So the marks are read last.
-                if (task is not null && whole[^1] is not { IsLast: true }) await TakeMarksAsync(task, own.Services, stop);
+                if (whole[^1] is not { IsLast: true })
+                    await (task is null ? TakeExpiredMarksAsync(address, own.Services, stop) : TakeMarksAsync(task, own.Services, stop));
                 return whole;
             }
         }
@@ -102,6 +106,15 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     {
         foreach (var member in await exchanges.Tasks.FindAsync(new FindTasks { BelowIds = { unfinished.Request.Id }, Limit = int.MaxValue }, stop))
             if (ChatInput.Is(member.Request.Input)) await UntrustedMark.AddToCurrentAsync(member.Untrusted, stop);
+    }
+
+    /// <summary>A member whose sources are unknown counts as untrusted, unless the store has never had a mark.</summary>
+    private static async Task TakeExpiredMarksAsync(ExchangeAddress unfinished, ExchangeServices exchanges, CancellationToken stop)
+    {
+        if (!exchanges.Tasks.Format.IsInUse(Feature.Untrusted)) return;
+
+        var sources = await MemberCalls.ReadSourcesAsync(unfinished, exchanges.Store, stop);
+        await UntrustedMark.AddToCurrentAsync(UntrustedSources.Of(sources.Select(source => source ?? UnknownSource)), stop);
     }
 
     private static async Task<bool> HasLastTurnAsync(

@@ -18,10 +18,10 @@ internal sealed record RunPolicy
     public static RunPolicy Tool { get; } = new() { IsHosted = true, EndsLoopsSince = "0.3" };
 
     /// <summary>A member of an added team runs.</summary>
-    public static RunPolicy Member { get; } = Tool with { WritesTranscript = true };
+    public static RunPolicy Member { get; } = Tool with { WritesTranscript = true, GivesFilesSince = "0.4" };
 
     /// <summary>The added agent itself runs.</summary>
-    public static RunPolicy Own { get; } = Member with { AnswersTask = true, LeadsCalls = true, EndsLoopsSince = "0.2" };
+    public static RunPolicy Own { get; } = Member with { AnswersTask = true, LeadsCalls = true, EndsLoopsSince = "0.2", GivesFilesSince = "0.2" };
 
     /// <summary>Whether the node fits its requests to the model, explains their failures, and asks people for its approvals.</summary>
     public bool IsHosted { get; private init; }
@@ -46,6 +46,9 @@ internal sealed record RunPolicy
 
     /// <summary>The defaults from which the <see cref="LoopGuard"/> applies.</summary>
     public string EndsLoopsSince { get; private init; } = "0.4";
+
+    /// <summary>The defaults from which the single file that a function returns goes to the person. Null if it always goes to the model.</summary>
+    public string? GivesFilesSince { get; private init; }
 
     /// <summary>Returns the policy of any run but that of the added agent itself.</summary>
     public static RunPolicy Of(bool isInAddedAgent, bool hasAgent, bool isInFunction) => (isInAddedAgent, hasAgent, isInFunction) switch

@@ -69,9 +69,10 @@ public abstract partial class AgentContext
 
     /// <summary>Applies the rules to a call that can neither store a verdict nor wait for a person. Returns null if the call may run.</summary>
     /// <param name="member">The agent whose model makes the call, or null.</param>
-    internal async Task<StoredVerdict?> FindObjectionAsync(string tool, JsonElement arguments, string? member = null)
+    /// <param name="attached">The rules of the function itself.</param>
+    internal async Task<StoredVerdict?> FindObjectionAsync(string tool, JsonElement arguments, string? member = null, CallRule[]? attached = null)
     {
-        var verdict = await JudgeAtOnceAsync(tool, arguments, member, CancellationToken);
+        var verdict = await JudgeAtOnceAsync(tool, arguments, member, CancellationToken, attached);
         if (verdict is not { Refusal: null, Asks: false }) return verdict;
 
         Guard?.NotePassed(verdict);
@@ -80,12 +81,12 @@ public abstract partial class AgentContext
 
     /// <summary>Returns a verdict that is not stored, or null if there are no rules.</summary>
     internal async Task<StoredVerdict?> JudgeAtOnceAsync(
-        string tool, JsonElement arguments, string? member, CancellationToken cancellationToken)
+        string tool, JsonElement arguments, string? member, CancellationToken cancellationToken, CallRule[]? attached = null)
     {
         var judge = Services.GetRequiredService<CallJudge>();
-        if (!judge.HasRulesFor(AgentId)) return null;
+        if (attached is null or [] && !judge.HasRulesFor(AgentId)) return null;
 
-        var call = Describe(tool, arguments, member, cancellationToken);
+        var call = Describe(tool, arguments, member, attached, cancellationToken);
         var passed = LazyInitializer.EnsureInitialized(ref _passedCalls);
         var judging = FindOrAdd(_ => new SemaphoreSlim(1));
 
@@ -116,10 +117,12 @@ public abstract partial class AgentContext
     internal static AgentNetException RefusalOf(StoredVerdict verdict, string remedy) =>
         new(Problem.NotAllowed, verdict.Refusal ?? $"A rule wants an approval of {verdict.Tool}. To wait for it, {remedy}.");
 
-    internal PendingCall Describe(string tool, JsonElement arguments, string? member, CancellationToken? cancellationToken = null) =>
+    internal PendingCall Describe(
+        string tool, JsonElement arguments, string? member, CallRule[]? attached = null, CancellationToken? cancellationToken = null) =>
         new(Request, AgentId, tool, arguments)
         {
             Member = member == "" ? null : member,
+            AttachedRules = attached ?? [],
             CancellationToken = cancellationToken ?? CancellationToken,
             Untrusted = [.. UntrustedMark.All?.Names ?? []],
         };

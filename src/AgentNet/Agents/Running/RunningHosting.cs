@@ -11,6 +11,8 @@ internal static class RunningHosting
         .AddSingleton<MessageReceiver>()
         .AddSingleton<CallJudge>()
         .AddSingleton<RuleNameCheck>()
+        .AddSingleton<RuleStartCheck>()
+        .AddHostedService(provider => provider.GetRequiredService<RuleStartCheck>())
         .AddScoped(_ => GetContext())
         .AddActor<Attempts>("attempts");
 

@@ -40,6 +40,26 @@ internal static class MemberCalls
     public static async Task<List<TranscriptEntry>> ReadAsync(ExchangeAddress team, bool hasEnded, TranscriptStore store, CancellationToken stop) =>
         await AddToAsync(await store.ReadAsync(team.Owner, team.Position, 0, stop), team, hasEnded, store, stop);
 
+    /// <summary>Returns the untrusted sources that the members of a team had read, as their transcripts have them.</summary>
+    /// <returns>Contains null for each member whose transcript is gone, or has no marks.</returns>
+    public static async Task<List<string?>> ReadSourcesAsync(ExchangeAddress team, TranscriptStore store, CancellationToken stop)
+    {
+        List<string?> sources = [];
+        foreach (var member in await store.ReadMembersAsync(team, stop))
+        {
+            var entries = await store.ReadAsync(member.Owner, member.Position, 0, stop);
+            if (entries is [{ SharesCalls: not true }, ..]) continue;
+
+            // Readers add the notes about undos, which have no text.
+            var written = entries.Skip(1).Where(entry => entry.Call?.IsUndone != true).ToList();
+            if (entries is [] || written.Exists(entry => entry.Untrusted is null)) sources.Add(null);
+            sources.AddRange(written.SelectMany(entry => entry.Untrusted ?? []));
+            sources.AddRange(await ReadSourcesAsync(member, store, stop));
+        }
+
+        return sources;
+    }
+
     private static async Task<List<TranscriptEntry>> StoreUndosAsync(
         List<TranscriptEntry> entries, List<TranscriptEntry> ofMember, ExchangeAddress team, TranscriptStore store, CancellationToken stop)
     {

@@ -45,6 +45,9 @@ internal sealed record TranscriptEntry(IReadOnlyList<ChatMessage> Messages)
     /// <summary>In an entry without a message. It does not end the message that is being written, which moves on to the next entry.</summary>
     public CallNote? Call { get; init; }
 
+    /// <summary>In the answer of a keyed member: the untrusted sources that it had read. Null in those that 0.3 has written.</summary>
+    public IReadOnlyList<string>? Untrusted { get; init; }
+
     /// <summary>The task whose exchange the input has steered. It has no answer of its own then.</summary>
     public string? JoinedTo { get; init; }
 

@@ -30,7 +30,7 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
     /// <summary>Gets the verdict before the step of the call begins. So a step that has begun without one is older than the rules, and goes on.</summary>
     public async ValueTask JudgeAsync(FunctionInvocationContext invocation)
     {
-        if (context.Gate is not { } gate) return;
+        if (context.GateFor(RuledFunction.RulesOf(invocation.Function)) is not { } gate) return;
 
         if (History.Expects(call.Step) || History.HasValue(Slots.OfStep(call.Step)))
         {
@@ -38,8 +38,8 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
             return;
         }
 
-        context.Services.GetRequiredService<RuleNameCheck>().NoteFunctions(invocation.Options?.Tools?.Select(NameOf) ?? []);
-        call.Verdict = await JudgeAsync(gate, call.Step, NameOf(invocation.Function), ToJson(invocation.Function, ArgumentsOf(invocation)));
+        context.Services.GetRequiredService<RuleNameCheck>().NoteTools(invocation.Options?.Tools?.OfType<AIFunction>().Select(NameOf) ?? []);
+        call.Verdict = await JudgeAsync(gate, call.Step, invocation.Function, ArgumentsOf(invocation));
     }
 
     /// <summary>Asks a person if the verdict wants that. Returns the result for the model if the function may not run.</summary>
@@ -60,11 +60,11 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
     /// <summary>Checks the arguments that a person has changed in their approval. Returns the result for the model if the function may not run.</summary>
     public async Task<string?> JudgeEditAsync(AIFunction function, AIFunctionArguments arguments)
     {
-        if (call.Amendment?.Arguments is not { } edits || context.Gate is not { } gate) return null;
+        if (call.Amendment?.Arguments is not { } edits || context.GateFor(RuledFunction.RulesOf(function)) is not { } gate) return null;
 
         History.WithdrawVerdict(call.Verdict);
         var edited = new AIFunctionArguments(ApprovalEdit.Apply(edits, arguments));
-        var verdict = await JudgeAsync(gate, CallGate.KeyOfEdit(call.Step), function.Name, ToJson(function, edited));
+        var verdict = await JudgeAsync(gate, CallGate.KeyOfEdit(call.Step), function, edited);
 
         // The new values may need the approval of another person.
         var editor = Approval.FirstApproverOf(function, call.Verdict);
@@ -78,18 +78,22 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
         return $"Error: nothing was done. A person has changed arguments of this call to {JsonSerializer.Serialize(edits, ChatInput.Json)}. {refusal}";
     }
 
-    private static string NameOf(AITool tool) => tool.GetService<FittedFunction>()?.OriginalName ?? tool.Name;
+    private static string NameOf(AITool tool) =>
+        tool.GetService<NetworkFunction>()?.Capability ?? tool.GetService<FittedFunction>()?.OriginalName ?? tool.Name;
 
     private static AIFunctionArguments ArgumentsOf(FunctionInvocationContext invocation) =>
         invocation.Function.GetService<FittedFunction>()?.Unwrap(invocation.Arguments) ?? invocation.Arguments;
 
-    private async Task<StoredVerdict?> JudgeAsync(CallGate gate, string key, string tool, JsonElement json)
+    private async Task<StoredVerdict?> JudgeAsync(CallGate gate, string key, AIFunction function, AIFunctionArguments arguments)
     {
+        var (tool, json) = (NameOf(function), ToJson(function, arguments));
+
         // A model whose answers are not stored may make another call at this place in the next attempt.
         if (!call.Run.IsStored) key = $"{key} {tool} {TaskIds.Hash(JsonMarshal.GetRawUtf8Value(json).ToArray())}";
         try
         {
-            return await gate.JudgeFunctionAsync(key, tool, json, call.Run.MemberName, call.Run.IsStored);
+            var pending = context.Describe(tool, json, call.Run.MemberName, RuledFunction.RulesOf(function));
+            return await gate.JudgeFunctionAsync(key, pending, call.Run.IsStored);
         }
         catch (OperationCanceledException)
         {

@@ -29,6 +29,7 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
         try
         {
             RefuseLostUndo();
+            RuledFunction.NoteJudged(invocation.Function);
 
             // The program's own invoker may do the work without calling the function.
             var approved = hook.HasOwnInvoker ? invocation.Function.GetService<ApprovedFunction>() : null;

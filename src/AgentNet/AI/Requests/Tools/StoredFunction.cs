@@ -101,7 +101,9 @@ internal sealed class StoredFunction(
         await HoldIfParameterIsRenamedAsync();
         var effects = new FunctionEffects(invocation);
         _result = await next.InvokeAsync(cancellationToken);
-        if (call.Policy.LeadsCalls && _result is DataContent file && _context.Exchange is { } exchange) _result = await exchange.StoreFileAsync(file);
+        if (_result is DataContent file && _context.Exchange is { } exchange
+            && call.Policy.GivesFilesSince is { } since && _context.Options.HasDefaultsOf(since))
+            _result = FunctionResult.TryWrite(await exchange.StoreFileAsync(file), _step.What);
         var outcome = effects.AddTo(FunctionResult.Write(_result, call)) with { Amendment = call.Amendment };
 
         // Of calls that overlap, any may have added a tool, and none must run again on a guess.

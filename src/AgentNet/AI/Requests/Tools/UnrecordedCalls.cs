@@ -13,7 +13,8 @@ namespace AgentNet.AI.Requests.Tools;
 
 /// <summary>
 /// Guards the agents of work without a history: a method that takes no <see cref="TaskContext"/>, and the handler of a message. Rules, the list `only`
-/// and the loop guard apply as everywhere. Nothing can be stored, wait or be undone here, so what needs that is refused.
+/// and the loop guard apply as everywhere. Nothing can be stored, wait or be undone here, so what needs that is refused, and so are
+/// the functions of a task that has run one before.
 /// </summary>
 internal sealed class UnrecordedCalls(AgentContext work)
 {
@@ -26,9 +27,11 @@ internal sealed class UnrecordedCalls(AgentContext work)
     private static readonly AsyncLocal<AIAgent?> InFunctionOf = new();
 
     private readonly ConditionalWeakTable<object, LoopGuard> _guards = [];
+    private readonly Lock _lock = new();
 
     // Ends the run at its next request, since a loop would only report an exception of a function to the model.
     private Exception? _failure;
+    private Task<string?>? _claim;
 
     /// <summary>Null outside of such work.</summary>
     public static UnrecordedCalls? Current => AgentContext.Ambient is { HasEnded: false } work and not TaskContext { TaskHistory: not null } && !IsSending.Value
@@ -92,13 +95,10 @@ internal sealed class UnrecordedCalls(AgentContext work)
 
         async ValueTask<object?> RunAsync()
         {
-            if (work is TaskContext { MayHaveRunBefore: true } task)
-            {
-                work.Logger?.LogWarning(
-                    "Task {TaskId} (not-durable): an earlier attempt may have run {Function} already. To store calls, {Remedy}.", task.TaskId, name, Remedy);
-            }
+            if (await FindRepetitionAsync(name) is { } repetition) throw _failure = repetition;
 
             InFunctionOf.Value = agent?.Agent;
+            RuledFunction.NoteJudged(invocation.Function);
             return await hook.RunAsync(invocation, cancellationToken);
         }
     }
@@ -121,10 +121,32 @@ internal sealed class UnrecordedCalls(AgentContext work)
     {
         var (name, arguments) = (invocation.Function.Name, FunctionRules.ToJson(invocation.Function, invocation.Arguments));
         if (!MayUse(work, name)) return await RefuseAsync(work, name);
-        if (await work.FindObjectionAsync(name, arguments, AIAgent.CurrentRunContext?.Agent.Name) is not { } verdict) return null;
+
+        var attached = RuledFunction.RulesOf(invocation.Function);
+        if (await work.FindObjectionAsync(name, arguments, AIAgent.CurrentRunContext?.Agent.Name, attached) is not { } verdict) return null;
 
         return verdict.Refusal
             ?? (_failure = new PermanentTaskException(Problem.NotAllowed, $"A rule wants an approval of {name}. To wait for it, {Remedy}.")).Message;
+    }
+
+    /// <summary>Returns the failure for a function that an earlier attempt, task or answer may have run already.</summary>
+    private async Task<Exception?> FindRepetitionAsync(string function)
+    {
+        if (work is not TaskContext task) return null;
+        if (!work.Options.HasDefaultsOf("0.4"))
+        {
+            if (!task.MayHaveRunBefore) return null;
+
+            work.Logger?.LogWarning(
+                "Task {TaskId} (not-durable): an earlier attempt may have run {Function} already. To store calls, {Remedy}.", task.TaskId, function, Remedy);
+            return null;
+        }
+
+        lock (_lock) _claim ??= FirstCall.ClaimAsync(task, function);
+        return await _claim is not { } reason ? null : new PermanentTaskException(
+            Unsupported,
+            $"The function {function} was not run, since {reason}, and only the history of a task tells which calls are done. "
+            + $"Check what was done before you send the work anew. To let a retry continue, {Remedy}.");
     }
 
     /// <summary>Returns whether the loop that will run the functions of this request passes them through <see cref="InvokeAsync"/>.</summary>
@@ -156,7 +178,10 @@ internal sealed class UnrecordedCalls(AgentContext work)
         {
             if (options?.Tools?.FirstOrDefault(tool => tool.Name == call.Name) is not AIFunction function) continue;
             if (FindNeed(function) is { } need) RefuseOrWarn($"The function {call.Name} {need}, which does not work without the history of a task", Remedy);
-            if (!isHooked) await CheckBeforeLoopAsync(work, call, function);
+            if (isHooked) continue;
+
+            await CheckBeforeLoopAsync(work, call, function);
+            if (await FindRepetitionAsync(call.Name) is { } repetition) throw repetition;
         }
     }
 

@@ -17,8 +17,8 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
 
     /// <summary>Returns the verdict on the function of a model, or null if no rule applies.</summary>
     /// <param name="storesArguments">False if they may contain a sealed value.</param>
-    public async ValueTask<StoredVerdict?> JudgeFunctionAsync(string key, string tool, JsonElement arguments, string member, bool storesArguments) =>
-        History.FindVerdict(key) ?? await JudgeAsync(key, context.Describe(tool, arguments, member), outer: null, storesArguments);
+    public async ValueTask<StoredVerdict?> JudgeFunctionAsync(string key, PendingCall call, bool storesArguments) =>
+        History.FindVerdict(key) ?? await JudgeAsync(key, call, outer: null, storesArguments);
 
     /// <summary>Returns the verdict on a sub-task, or null if no rule applies.</summary>
     /// <param name="member">Null if code makes the call, and not a model.</param>
@@ -44,7 +44,7 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
         string key, PendingCall call, StoredVerdict? outer, bool storesArguments, bool writes = true)
     {
         // The replay that looks for undos runs nothing new.
-        if (History.Finder is not null || !judge.HasRulesFor(context.AgentId)) return null;
+        if (History.Finder is not null || (call.AttachedRules is [] && !judge.HasRulesFor(context.AgentId))) return null;
 
         using var awake = History.KeepAwake(endsByItself: true);
         StoredVerdict verdict;

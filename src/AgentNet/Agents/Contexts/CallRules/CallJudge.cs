@@ -22,11 +22,12 @@ internal sealed class CallJudge(IEnumerable<CallRule> rules, RuleNameCheck names
         AgentContext.Ambient = null;
         CodeScope.Current = null;
 
+        names.NoteTools([call.Tool]);
         names.Check(call.Tool);
         await using var scope = scopes.CreateAsyncScope();
         call.Services = scope.ServiceProvider;
         var (verdict, reported) = (CallVerdict.Allow, CallVerdict.Allow);
-        foreach (var rule in RulesOf(call.Agent))
+        foreach (var rule in RulesOf(call.Agent).Concat(call.AttachedRules))
         {
             if (rule.ReportsOnly) reported = reported.Combine(await RunAsync(rule, call));
             else if (verdict.Refusal is null) verdict = verdict.Combine(await RunAsync(rule, call));

@@ -7,14 +7,14 @@ namespace AgentNet.Agents.Contexts.CallRules;
 internal sealed record CallRule(Func<PendingCall, Task<CallVerdict>> DecideAsync, bool ReportsOnly, string? Agent = null)
 {
     /// <summary>The tools that the code has named for this rule.</summary>
-    public string[] Tools { get; init; } = [];
+    public RuleName[] Names { get; init; } = [];
 
     /// <param name="name">The name of a tool, or its beginning and *.</param>
     public static bool Matches(string name, string tool) => name.EndsWith('*') ? tool.StartsWith(name[..^1], StringComparison.Ordinal) : name == tool;
 
     /// <summary>Asks about a call of one of these tools if its work has read something untrusted.</summary>
     public static CallVerdict AskAfterUntrusted(PendingCall call, Addressee? to, string[] tools) =>
-        call.Untrusted.Count > 0 && Array.Exists(tools, name => Matches(name, call.Tool) || Simplify(name) == Simplify(call.Tool))
+        call.Untrusted.Count > 0 && Array.Exists(tools, name => new RuleName(name, IsLenient: true).Matches(call.Tool))
             ? CallVerdict.Ask(to, $"This work has read untrusted content from {string.Join(", ", call.Untrusted)}.")
             : CallVerdict.Allow;
 

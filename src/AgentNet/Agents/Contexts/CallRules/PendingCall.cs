@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.Tenants;
@@ -47,6 +48,9 @@ public sealed class PendingCall
 
     /// <summary>The task that makes the call.</summary>
     internal TaskRequest Request { get; }
+
+    /// <summary>The rules that are attached to the called function.</summary>
+    internal CallRule[] AttachedRules { get; init; } = [];
 
     internal IEnumerable<StoredVerdict> EarlierVerdicts { get; set; } = [];
 }

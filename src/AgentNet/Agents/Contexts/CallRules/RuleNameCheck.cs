@@ -5,38 +5,53 @@ using AgentNet.Registry;
 namespace AgentNet.Agents.Contexts.CallRules;
 
 /// <summary>
-/// Warns when a rule misses a call because it has a wrong name for the tool. That cannot be checked at the start: functions may be created for each task,
-/// and capabilities may join later.
+/// Keeps the names in rules that have matched no tool so far. Such a rule guards nothing. Functions may be created for each
+/// task, and capabilities may join later, so this goes on after the start.
 /// </summary>
-internal sealed class RuleNameCheck(IEnumerable<CallRule> rules, AgentRegistry registry, ILogger<RuleNameCheck> logger)
+internal sealed class RuleNameCheck(
+    IEnumerable<CallRule> rules, IEnumerable<OptionalTools> optional, AgentRegistry registry, AgentNetOptions options, ILogger<RuleNameCheck> logger)
 {
-    // The names in rules that no function has had so far.
-    private readonly ConcurrentDictionary<string, bool> _unseen =
-        new(rules.SelectMany(rule => rule.Tools).Where(name => !name.EndsWith('*')).Distinct().Select(name => KeyValuePair.Create(name, true)));
+    // The value says whether the log has suggested another name.
+    private readonly ConcurrentDictionary<RuleName, bool> _unseen =
+        new(rules.SelectMany(rule => rule.Names).Where(name => name.Text != "*").Distinct().Select(name => KeyValuePair.Create(name, false)));
 
-    /// <summary>Notes the functions of a model. A rule that names one of them is not misspelt.</summary>
-    public void NoteFunctions(IEnumerable<string> names)
+    /// <summary>The capabilities of others. During an update, the registry also has those of this program's earlier version.</summary>
+    public IEnumerable<string> OtherCapabilities =>
+        registry.View.Agents.Where(agent => agent.IsWorker || agent.Service != options.Service).SelectMany(agent => agent.Capabilities).Distinct();
+
+    /// <summary>Whether a tool may be the one that a rule was meant for.</summary>
+    public static bool Resembles(string name, string tool)
+    {
+        var (one, other) = (CallRule.Simplify(name), CallRule.Simplify(tool));
+        return NearestName.IsNear(one, other) || one.Contains(other, StringComparison.Ordinal) || other.Contains(one, StringComparison.Ordinal);
+    }
+
+    public bool IsOptional(string name) => optional.Any(tools => Array.Exists(tools.Names, pattern => CallRule.Matches(pattern, name)));
+
+    /// <summary>Returns the names that match neither a noted tool nor a capability that another program offers now.</summary>
+    public List<string> FindUnmatched()
+    {
+        List<string> others = _unseen.IsEmpty ? [] : [.. OtherCapabilities];
+        return [.. _unseen.Keys.Where(name => !others.Exists(name.Matches)).Select(name => name.Text).Distinct().Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Notes tools that exist. A rule that names one of them is not misspelt.</summary>
+    public void NoteTools(IEnumerable<string> tools)
     {
         if (_unseen.IsEmpty) return;
 
-        foreach (var name in names) _unseen.TryRemove(name, out _);
+        foreach (var (name, _) in _unseen)
+            if (tools.Any(name.Matches)) _unseen.TryRemove(name, out _);
     }
 
     /// <summary>Warns once for each name that resembles the called tool, and is no known function or capability.</summary>
     public void Check(string tool)
     {
-        foreach (var (name, _) in _unseen)
-        {
-            if (name != tool && !Resembles(name, tool)) continue;
-            if (!_unseen.TryRemove(name, out _) || name == tool || registry.View.Offering(name).Any()) continue;
+        if (_unseen.IsEmpty) return;
 
+        var near = _unseen.Keys.Where(name => !name.Text.EndsWith('*') && Resembles(name.Text, tool)
+            && !registry.View.Offering(name.Text).Any() && _unseen.TryUpdate(name, true, false));
+        foreach (var name in near.Select(name => name.Text).Distinct())
             logger.LogWarning("A call rule names the tool '{Name}', which this node has not seen. Did you mean '{Tool}'?", name, tool);
-        }
-    }
-
-    private static bool Resembles(string name, string tool)
-    {
-        var (one, other) = (CallRule.Simplify(name), CallRule.Simplify(tool));
-        return NearestName.IsNear(one, other) || one.Contains(other, StringComparison.Ordinal) || other.Contains(one, StringComparison.Ordinal);
     }
 }
