@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using System.Text.Json;
 using AgentNet.Cli.Commands;
 using AgentNet.Cli.Commands.Agents;
+using AgentNet.Cli.Commands.Check;
 using AgentNet.Cli.Commands.Dev;
 using AgentNet.Cli.Commands.Doctor;
 using AgentNet.Cli.Commands.Mcp;
@@ -103,6 +104,7 @@ internal static class CommandLine
             NodeCommand.Create(),
             ClusterCommand.Create(),
             VersionsCommand.Create(),
+            CheckCommand.Create(),
             MemberCommand.CreateDrain(),
             MemberCommand.CreateLeave(),
             MemberCommand.CreateDown(),

@@ -37,6 +37,7 @@ internal sealed class ModelAgent(
         services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, members);
         await HoldIfMemberIsMissingAsync(members, context);
         var session = await StoredSession.OpenAsync(agent, members, unfinished.Paused, context);
+        await DryAnswer.HaltAsync(members, context);
         var declared = new DeclaredTools(input, agent, session.Session);
         var messages = declared.PairCalls([.. session.Missed, .. await KeyedMembers.PinAsync(unfinished.Ended, agent, members, context)]);
         context.Exchange?.HasUntrustedFiles = settings.UntrustedFiles;

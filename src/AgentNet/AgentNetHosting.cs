@@ -20,6 +20,7 @@ using AgentNet.Messaging.Signals;
 using AgentNet.Messaging.Webhooks;
 using AgentNet.Node;
 using AgentNet.Node.Diagnosis;
+using AgentNet.Node.Updates;
 using AgentNet.Node.Versions;
 using AgentNet.Orchestration.Resuming;
 using AgentNet.Orchestration.Schedules;
@@ -121,6 +122,7 @@ public static class AgentNetHosting
             .AddTelemetry()
             .AddLogs(builder.Configuration, options)
             .AddDiagnosis(builder.Configuration);
+        if (CheckProcess.IsWanted(options)) CheckProcess.TakeOver(builder.Services, options);
         return builder;
     }
 

@@ -45,7 +45,7 @@ internal static class NodeHost
         // The command may use another data folder than the settings name.
         builder.Configuration["AgentNet:DataFolder"] = context.Options.DataFolder;
         if (builder.Configuration["urls"] is null && builder.Configuration["http_ports"] is null) builder.WebHost.UseUrls(url);
-        FreePorts.Check(builder.Configuration["urls"] ?? "");
+        if (!context.Options.Check) FreePorts.Check(builder.Configuration["urls"] ?? "");
 
         // These categories would log several lines for each request and health check, and repeat our own messages.
         builder.Logging

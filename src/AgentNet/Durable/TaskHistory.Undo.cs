@@ -93,5 +93,7 @@ internal sealed partial class TaskHistory
     }
 
     private ValueTask<bool> MayGoOnAsync(Operation operation) =>
-        Undos is { } undos ? new(undos.BeginAsync(operation)) : new(Finder?.Meet(operation) ?? true);
+        DryRun is { } dry ? new(dry.Meet(operation))
+        : Undos is { } undos ? new(undos.BeginAsync(operation))
+        : new(Finder?.Meet(operation) ?? true);
 }

@@ -64,6 +64,20 @@ public sealed partial class Database
         }
     }
 
+    /// <summary>Reads the format of a store, and creates nothing.</summary>
+    /// <exception cref="AgentNetException">There is no store, or this build cannot read it.</exception>
+    internal void OpenForReading()
+    {
+        if (IsPostgres ? !Schema.HasStore : !File.Exists(Path))
+        {
+            var place = IsPostgres ? $"in the schema '{Schema.Name}'" : Path;
+            throw new AgentNetException("store-unavailable", $"There is no store {place}. Set AgentNet:DataFolder or AgentNet:Database as on the nodes.");
+        }
+
+        UseFormat(Read(db => db.FindSetting("format")) ?? $"{Formats.Oldest}");
+        StoreId = Read(db => db.FindSetting("id")) ?? "";
+    }
+
     /// <summary>Changes the store to the newest format. Earlier builds refuse it from then on.</summary>
     public void RaiseFormat() => RaiseFormat(NewestFormat);
 
@@ -96,10 +110,15 @@ public sealed partial class Database
 
         if (IsPostgres) UpdateSchema();
         else Tables.Update(this);
-        Format = int.Parse(FindOrAddSetting("format", $"{Formats.Oldest}"), CultureInfo.InvariantCulture);
+        UseFormat(FindOrAddSetting("format", $"{Formats.Oldest}"));
+        return FindOrAddSetting("id", Guid.NewGuid().ToString("n"));
+    }
+
+    private void UseFormat(string stored)
+    {
+        Format = int.Parse(stored, CultureInfo.InvariantCulture);
         if (Format > NewestFormat)
             throw new AgentNetException("store-format", $"The store has format {Format}, and this build reads {NewestFormat}. Use the build that wrote it.");
-        return FindOrAddSetting("id", Guid.NewGuid().ToString("n"));
     }
 
     /// <summary>Returns the stored value of a setting, or stores this one if there is none.</summary>

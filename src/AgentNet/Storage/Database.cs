@@ -37,6 +37,7 @@ public sealed partial class Database : IDisposable
     private readonly ILogger _log;
     private readonly bool _isReplicated;
     private readonly bool _hasPoolSize;
+    private readonly bool _isReadOnly;
     private readonly PostgresConnector? _connector;
     private PostgresAccess? _postgres;
     private object? _findingPostgres;
@@ -58,16 +59,18 @@ public sealed partial class Database : IDisposable
     }
 
     /// <param name="setup">Null outside of a node.</param>
-    internal Database(AgentNetOptions options, ILogger<Database> log, TimeProvider clock, PostgresSetup? setup, bool isInMemory = false)
+    internal Database(
+        AgentNetOptions options, ILogger<Database> log, TimeProvider clock, PostgresSetup? setup, bool isInMemory = false, bool isReadOnly = false)
     {
+        _isReadOnly = isReadOnly;
         Clock = clock;
         (_log, _isReplicated) = (log, options.IsReplicated);
         IsPostgres = options.Database is not null && !_isReplicated;
         Path = System.IO.Path.GetFullPath(System.IO.Path.Combine(options.DataFolder, "agentnet.db"));
         var source = isInMemory ? $"file:/{Guid.NewGuid():n}?vfs=memdb" : Path;
-        _connectionString = IsPostgres
-            ? ReadPostgres(options.Database!, out _hasPoolSize)
-            : new SqliteConnectionStringBuilder { DataSource = source, DefaultTimeout = 30 }.ConnectionString;
+        var file = new SqliteConnectionStringBuilder { DataSource = source, DefaultTimeout = 30 };
+        if (isReadOnly) file.Mode = SqliteOpenMode.ReadOnly;
+        _connectionString = IsPostgres ? ReadPostgres(options.Database!, out _hasPoolSize) : file.ConnectionString;
         WantedSchema = options.DatabaseSchema is "" ? null : options.DatabaseSchema;
         if (WantedSchema is not null) PostgresSchema.CheckName(WantedSchema);
         if (IsPostgres)
@@ -122,6 +125,10 @@ public sealed partial class Database : IDisposable
     internal static Database CreateInMemory(TimeProvider clock) =>
         new(new AgentNetOptions(), NullLogger<Database>.Instance, clock, setup: null, isInMemory: true);
 
+    /// <summary>Creates a view of a store that drops all writes, and reports them as done. Of a replicated store, it reads the local file.</summary>
+    internal static Database CreateForReading(AgentNetOptions options, PostgresSetup setup) =>
+        new(options, NullLogger<Database>.Instance, TimeProvider.System, setup, isReadOnly: true);
+
     /// <summary>Returns what to do if the disk with the SQLite file is full or nearly so; null if it is not, or if the database is a server.</summary>
     internal string? FindDiskProblem() => IsPostgres || _memory is not null ? null : new DataDisk(System.IO.Path.GetDirectoryName(Path)!).FindProblem();
 
@@ -159,7 +166,7 @@ public sealed partial class Database : IDisposable
         ReadAsync(async db =>
         {
             var found = await query(db);
-            if (!IsPostgres || !isAnswer(found)) return found;
+            if (!IsPostgres || _isReadOnly || !isAnswer(found)) return found;
 
             await db.ExecuteAsync(PostgresWriter.Confirmation, cancellationToken);
             Lease.ThrowIfEnded();
@@ -182,6 +189,8 @@ public sealed partial class Database : IDisposable
     /// <returns>The number of changed rows. It is 0 if a condition was not met, see <see cref="Statement.MustChange"/>.</returns>
     internal Task<int> WriteAsync(IReadOnlyList<Statement> statements, CancellationToken cancellationToken = default)
     {
+        if (_isReadOnly) return Task.FromResult(statements.Count);
+
         Counts.AddWrite(statements.Count);
         if (Replicas is not null) return Replicas.WriteAsync(statements, cancellationToken);
         return _sqlite is null
@@ -192,7 +201,7 @@ public sealed partial class Database : IDisposable
     /// <summary>Does the same as <see cref="WriteAsync"/>, but SQLite may block the caller. For small writes, a change of threads takes as long as the write.</summary>
     internal Task<int> WriteHereAsync(IReadOnlyList<Statement> statements, CancellationToken cancellationToken)
     {
-        if (_sqlite is null || Replicas is not null) return WriteAsync(statements, cancellationToken);
+        if (_sqlite is null || Replicas is not null || _isReadOnly) return WriteAsync(statements, cancellationToken);
 
         Counts.AddWrite(statements.Count);
         return _sqlite.WriteAsync(statements, cancellationToken);

@@ -30,6 +30,10 @@ internal static class CheckpointedRun
     public static Task<Run> RunAsync<TInput>(TaskContext context, Workflow workflow, TInput input)
         where TInput : notnull => TaskHistory.OutsideOfOrderAsync(async () =>
     {
+        // Its executors are no steps, and would run.
+        context.TaskHistory.DryRun?.NoteRefusal("The workflow continues from a checkpoint, and its executors do not run in a check.");
+        await context.TaskHistory.HaltIfDryAsync("a workflow");
+
         var (store, stop) = (new Store(context.Steps), context.CancellationToken);
         var manager = CheckpointManager.CreateJson(store);
         var done = await store.CountDoneAsync();

@@ -64,6 +64,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             {
                 await BeginAsync();
                 if (Known is null) await _context.TaskHistory.HaltIfFindingUndosAsync();
+                if (Known is null) await _context.TaskHistory.HaltIfDryAsync("a request to a model", work);
                 if (Known is null) await _context.TaskHistory.CrashIfWantedAsync(Step, work);
                 await using var answer = AnswerAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
                 while (await MoveNextAsync(answer, work)) yield return answer.Current;

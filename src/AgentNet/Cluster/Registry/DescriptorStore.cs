@@ -26,6 +26,9 @@ public sealed class DescriptorStore(Database database)
         await WriteAsync(hash, descriptor, cancellationToken);
     }
 
+    /// <summary>Makes a descriptor known to this process only.</summary>
+    internal void Keep(AgentDescriptor descriptor) => _known[descriptor.ComputeHash()] = descriptor;
+
     public ValueTask<PayloadSchema> GetInputSchemaAsync(RegisteredAgent agent, string capability, CancellationToken cancellationToken = default) =>
         GetSchemaAsync(agent, capability, isInput: true, cancellationToken);
 

@@ -46,6 +46,9 @@ public sealed class AgentNetOptions
     /// <summary>The version of the program, as MAJOR.MINOR.PATCH. During a rolling update, agents move between versions only to fill a zone.</summary>
     public string Version { get; set; } = Assembly.GetEntryAssembly()?.GetName().Version?.ToString(3) ?? "1.0.0";
 
+    /// <summary>Whether the program only checks its build against the store, and exits. `agentnet check` sets it. See docs/deploy/check.md.</summary>
+    public bool Check { get; set; }
+
     /// <summary>The name of this node. With Discovery=store the default is the name of the machine, and five random characters are added.</summary>
     public string Name { get; set; } = "n1";
 

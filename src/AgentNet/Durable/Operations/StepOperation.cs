@@ -23,6 +23,9 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     /// <summary>Whether its code has no effects but its own operations. Only such a step may contain an undo, since it must run again to find that.</summary>
     public bool MayRunAgain { get => field || Begun.Kind == OperationKind.Race; init; }
 
+    /// <summary>Whether a dry run may enter its code, which then calls <see cref="TaskHistory.HaltIfDryAsync"/> before any effect.</summary>
+    public bool HaltsInDryRun { get; init; }
+
     /// <summary>False if its exception may contain a prompt or a key.</summary>
     public bool IsLogged { get; init; } = true;
 

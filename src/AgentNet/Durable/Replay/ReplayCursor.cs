@@ -45,6 +45,11 @@ internal sealed class ReplayCursor(TaskHistory history, StoredHistory stored, ui
     /// <summary>Whether beginnings or outcomes of earlier attempts are still to come.</summary>
     public bool HasMarks => _replay.Count > 0;
 
+    /// <summary>Whether the code has still to begin operations of earlier attempts, or to depart from them.</summary>
+    public bool HasBeginnings => _replay.Any(mark => mark is { End: null, Operation: { Live: null, IsWithdrawn: false, IsDropped: false } });
+
+    public bool HasParked => _parked.Count > 0;
+
     public bool HasPendingWork => _replay.Count + _parked.Count > 0;
 
     private HistoryTimes Times => history.Services.Times;

@@ -100,6 +100,7 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
         while (history.End.IsRunning)
         {
             if (history.Replay.TryStartParked()) continue;
+            if (history.DryRun is { IsAtEnd: true }) return null;
 
             if (_outOfOrder.TryPeek(out var next, out _))
             {

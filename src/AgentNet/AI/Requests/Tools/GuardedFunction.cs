@@ -32,10 +32,10 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
             RuledFunction.NoteJudged(invocation.Function);
 
             // The program's own invoker may do the work without calling the function.
-            var approved = hook.HasOwnInvoker ? invocation.Function.GetService<ApprovedFunction>() : null;
+            var approved = hook.HasOwnInvoker || History.DryRun is not null ? invocation.Function.GetService<ApprovedFunction>() : null;
             var result = await new FunctionRules(_context, call).EnforceAsync(invocation)
                 ?? (approved is null ? null : (await approved.AskAsync(invocation.Arguments)).Refusal)
-                ?? await hook.RunAsync(invocation, cancellationToken);
+                ?? await RunAsync(cancellationToken);
 
             // A team that runs as a function returns a result although a member has failed or sleeps.
             if (call.HasFailedInside) models.ThrowIfFailed();
@@ -55,6 +55,15 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
             var details = hasDetails ? error.Message : FindWrongArgument(error);
             return details is null ? StepReader.FunctionFailed : $"{StepReader.FunctionFailed} {details}";
         }
+    }
+
+    /// <summary>A dry run enters only a function whose effects are all operations, at which it stops.</summary>
+    private async ValueTask<object?> RunAsync(CancellationToken cancellationToken)
+    {
+        var function = invocation.Function;
+        if (History.DryRun is not null && (hook.HasOwnInvoker || !(StoredFunction.MayRunAgain(function) || function.GetService<NetworkFunction>() is not null)))
+            await History.HaltIfDryAsync(History.CurrentStep?.Begun.Name == call.Step ? null : $"the function '{function.Name}'");
+        return await hook.RunAsync(invocation, cancellationToken);
     }
 
     /// <summary>The exception may be the function's own, so the model gets what the schema says about its arguments instead.</summary>

@@ -52,7 +52,7 @@ internal sealed class StoredFunction(
         var mayRunAgain = MayRunAgain(invocation.Function);
         var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true)
         {
-            MayRunAgain = mayRunAgain, IsProgress = !call.Run.FollowsRejection(call.Answer),
+            MayRunAgain = mayRunAgain, HaltsInDryRun = true, IsProgress = !call.Run.FollowsRejection(call.Answer),
         };
         try
         {
@@ -67,7 +67,7 @@ internal sealed class StoredFunction(
     }
 
     /// <summary>Whether all effects of a function are steps inside it: it has an undo, or is an agent.</summary>
-    private static bool MayRunAgain(AIFunction function) => function.GetService<UndoableFunction>() is not null
+    public static bool MayRunAgain(AIFunction function) => function.GetService<UndoableFunction>() is not null
         || function.UnderlyingMethod?.DeclaringType?.FullName?.StartsWith("Microsoft.Agents.AI.AIAgentExtensions", StringComparison.Ordinal) == true;
 
     private static bool IsOfBackgroundAgents(AIFunction function) =>

@@ -43,8 +43,8 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
     private async Task<StoredVerdict?> JudgeAsync(
         string key, PendingCall call, StoredVerdict? outer, bool storesArguments, bool writes = true)
     {
-        // The replay that looks for undos runs nothing new.
-        if (History.Finder is not null || (call.AttachedRules is [] && !judge.HasRulesFor(context.AgentId))) return null;
+        // A dry run, and the replay that looks for undos, run nothing new.
+        if (History.Finder is not null || History.DryRun is not null || (call.AttachedRules is [] && !judge.HasRulesFor(context.AgentId))) return null;
 
         using var awake = History.KeepAwake(endsByItself: true);
         StoredVerdict verdict;

@@ -1,13 +1,13 @@
-using Akka.Cluster;
+using AgentNet.Messages;
 using Akka.Configuration;
 using Akka.DistributedData;
 using Akka.Remote.Transport;
 
-namespace AgentNet.Testing.Runtime;
+namespace AgentNet.Node.Isolation;
 
 /// <summary>
-/// The actor system of all test networks in this process: a cluster of one member, without a port. It has no state of any network. Starting it takes
-/// longer than everything else, so it happens once.
+/// The actor system of all test networks and checks in this process: a cluster of one member, without a port. It has no state of any network.
+/// Starting it takes longer than everything else, so it happens once.
 /// </summary>
 internal static class SharedSystem
 {
@@ -34,7 +34,7 @@ internal static class SharedSystem
               }
               remote {
                 enabled-transports = ["akka.remote.none"]
-                none { transport-class = "{{typeof(NoTransport).FullName}}, AgentNet.Testing", applied-adapters = [] }
+                none { transport-class = "{{typeof(NoTransport).FullName}}, AgentNet", applied-adapters = [] }
               }
               cluster {
                 roles = ["test", "{{NodeId.RoleOf("n1")}}", "{{NodeId.FormatRoleWithSealKeys}}"]
@@ -66,7 +66,7 @@ internal static class SharedSystem
 
         public override bool IsResponsibleFor(Address remote) => true;
 
-        public override Task<AssociationHandle> Associate(Address remoteAddress) => throw new InvalidAssociationException("A test network has one node.");
+        public override Task<AssociationHandle> Associate(Address remoteAddress) => throw new InvalidAssociationException("This actor system has no other nodes.");
 
         public override Task<bool> Shutdown() => Task.FromResult(true);
     }

@@ -1,6 +1,4 @@
-using Akka.Hosting;
-
-namespace AgentNet.Testing.Runtime;
+namespace AgentNet.Node.Isolation;
 
 /// <summary>Stands in for an actor, and handles each message on the sender's thread. So no message is ever on its way when the time skips.</summary>
 /// <param name="receive">Gets the message and a function that answers it.</param>

@@ -1,0 +1,45 @@
+using AgentNet.Agents;
+using AgentNet.Groups;
+using AgentNet.Messaging;
+using AgentNet.Node.Isolation;
+using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
+using AgentNet.Tasks;
+using AgentNet.Workers;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace AgentNet.Node.Updates;
+
+/// <summary>Turns a node into a check of its own build, which reads the store and is no member of the network.</summary>
+internal static class CheckHosting
+{
+    /// <summary>Replaces all services that could reach the network, or write to its store. Call it after AddAgentNet, and never start the host.</summary>
+    public static IServiceCollection AddUpdateCheck(this IServiceCollection services)
+    {
+        foreach (var hosted in services.Where(service => service.ServiceType == typeof(IHostedService)).ToList()) services.Remove(hosted);
+        return services
+            // The warnings of a replay are in the report, and must not raise alerts about the live network.
+            .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
+            .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
+            .AddSingleton(SharedSystem.StartAsync().GetAwaiter().GetResult())
+            .AddSingleton(new AkkaConfigurationBuilder(new ServiceCollection(), "agentnet"))
+            .AddSingleton(provider => Database.CreateForReading(
+                provider.GetRequiredService<AgentNetOptions>(), provider.GetRequiredService<PostgresSetup>()))
+            .AddSingleton<StoredCoordinator>()
+            .AddSingleton<StoredAgents>()
+            .AddSingleton<DryRunner>()
+            .AddSingleton<Forecaster>()
+            .AddSingleton<UpdateCheck>()
+            .AddStandIn<Coordinator>(provider => provider.GetRequiredService<StoredCoordinator>().Receive)
+            .AddStandIn<TaskFeed>(provider => provider.GetRequiredService<StoredCoordinator>().ReceiveAtFeed)
+            .AddStandIn<AgentRegions.Pool>(provider => provider.GetRequiredService<StoredAgents>().Receive)
+            .AddStandIn<AgentRegions.Conversations>(provider => provider.GetRequiredService<StoredAgents>().Receive)
+            .AddStandIn<DeadLetters>(_ => Refusals.RefuseMessage)
+            .AddStandIn<WorkerManager>(_ => Refusals.RefuseMessage)
+            .AddStandIn<GroupManager>(_ => Refusals.RefuseMessage);
+    }
+
+    private static IServiceCollection AddStandIn<TActor>(
+        this IServiceCollection services, Func<IServiceProvider, Action<object, Action<object>>> receiver) =>
+        services.AddSingleton<IRequiredActor<TActor>>(provider => new InlineActor<TActor>(provider.GetRequiredService<ActorSystem>(), receiver(provider)));
+}

@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using AgentNet.Agents;
+using AgentNet.Common;
+using AgentNet.Messages;
+using AgentNet.Node.Isolation;
+using AgentNet.State;
+using AgentNet.Storage;
+using AgentNet.Tenants;
+
+namespace AgentNet.Node.Updates;
+
+/// <summary>Forecasts what this build would do to the open tasks and the threads in a store. See docs/deploy/check.md.</summary>
+internal sealed class UpdateCheck(IServiceProvider services, Database database, TaskStore store, StoredCoordinator coordinator, AgentNetOptions options)
+{
+    public const string Failed = "check-failed";
+
+    private const int PageSize = 500;
+
+    // A replay judges its code by time, so only a few may compete for the processors. Far more may wait for the timers of their histories.
+    private const int MaxOpenReplays = 4000;
+    private static readonly int MaxBusyReplays = 8 * Environment.ProcessorCount;
+
+    private static readonly TaskState[] OpenStates = [TaskState.Pending, TaskState.Waiting, TaskState.Assigned, TaskState.InProgress];
+
+    private readonly SemaphoreSlim _busy = new(MaxBusyReplays);
+    private readonly SemaphoreSlim _open = new(MaxOpenReplays);
+    private readonly ConcurrentDictionary<(bool IsThread, Forecast Forecast), int> _counts = [];
+    private readonly ConcurrentQueue<Verdict> _verdicts = [];
+    private int _done;
+    private int _others;
+
+    public int Done => _done;
+
+    /// <summary>0 until the store is read.</summary>
+    public int Total { get; private set; }
+
+    /// <summary>Checks a program against a network in the same process, with the settings of that network. The report has all verdicts.</summary>
+    /// <param name="network">The services of a node, which may have stopped but must not be disposed.</param>
+    /// <param name="addProgram">Changes settings such as the version, and calls AddAgentNet.</param>
+    public static async Task<CheckReport> RunAsync(
+        IServiceProvider network, Action<HostApplicationBuilder> addProgram, CancellationToken cancellationToken = default)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Configuration.AddInMemoryCollection(network.GetRequiredService<IConfiguration>().AsEnumerable());
+        addProgram(builder);
+        builder.Services.AddUpdateCheck();
+
+        var host = builder.Build();
+        await using ((IAsyncDisposable)host)
+            return await host.Services.GetRequiredService<UpdateCheck>().RunAsync(listsAll: true, cancellationToken);
+    }
+
+    /// <param name="listsAll">Whether the report also lists the tasks and threads that simply go on.</param>
+    public async Task<CheckReport> RunAsync(bool listsAll, CancellationToken cancellationToken)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        using var network = Tenant.Use("");
+        var forecaster = await OpenAsync(cancellationToken);
+        var threads = (await services.GetRequiredService<StoredAgents>().ListConversationsAsync(cancellationToken)).FindAll(forecaster.IsOwnThread);
+        var inMemory = coordinator.Tasks.Values.Where(task => task.EndedAt == 0).ToList();
+        Total = inMemory.Count + await store.CountAsync(new FindTasks { States = { OpenStates } }, cancellationToken) + threads.Count;
+
+        await foreach (var task in ReadTasksAsync(inMemory))
+        {
+            // A question is a part of the task that asks it.
+            var unread = new Verdict(task.Request.Id, IsThread: false, task.Request.Capability, Forecast.Unknown);
+            if (task.Request.IsQuestion) Interlocked.Increment(ref _done);
+            else await StartAsync(unread, idle => forecaster.CheckTaskAsync(task, idle, cancellationToken));
+        }
+
+        foreach (var id in threads)
+        {
+            var unread = new Verdict(id, IsThread: true, AgentId.PoolOf(id), Forecast.Unknown);
+            await StartAsync(unread, async idle => await forecaster.CheckThreadAsync(id, idle, cancellationToken));
+        }
+
+        for (var place = 0; place < MaxOpenReplays; place++) await _open.WaitAsync(cancellationToken);
+        var verdicts = await RemoveEndedAsync(cancellationToken);
+        var seconds = Math.Round(TimeProvider.System.GetElapsedTime(started).TotalSeconds, 1);
+        Total = _done;
+        return new CheckReport(options.Service, options.Version, Count(ofThreads: false), Count(ofThreads: true), _others, seconds, verdicts);
+
+        async Task StartAsync(Verdict unread, Func<Action, Task<Verdict?>> check)
+        {
+            await _open.WaitAsync(cancellationToken);
+            await _busy.WaitAsync(cancellationToken);
+            _ = Task.Run(() => CheckAsync(unread, check, listsAll), CancellationToken.None);
+        }
+    }
+
+    private async Task<Forecaster> OpenAsync(CancellationToken cancellationToken)
+    {
+        database.OpenForReading();
+        services.GetRequiredService<SealKeyStore>().Open();
+        var state = new InlineActor<SharedState>(services.GetRequiredService<ActorSystem>(), Refusals.RefuseState);
+        services.GetRequiredService<SharedState>().StandAlone(new Lazy<IActorRef>(state));
+        Refusals.WatchHttp();
+
+        var forecaster = services.GetRequiredService<Forecaster>();
+        await forecaster.LoadAsync();
+
+        // A build that would not start gets no forecast.
+        services.RunStartChecks();
+        await coordinator.LoadAsync(cancellationToken);
+        return forecaster;
+    }
+
+    private async IAsyncEnumerable<TaskInfo> ReadTasksAsync(List<TaskInfo> inMemory)
+    {
+        foreach (var task in inMemory) yield return task;
+
+        var query = new FindTasks { States = { OpenStates }, Limit = PageSize, OldestFirst = true };
+        while (await store.FindAsync(query) is [.., var last] page)
+        {
+            foreach (var task in page.Where(task => !coordinator.Tasks.ContainsKey(task.Request.Id))) yield return task;
+            query.AfterNumber = last.Number;
+        }
+    }
+
+    /// <param name="unread">The verdict if the task or thread cannot be read.</param>
+    private async Task CheckAsync(Verdict unread, Func<Action, Task<Verdict?>> check, bool listsAll)
+    {
+        var isBusy = true;
+        Verdict? verdict;
+        try
+        {
+            verdict = await check(Idle);
+        }
+        catch (Exception error)
+        {
+            verdict = unread.As(Forecast.Unknown, $"It cannot be read: {error.Message}", (error as AgentNetException)?.Code);
+        }
+
+        if (verdict is null) Interlocked.Increment(ref _others);
+        else _counts.AddOrUpdate((verdict.IsThread, verdict.Forecast), 1, (_, count) => count + 1);
+        if (verdict is not null && (listsAll || verdict.Forecast != Forecast.GoesOn)) _verdicts.Enqueue(verdict);
+        Interlocked.Increment(ref _done);
+        Idle();
+        _open.Release();
+
+        void Idle()
+        {
+            if (Interlocked.Exchange(ref isBusy, false)) _busy.Release();
+        }
+    }
+
+    /// <summary>The network has gone on meanwhile. A task that has ended needs no update, and its payloads may have been deleted during the replay.</summary>
+    private async Task<List<Verdict>> RemoveEndedAsync(CancellationToken cancellationToken)
+    {
+        var verdicts = _verdicts.OrderByDescending(verdict => verdict.Forecast).ThenBy(verdict => verdict.Id, StringComparer.Ordinal).ToList();
+        var doubted = verdicts.Where(verdict => verdict is { IsThread: false, Forecast: >= Forecast.Unknown }).Select(verdict => verdict.Id).ToList();
+        if (doubted.Count == 0) return verdicts;
+
+        await coordinator.LoadAsync(cancellationToken);
+        var ended = new HashSet<string>();
+        foreach (var ids in doubted.Chunk(PageSize))
+        {
+            var stored = (await store.FindAsync(ids)).ToDictionary(task => task.Request.Id);
+            ended.UnionWith(ids.Where(id => (coordinator.Tasks.GetValueOrDefault(id) ?? stored.GetValueOrDefault(id)) is { EndedAt: > 0 }));
+        }
+
+        foreach (var verdict in verdicts.Where(HasEnded)) _counts[(false, verdict.Forecast)]--;
+        verdicts.RemoveAll(HasEnded);
+        return verdicts;
+
+        bool HasEnded(Verdict verdict) => !verdict.IsThread && ended.Contains(verdict.Id);
+    }
+
+    private Dictionary<Forecast, int> Count(bool ofThreads) => _counts.Where(count => count.Key.IsThread == ofThreads && count.Value > 0)
+        .OrderBy(count => count.Key.Forecast).ToDictionary(count => count.Key.Forecast, count => count.Value);
+}
