@@ -36,6 +36,19 @@ internal sealed class AgentTools(AgentClient agents, AgentNetOptions options)
             : new NetworkFunction(Question.Offer, context, () => Task.FromResult<Capability?>(null)))];
     }
 
+    /// <summary>Returns those of these capabilities that an agent offers now, and remembers none.</summary>
+    public async Task<List<AITool>> DescribeAsync(IEnumerable<string> names, TaskContext context)
+    {
+        List<AITool> tools = [];
+        foreach (var name in names.Distinct())
+        {
+            if ((name == Question.Capability ? Question.Offer : await FindAsync(name, context.CancellationToken)) is { } offered)
+                tools.Add(new NetworkFunction(offered, context, () => Task.FromResult<Capability?>(offered)));
+        }
+
+        return tools;
+    }
+
     private async ValueTask<Capability?> FindAsync(string name, CancellationToken cancellationToken) =>
         (await agents.DescribeAsync(name, cancellationToken))?.Capabilities.FirstOrDefault(one => one.Name == name);
 

@@ -14,7 +14,8 @@ internal sealed class DeclaredTools(ChatInput input, AIAgent agent, AgentSession
     private const string OpenKey = "agentnet.openCalls";
     private const string NoResult = "The answer ended before this call had a result. Call it again if it is still needed.";
 
-    public IEnumerable<AITool> Tools => input.Tools?.Select(tool => AIFunctionFactory.CreateDeclaration(tool.Name, tool.Description, tool.Schema)) ?? [];
+    public static IEnumerable<AITool> Of(ChatInput input) =>
+        input.Tools?.Select(tool => AIFunctionFactory.CreateDeclaration(tool.Name, tool.Description, tool.Schema)) ?? [];
 
     /// <summary>
     /// Returns the messages of the run, such that each call of the conversation occurs once and has one result. Providers refuse anything else, and a

@@ -22,8 +22,7 @@ using Microsoft.Extensions.Logging;
 namespace AgentNet.Models;
 
 /// <summary>Lets an agent of Microsoft Agent Framework answer once, or take one turn in a conversation.</summary>
-internal sealed class ModelAgent(
-    AIAgent agent, AIAgentOptions settings, AgentClient agents, TaskClient tasks, AgentNetOptions node, IServiceProvider services, ILoggerFactory loggers)
+internal sealed class ModelAgent(AIAgent agent, AIAgentOptions settings, TaskClient tasks, IServiceProvider services, ILoggerFactory loggers)
 {
     public async Task<string> AnswerAsync(string message, TaskContext context)
     {
@@ -33,53 +32,17 @@ internal sealed class ModelAgent(
         var input = instruction is null ? context.Exchange?.Input ?? context.Turn.Sent ?? ChatInput.Of(message) : ChatInput.Of(Opening.ToPrompt(instruction));
         input = input with { Messages = await KeyedMembers.RemoveOwnCallsAsync(input.Messages, context) };
         var (unfinished, later) = await EnterConversationAsync(context);
-        var members = TeamMembers.Of(agent);
-        services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, members);
-        await HoldIfMemberIsMissingAsync(members, context);
-        var session = await StoredSession.OpenAsync(agent, members, unfinished.Paused, context);
-        await DryAnswer.HaltAsync(members, context);
-        var declared = new DeclaredTools(input, agent, session.Session);
-        var messages = declared.PairCalls([.. session.Missed, .. await KeyedMembers.PinAsync(unfinished.Ended, agent, members, context)]);
+        services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, TeamMembers.Of(agent));
         context.Exchange?.HasUntrustedFiles = settings.UntrustedFiles;
-        var files = new ModelFiles(context.Exchange);
-        var fit = agent.GetService<IChatClient>() is { } client ? new ContextFit(ContextWindow.Of(client), context) : null;
 
-        // An agent without a client may read the files itself.
-        if (fit is null) messages = await files.LoadAsync(messages);
-
+        var turn = new HostedTurn(agent, settings, input, unfinished, later, services, context);
         var typed = input.ResultSchema is null ? null : new TypedAnswer(input.ResultSchema);
-        var chat = input.Options?.Clone() ?? new ChatOptions();
-        chat.Tools = [.. await new AgentTools(agents, node).FindAsync(settings.Tools, context), .. declared.Tools];
-        chat.ResponseFormat = typed?.Format ?? chat.ResponseFormat;
-        chat.AllowBackgroundResponses ??= agent.GetService<ChatOptions>()?.AllowBackgroundResponses;
-        var hasNotes = settings.Memory == MemoryScope.Person || (input.UsesNotes == true && PersonMemory.FindObstacle(agent, "") is null);
-        var notes = hasNotes ? await PersonMemory.OpenAsync(agent, context, services) : null;
-        notes?.AddTo(chat);
-
-        var collector = new AnswerCollector(agent, members, context, files);
-        var view = new ConversationView(context, input, unfinished.Paused, later, notes?.Index);
-        var host = new ModelHost(context, members, view, collector) { OwnFit = fit, Notes = notes, Services = services };
-        context.Models.Host = host;
-        var options = new ChatClientAgentRunOptions(chat) { ResponseFormat = chat.ResponseFormat, ChatClientFactory = host.BeginRun };
-        var updates = new AgentStream(agent, host, context).RunAsync(messages, session.Session, options);
-        var answer = await session.CheckFitAsync(collector.CollectAsync(declared.Watch(updates), isJson: chat.ResponseFormat is ChatResponseFormatJson));
-        if (answer == "" && !collector.HasFile && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
-
-        // Later turns get the answer from the transcript, without the instruction.
-        if (instruction is null) await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
+        // Later turns get the answer to an instruction from the transcript, without that instruction.
+        var answer = await turn.AnswerAsync(typed?.Format, savesSession: instruction is null);
         if (typed is not null) return typed.Read(answer);
 
         // A caller that has sent a plain text gets nothing but a text back.
         return context.Exchange is { IsCutOff: true, PublishesParts: false } ? $"{answer}\n\n[Cut short: the model may write no longer answer.]" : answer;
-    }
-
-    /// <summary>Under another name, a member would do its work again.</summary>
-    private static Task HoldIfMemberIsMissingAsync(TeamMembers members, TaskContext context)
-    {
-        if (context.Models.Names.EarlierMembers.FirstOrDefault(name => !members.ByName.ContainsKey(name)) is not { } missing) return Task.CompletedTask;
-
-        context.TaskHistory.HoldFor(CodeWarnings.StoredDataMismatch(missing, $"work of '{missing}'", "the team has no member of this name"));
-        return context.TaskHistory.HaltIfEndedAsync();
     }
 
     /// <summary>Returns the exchanges that the session lacks, and the later messages if they steer this one.</summary>

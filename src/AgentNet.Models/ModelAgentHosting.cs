@@ -5,6 +5,7 @@ using AgentNet.Models;
 using AgentNet.Models.Notes;
 using AgentNet.Models.Replays;
 using AgentNet.Models.Teams;
+using AgentNet.Models.Updates;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
@@ -99,6 +100,7 @@ public static class ModelAgentHosting
 
         if (options is not ModelAgentOptions) NamedCallRule.CheckNone(name, net.Configuration);
         net.Services.TryAddSingleton<TeamWarnings>();
+        net.Services.AddHostedService<RetiredMemberFinder>();
         net.Services.AddSingleton(new AddedTools(
             name, options.Tools, services => ToolNames.ListAsync(create(services), options, services.GetRequiredService<AgentCatalog>())));
         ReplayableAgent.Add(net, name, create, options.Tools);

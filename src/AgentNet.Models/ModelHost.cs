@@ -38,6 +38,9 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     /// <summary>Null unless the agent keeps notes about the person of this task.</summary>
     public PersonMemory? Notes { get; init; }
 
+    /// <summary>The member that has answered last, if the session of the team does not know that.</summary>
+    public string? ActiveMemberId { get; set; }
+
     public bool HasNotes => Notes is not null;
 
     /// <summary>Whether any model has written text.</summary>
@@ -47,6 +50,8 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     public bool HasCalled { get; set; }
 
     public Member? FindMember(AIAgent agent) => members.Find(agent);
+
+    public bool HasLocalMember(string name) => members.HasLocal(name);
 
     public RequestSender CreateSender(StoredRequest request) => new ModelSender(context, this, _runs.GetOrAdd(request.Run, Begin, request.Client), request);
 

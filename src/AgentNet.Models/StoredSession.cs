@@ -21,61 +21,63 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
     /// <summary>Messages of the conversation that the session lacks.</summary>
     public IReadOnlyList<ChatMessage> Missed { get; private init; } = [];
 
+    /// <summary>Whether it is a new one, since that of the conversation does not fit the agent any more.</summary>
+    public bool IsReplaced { get; private init; }
+
     /// <summary>Whether later messages were answered since this exchange began.</summary>
     private bool IsOvertaken { get; init; }
 
-    /// <summary>Whether an earlier attempt has begun this exchange, and may have done a part of its work.</summary>
-    private bool IsResumed { get; init; }
+    /// <summary>Whether an agent can continue a session, as far as that shows without reading it.</summary>
+    public static bool Fits(AIAgent agent, TeamMembers members, JsonElement? session) =>
+        session is not { } stored || (IsTeam(agent) ? TeamSession.Fits(stored, members) : !TeamSession.Is(stored) || PassesOnToTeam(members));
+
+    /// <summary>Whether the framework has refused the checkpoint of a team, for a reason that its shape does not show.</summary>
+    public static bool IsRefusal(Exception error) =>
+        error is InvalidDataException && error.Message.Contains("checkpoint is not compatible", StringComparison.Ordinal);
 
     /// <param name="paused">The exchanges that wait. A single agent gets them with each request instead.</param>
-    public static async Task<StoredSession> OpenAsync(AIAgent agent, TeamMembers members, IReadOnlyList<ChatMessage> paused, TaskContext context)
+    /// <param name="isRefused">Whether the framework has refused the stored session.</param>
+    public static async Task<StoredSession> OpenAsync(
+        AIAgent agent, TeamMembers members, IReadOnlyList<ChatMessage> paused, bool isRefused, TaskContext context)
     {
-        foreach (var workflow in members.Workflows) await workflow.ReleaseAsync();
-        if (agent.GetService<WorkflowAgentMetadata>() is null || !AgentId.IsConversation(context.AgentId))
-            return new StoredSession(agent, await ReadAsync(context.Session), team: null, context);
+        foreach (var workflow in members.Workflows) await workflow.ReleaseAsync(context);
+        var stop = context.CancellationToken;
+        if (!IsTeam(agent) || !AgentId.IsConversation(context.AgentId))
+        {
+            var own = await TryReadAsync(context.Session);
+            return new StoredSession(agent, own ?? await agent.CreateSessionAsync(stop), team: null, context) { IsReplaced = own is null };
+        }
 
         // The session decides which member begins, so a replay needs the same one.
-        var waiting = paused.Count == 0 ? null : ExchangeNotes.OfWaiting(paused, await ExpandAsync(context.Session));
+        var known = isRefused || !Fits(agent, members, context.Session) ? null : context.Session;
+        var waiting = paused.Count == 0 ? null : ExchangeNotes.OfWaiting(paused, await ExpandAsync(known));
         var now = new Beginning(context.History.LastOrDefault()?.TaskId, context.Session, waiting);
-        var isResumed = true;
-        var first = await context.Steps.FindOrRunAsync(Slots.TeamSessionStep, () =>
-        {
-            isResumed = false;
-            return Task.FromResult(now);
-        });
-        var session = await ReadAsync(await ExpandAsync(first.Session) is { } packed ? TeamSession.Unpack(packed, members.ByName) : null);
-        var missed = TeamSession.MissedOf(first.Session);
+        var first = await context.Steps.FindOrRunAsync(Slots.TeamSessionStep, () => Task.FromResult(now));
+        var session = await TryReadAsync(
+            await ExpandAsync(first.Session) is { } packed && TeamSession.Is(packed) ? TeamSession.Unpack(packed, members.ByName) : first.Session);
+        var missed = session is null ? [] : TeamSession.MissedOf(first.Session);
         if (first.Waiting is { } note) missed.Add(ExchangeNotes.ToMessage(note));
-        return new StoredSession(agent, session, members, context) { Missed = missed, IsOvertaken = first.After != now.After, IsResumed = isResumed };
+        return new StoredSession(agent, session ?? await agent.CreateSessionAsync(stop), members, context)
+        {
+            Missed = missed, IsOvertaken = first.After != now.After, IsReplaced = session is null,
+        };
 
-        ValueTask<AgentSession> ReadAsync(JsonElement? stored) => stored is { } json
-            ? LoggedSession.ReadAsync(agent, json, context.Log, context.CancellationToken)
-            : agent.CreateSessionAsync(context.CancellationToken);
+        async ValueTask<AgentSession?> TryReadAsync(JsonElement? stored)
+        {
+            if (stored is not { } json) return await agent.CreateSessionAsync(stop);
+            if (isRefused || !Fits(agent, members, json)) return null;
+            try
+            {
+                return await LoggedSession.ReadAsync(agent, json, context.Log, stop);
+            }
+            catch (JsonException) when (context.Exchange is not null)
+            {
+                return null;
+            }
+        }
 
         async ValueTask<JsonElement?> ExpandAsync(JsonElement? stored) =>
-            stored is { } json && context.Log is { } log ? await log.ExpandAsync(json, context.CancellationToken) : stored;
-    }
-
-    /// <summary>Awaits an answer. If the framework refuses the checkpoint of the session, a new exchange fails for good, and an open one is held.</summary>
-    public async Task<T> CheckFitAsync<T>(Task<T> answer)
-    {
-        try
-        {
-            return await answer;
-        }
-        catch (InvalidDataException error) when (team is not null && error.Message.Contains("checkpoint is not compatible", StringComparison.Ordinal))
-        {
-            // The framework leaves this run open, which would block the other conversations.
-            if (team.Workflows is [var workflow, ..]) workflow.NoteRunOf(context);
-            if (IsResumed)
-            {
-                context.TaskHistory.HoldFor(CodeWarnings.StoredDataMismatch(context.Capability, "session", "the team has other members, ids or edges"));
-                await context.TaskHistory.HaltIfEndedAsync();
-            }
-
-            throw new PermanentTaskException(
-                "team-changed", "The conversation began with a team that had other members, ids or edges. Begin a new one, or restore that team.", error);
-        }
+            stored is { } json && context.Log is { } log ? await log.ExpandAsync(json, stop) : stored;
     }
 
     /// <param name="input">The messages of this exchange, without the missed ones.</param>
@@ -92,8 +94,13 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
         var stop = context.CancellationToken;
         context.Session = team is null
             ? await LoggedSession.WriteAsync(agent, session, context.Log, stop)
-            : LoggedSession.Pack(TeamSession.Pack(await agent.SerializeSessionAsync(session, cancellationToken: stop), team.ByName), context.Log);
+            : LoggedSession.Pack(TeamSession.Pack(await agent.SerializeSessionAsync(session, cancellationToken: stop), team), context.Log);
     }
+
+    /// <summary>A class of the program may use the session of a team inside it as its own.</summary>
+    private static bool PassesOnToTeam(TeamMembers members) => members is { Shape: not "", Workflows.Count: > 0 };
+
+    private static bool IsTeam(AIAgent agent) => agent.GetService<WorkflowAgentMetadata>() is not null;
 
     /// <param name="After">The task of the last turn before the exchange.</param>
     private sealed record Beginning(string? After, JsonElement? Session, string? Waiting);

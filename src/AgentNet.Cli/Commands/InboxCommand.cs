@@ -76,8 +76,10 @@ internal static class InboxCommand
         var edits = hasEdits ? words[1..].Select(word => word.Split('=', 2)).Select(field => (field[0], field[1])) : [];
         var text = hasEdits ? words[0] : ReadAnswer(words, AnswerForm.Of(meant.FirstOrDefault()?.Schema), isOpen: meant.Count > 0);
         var body = new AnswerBody(text, context.Get(As)) { Arguments = ApprovalForm.Join(meant.FirstOrDefault()?.Edit, edits), Reason = context.Get(Reason) };
-        var answer = await context.PostAsync<Answer>($"/v1/inbox/{Uri.EscapeDataString(question)}", body);
-        context.Print(answer, "Answered.");
+        var wait = meant is [{ IsApproval: true }] ? "?wait=2" : "";
+        var answer = await context.PostAsync<Answer>($"/v1/inbox/{Uri.EscapeDataString(question)}{wait}", body);
+        context.Print(
+            answer, answer.IsHeld == true ? $"Answered, but the task is held, and has not gone on. See why with: agentnet task {meant[0].TaskId}" : "Answered.");
     }
 
     private static string ReadAnswer(string[] words, AnswerForm? form, bool isOpen)

@@ -30,7 +30,8 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
 
     public override async ValueTask<IReadOnlyList<ChatMessage>> SteerAsync()
     {
-        if (request.Run.Prefix != "") return [];
+        if (Policy.AnswersTask && context.Turn.Update.IsHandedOver) _conversation = host.View.AddPaused(_conversation);
+        if (request.Run.Prefix != "" || request.Run.Resumed is not null) return [];
 
         _conversation = host.View.AddPaused(_conversation);
         var steering = await host.View.SteerAsync(request.Number, isAnswered: request.Known is not null);

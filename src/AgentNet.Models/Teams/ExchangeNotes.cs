@@ -26,6 +26,14 @@ internal static class ExchangeNotes
     public static ChatMessage OfLate(IReadOnlyList<ChatMessage> exchange) =>
         ToMessage($"[This earlier request has ended meanwhile. Do not repeat it.\n{Describe(exchange, withRequests: false)}]");
 
+    /// <summary>Describes the calls of an answer that an earlier version of the agent has begun. Null if there are none.</summary>
+    public static string? OfBegun(IEnumerable<(FunctionCallContent Call, object? Result)> calls)
+    {
+        var messages = calls.Select(made => new ChatMessage(ChatRole.Assistant, [made.Call, new FunctionResultContent(made.Call.CallId, made.Result)]));
+        var done = Describe(messages, withRequests: false);
+        return done == "" ? null : $"[The work on the next request has begun already, with these calls. Go on from there, and do not repeat them.\n{done}]";
+    }
+
     public static ChatMessage ToMessage(string note) => new(ChatRole.Assistant, note) { MessageId = $"note-{TaskIds.Hash(Encoding.UTF8.GetBytes(note))}" };
 
     private static string Describe(IEnumerable<ChatMessage> messages, bool withRequests) => string.Concat(

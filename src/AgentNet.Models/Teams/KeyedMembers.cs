@@ -17,13 +17,14 @@ internal static class KeyedMembers
     /// <summary>
     /// Returns those that the first attempt has seen, since a replay recognizes runs by their messages. More may have ended while the team slept.
     /// </summary>
-    public static async Task<List<ChatMessage>> PinAsync(List<ChatMessage> ended, AIAgent agent, TeamMembers members, TaskContext context)
+    public static async Task<List<ChatMessage>> PinAsync(
+        List<ChatMessage> ended, AIAgent agent, TeamMembers members, int generation, TaskContext context)
     {
         if (context.Exchange is not { Positions: var (last, open) } exchange) return ended;
         if (agent.GetService<IChatClient>() is not null || !members.ByName.Values.Any(member => member is NetworkAgent)) return ended;
 
         var now = new Seen(context.TaskId, context.History.LastOrDefault()?.TaskId, JsonSerializer.SerializeToElement(ended, ChatInput.Json), last, open);
-        var first = await context.Steps.FindOrRunAsync("ended exchanges", () => Task.FromResult(now));
+        var first = await context.Steps.FindOrRunAsync(generation == 0 ? "ended exchanges" : $"ended exchanges {generation}", () => Task.FromResult(now));
 
         // The next exchange reads those that this one has left out.
         if (first.TaskId == now.TaskId && first.After == now.After) exchange.Positions = (first.Last, first.Open);

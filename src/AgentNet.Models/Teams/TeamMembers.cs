@@ -2,7 +2,9 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using AgentNet.Agents;
 using AgentNet.AI.Requests;
+using AgentNet.Models.Updates;
 using AgentNet.Models.Workflows;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
@@ -29,6 +31,7 @@ internal sealed class TeamMembers
 
     private TeamMembers(object root)
     {
+        List<string> graphs = [];
         HashSet<object> seen = new(ReferenceEqualityComparer.Instance);
         Queue<(object Value, Place Place)> open = new([(root, default)]);
         while (open.TryDequeue(out var next))
@@ -37,14 +40,28 @@ internal sealed class TeamMembers
             if (next.Value is AIAgent agent and not DelegatingAIAgent) Add(agent, next.Place);
             if (next.Value is not ChatClientAgent) WrapClients(next.Value);
             if (next.Value is Workflow workflow) Workflows.Add(DurableWorkflow.Of(workflow));
+            if (next is (Workflow, { IsInFunction: false })) graphs.Add(Workflows[^1].DescribeGraph());
 
             var inside = next.Place.Enter(next.Value);
             foreach (var part in PartsOf(next.Value).OfType<object>()) open.Enqueue((part, inside));
         }
+
+        if (graphs.Count > 0 || Direct.Exists(member => member.IsKeyed))
+            Shape = Fingerprint.Of(graphs.Concat(Direct.Select(Describe).Order(StringComparer.Ordinal)).ToList());
+        else if (Direct is [{ Agent: var only }])
+            _members[only] = _members[only] with { IsAlone = true };
+
+        string Describe(DirectMember member) => $"{member.Name} {member.IsKeyed} {_members[member.Agent].HasApprovalRules}";
     }
 
     /// <summary>All agents without the layers around them, including the outermost one, by names that are the same in each process.</summary>
     public IReadOnlyDictionary<string, AIAgent> ByName => _byName;
+
+    /// <summary>The agents that take part in the conversation, without workflows and the agents inside functions.</summary>
+    public List<DirectMember> Direct { get; } = [];
+
+    /// <summary>A hash of these members and of the edges between them. Empty for a single agent.</summary>
+    public string Shape { get; } = "";
 
     /// <summary>The program's own providers, executors and agents that have a client which is not durable.</summary>
     public HashSet<Type> OwnersOfPlainClients { get; } = [];
@@ -55,6 +72,14 @@ internal sealed class TeamMembers
     public static TeamMembers Of(object agentOrWorkflow) => Known.GetValue(agentOrWorkflow, root => new TeamMembers(root));
 
     public Member? Find(AIAgent agent) => _members.GetValueOrDefault(agent);
+
+    /// <summary>Returns the member that has this name, or else has had it.</summary>
+    public DirectMember? FindDirect(string name) =>
+        Direct.Find(member => member.Name == name) ?? Direct.Find(member => _members[member.Agent].FormerNames.Contains(name));
+
+    /// <inheritdoc cref="IModelHost.HasLocalMember"/>
+    public bool HasLocal(string name) =>
+        _members.Any(member => member.Key is not NetworkAgent && (member.Value.Name == name || member.Value.FormerNames.Contains(name)));
 
     private static IEnumerable<object?> PartsOf(object value) => value switch
     {
@@ -101,7 +126,10 @@ internal sealed class TeamMembers
         var usual = agent.Name ?? (agent.GetService<WorkflowAgentMetadata>() is null ? "agent" : "team");
         var name = usual;
         for (var count = 2; !_byName.TryAdd(name, agent); count++) name = $"{usual} #{count}";
-        _members[agent] = new Member(name, place.HasApprovalRules, place.IsInWorkflow);
+        // A layer may also hold an agent that it does not wrap, such as a judge.
+        var layered = place.Layers is { } layers && layers.GetService(agent.GetType()) == agent ? layers : agent;
+        _members[agent] = new Member(name, place.HasApprovalRules, place.IsInWorkflow) { FormerNames = RenamedAgent.FormerNamesOf(layered) };
+        if (!place.IsInFunction && agent.GetService<WorkflowAgentMetadata>() is null) Direct.Add(new DirectMember(name, agent, layered));
         if (agent is ChatClientAgent { ChatClient: var client }) DurableChatClient.InsertInto(client);
     }
 
@@ -119,18 +147,30 @@ internal sealed class TeamMembers
     }
 
     /// <param name="IsInWorkflow">Whether only code of the framework lies between a workflow and here.</param>
-    private readonly record struct Place(bool HasApprovalRules, bool IsInWorkflow)
+    /// <param name="Layers">The outermost layer around the next agent.</param>
+    private readonly record struct Place(bool HasApprovalRules, bool IsInWorkflow, bool IsInFunction = false, AIAgent? Layers = null)
     {
-        public Place Enter(object owner) => owner switch
+        public Place Enter(object owner) => Pass(owner) with
         {
-            AIFunction => default,
+            Layers = owner switch { DelegatingAIAgent layer => Layers ?? layer, AIAgent or AIFunction => null, _ => Layers },
+        };
+
+        private Place Pass(object owner) => owner switch
+        {
+            AIFunction => new(HasApprovalRules: false, IsInWorkflow: false, IsInFunction: true),
             Workflow => this with { IsInWorkflow = true },
             ToolApprovalAgent => this with { HasApprovalRules = true },
-            OpenTelemetryAgent or LoggingAgent => this,
+            OpenTelemetryAgent or LoggingAgent or RenamedAgent => this,
             Delegate code when FrameworkInternals.IsOfFramework(code.Method.DeclaringType ?? typeof(object)) => this,
             AIAgent or Delegate => this with { IsInWorkflow = false },
             Executor when !FrameworkInternals.IsOfFramework(owner.GetType()) => this with { IsInWorkflow = false },
             _ => this,
         };
     }
+}
+
+/// <param name="Layered">The agent with its middleware.</param>
+internal sealed record DirectMember(string Name, AIAgent Agent, AIAgent Layered)
+{
+    public bool IsKeyed => Agent is NetworkAgent;
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using AgentNet.AI.Inspection;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
@@ -11,14 +12,29 @@ namespace AgentNet.Models.Teams;
 internal static partial class TeamSession
 {
     private const string Ids = "agentNetMemberIds";
+    private const string Shape = "agentNetShape";
     private const string Missed = "agentNetMissed";
 
-    /// <summary>Returns the session with the ids of its members, and without the checkpoints that no turn will read.</summary>
-    public static JsonElement Pack(JsonElement session, IReadOnlyDictionary<string, AIAgent> members)
+    public static bool Is(JsonElement session) => session.ValueKind == JsonValueKind.Object
+        && Array.Exists([Ids, Missed, "checkpointManager"], name => session.TryGetProperty(name, out _));
+
+    /// <summary>Whether a team of this shape has stored the session. Of earlier releases, only the ids of the members are known.</summary>
+    public static bool Fits(JsonElement session, TeamMembers team)
+    {
+        if (!Is(session)) return false;
+        if (session.TextOf(Shape) is { } shape) return shape == team.Shape;
+        if (!session.TryGetProperty(Ids, out var ids)) return session.TryGetProperty("checkpointManager", out _);
+        return team.Direct.TrueForAll(member =>
+            ids.TextOf(member.Name) is { } id && (id == member.Agent.Id || (!member.IsKeyed && Guid.TryParse(id, out _))));
+    }
+
+    /// <summary>Returns the session with its shape and the ids of its members, and without the checkpoints that no turn will read.</summary>
+    public static JsonElement Pack(JsonElement session, TeamMembers team)
     {
         var json = JsonObject.Create(session)!;
         Prune(json, current: null);
-        json[Ids] = JsonSerializer.SerializeToNode(members.ToDictionary(member => member.Key, member => member.Value.Id));
+        json[Ids] = JsonSerializer.SerializeToNode(team.ByName.ToDictionary(member => member.Key, member => member.Value.Id));
+        json[Shape] = team.Shape;
         return JsonSerializer.SerializeToElement(json);
     }
 

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Models.Teams;
 
-/// <summary>Names the parts of a hosted agent that are not durable, once on each node, at its first task.</summary>
+/// <summary>Names what a hosted agent loses in a replay or an update, once on each node.</summary>
 internal sealed class TeamWarnings(ILogger<TeamWarnings> logger)
 {
     private readonly ConcurrentDictionary<string, bool> _checked = [];
@@ -37,6 +37,17 @@ internal sealed class TeamWarnings(ILogger<TeamWarnings> logger)
 
         if (settings.Tools.Length > 0 && agent.GetService<WorkflowAgentMetadata>() is not null)
             logger.LogWarning("{Agent} is a workflow, which passes no Tools to its members. Give a member the keyed AIAgent's AsAIFunction().", name);
+    }
+
+    /// <param name="lost">What a conversation cannot keep.</param>
+    public void NoteRebuilt(string name, string lost)
+    {
+        if (!_checked.TryAdd($"{name} {lost}", true)) return;
+        logger.LogWarning(
+            "{Agent} (session-rebuilt): the agent has changed, so its earlier conversations go on from their messages. Not carried over: {Lost}. "
+            + "See docs/ai/updates.md.",
+            name,
+            lost);
     }
 
     private static bool MayHaveOwnStore(object? provider) => provider is not

@@ -43,15 +43,27 @@ internal sealed class DurableWorkflow
         lock (Preparing) return Prepared.GetValue(workflow, key => new DurableWorkflow(key));
     }
 
+    /// <summary>Returns the executors and edges in a form that is the same in each process.</summary>
+    public string DescribeGraph()
+    {
+        var edges =
+            from source in _workflow.ReflectEdges().OrderBy(pair => _names[pair.Key], StringComparer.Ordinal)
+            from edge in source.Value
+            select $"{_names[source.Key]} {edge.Kind} {string.Join(' ', edge.Connection.SinkIds.Select(id => _names[id]))}";
+        return string.Join('\n', edges.Prepend(_names[_workflow.StartExecutorId]));
+    }
+
     public void NoteRunOf(TaskContext task)
     {
         if (!task.HasEnded && FrameworkMembers.Owner.GetValue(_workflow) is { } owner && owner != _nesting?.IdleOwner) _lease = new Lease(task, owner);
     }
 
     /// <summary>Frees the workflow from the run of an attempt that has ended. A task that sleeps leaves its run open, which blocks all later ones.</summary>
-    public async Task ReleaseAsync()
+    /// <param name="own">An attempt that goes on, but has left its run.</param>
+    public async Task ReleaseAsync(TaskContext? own = null)
     {
-        if (_lease is not { Task.HasEnded: true } lease || Interlocked.CompareExchange(ref _lease, null, lease) != lease) return;
+        if (_lease is not { } lease || !(lease.Task.HasEnded || lease.Task == own)) return;
+        if (Interlocked.CompareExchange(ref _lease, null, lease) != lease) return;
 
         if (FrameworkMembers.Owner.GetValue(_workflow) == lease.Owner)
             await FrameworkMembers.ReleaseOwnership.Call<ValueTask>(_workflow, lease.Owner, _nesting?.IdleOwner);
@@ -80,6 +92,7 @@ internal sealed class DurableWorkflow
 
         // The framework's own executors pass messages on, and run agents whose requests and functions are steps. Only the generic ones run a delegate.
         var runsOwnCode = !FrameworkMembers.IsOfFramework(executor.GetType()) || executor.GetType().IsGenericType;
+        if (HandoffStart.TryWrap(executor, task) is { } start) return start;
         if (ExecutorProxy.IsBypassed.Value || !(runsOwnCode || binding is RequestPortBinding)) return executor;
 
         var name = TaskWorkflows.Of(task).MakeUnique($"{StepScope.NameOf(task)}executor {NameTeam(task)}{Path}{_names[binding.Id]}");

@@ -34,6 +34,8 @@ internal static class FrameworkMembers
 
     public static MethodInfo AttachRunner => field ??= FindMethod("Specialized.RequestInfoExecutor", "AttachRequestSink");
 
+    public static MethodInfo PreviousAgent => field ??= FindMethod("Specialized.HandoffSharedState", "set_PreviousAgentId");
+
     public static T Call<T>(this MethodInfo method, object target, params object?[] arguments) =>
         (T)method.Invoke(target, BindingFlags.DoNotWrapExceptions, binder: null, arguments, culture: null)!;
 

@@ -53,6 +53,17 @@ internal sealed partial class TaskHistory
         return true;
     }
 
+    /// <summary>Holds the task, unless an operator has decided that it goes on. Returns whether it does.</summary>
+    public bool HoldUntilDecided(CodeWarning warning)
+    {
+        lock (Lock)
+        {
+            if (_stored.FindDecision(warning.Code, warning.Subject) is not null) return true;
+            Warnings.Hold(warning);
+            return false;
+        }
+    }
+
     /// <summary>Holds the task, whatever the settings say.</summary>
     public void HoldFor(CodeWarning warning)
     {

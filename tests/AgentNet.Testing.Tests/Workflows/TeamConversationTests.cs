@@ -28,42 +28,6 @@ public sealed class TeamConversationTests
     }
 
     [Fact]
-    public async Task A_changed_team_fails_at_once_and_says_why()
-    {
-        var size = 1;
-        await using var network = await TestNetwork.StartAsync(net => net.AddAgent("team", _ =>
-            AgentWorkflowBuilder.BuildSequential(Enumerable.Range(0, size).Select(number => _desk.AsAIAgent(name: $"desk{number}"))).AsAIAgent()));
-        _desk.Reply("Hello.");
-        await AskAsync(network, "Hi.");
-        size = 2;
-
-        (await Should.ThrowAsync<TestNetworkException>(() => AskAsync(network, "Hi."))).Problem!.Code.ShouldBe("team-changed");
-    }
-
-    [Fact]
-    public async Task An_exchange_that_sleeps_while_its_team_changes_is_held_until_the_team_is_restored()
-    {
-        var hasLawyer = false;
-        await using var network = await TestNetwork.StartAsync(net => net.AddAgent("team", _ => Handoff(hasLawyer)));
-        _desk.Reply("Hello.").CallTool("handoff_to_1");
-        _cashier.CallTool("refund").Reply("Refunded.");
-        await AskAsync(network, "Hi.");
-        var refund = await network.SubmitAsync<string>("team", "Refund it.", task => task.Agent = "team@ada");
-
-        hasLawyer = true;
-        await network.AnswerAsync("yes");
-
-        (await Should.ThrowAsync<TestNetworkException>(refund.ResultAsync())).Message.ShouldContain("the team has other members");
-        _refunds.ShouldBe(0);
-
-        hasLawyer = false;
-        await network.Services.GetRequiredService<RetryClient>().RetryAsync(refund.Id);
-
-        (await refund.ResultAsync()).ShouldBe("Refunded.");
-        _refunds.ShouldBe(1);
-    }
-
-    [Fact]
     public async Task An_exchange_that_is_overtaken_continues_where_it_began_and_reaches_the_next_one()
     {
         await using var network = await TestNetwork.StartAsync(net => net.AddAgent(Handoff()));
@@ -172,12 +136,11 @@ public sealed class TeamConversationTests
 
     private AIFunction Refund() => AIFunctionFactory.Create(() => Interlocked.Increment(ref _refunds) > 0, "refund");
 
-    private AIAgent Handoff(bool hasLawyer = false)
+    private AIAgent Handoff()
     {
         var desk = _desk.AsAIAgent(name: "desk", description: "Greets.");
         var cashier = _cashier.AsAIAgent(name: "cashier", description: "Refunds.", tools: [new ApprovalRequiredAIFunction(Refund())]);
         var team = AgentWorkflowBuilder.CreateHandoffBuilderWith(desk).WithHandoff(desk, cashier).WithHandoff(cashier, desk).EnableReturnToPrevious();
-        if (hasLawyer) team.WithHandoff(desk, _desk.AsAIAgent(name: "lawyer", description: "Advises."));
         return team.Build().AsAIAgent(name: "team");
     }
 

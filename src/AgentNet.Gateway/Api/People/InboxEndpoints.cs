@@ -20,6 +20,7 @@ internal static class InboxEndpoints
                 ApiParameter.Text("id", "Only the question with this id."))
             .WithSummary("Lists the questions that wait for a person, oldest first.");
         api.MapPost("/inbox/{id}", AnswerAsync)
+            .WithQuery(ApiParameter.Text("wait", "The number of seconds to wait for the task that has asked. If that is held, the response has isHeld."))
             .WithSummary("Answers a question. Only the first answer counts.").Accepts<AnswerBody>("application/json").ProducesProblem(StatusCodes.Status409Conflict);
     }
 
@@ -30,8 +31,9 @@ internal static class InboxEndpoints
         return await inbox.ListAsync(query.Number("after", 0), query.PageSize(int.MaxValue), http.RequestAborted);
     }
 
-    private static async Task<Answer> AnswerAsync(string id, HttpContext http, InboxClient inbox)
+    private static async Task<Answer> AnswerAsync(string id, HttpContext http, InboxClient inbox, GatewayOptions options)
     {
+        var wait = Query.OfAny(http).Wait(options);
         var body = await GatewayJson.ReadAsync<AnswerBody>(http);
         var text = body switch
         {
@@ -42,7 +44,8 @@ internal static class InboxEndpoints
         text = ApprovalForm.TextOf(text, body.Arguments, body.Reason);
 
         // A person whose name is known from a token cannot answer under another name.
-        return await inbox.AnswerAsync(id, text, http.User.NameInAnswers() ?? body.By, http.RequestAborted);
+        var given = await inbox.AnswerAsync(id, text, http.User.NameInAnswers() ?? body.By, http.RequestAborted);
+        return wait is { } time && await inbox.IsHeldAsync(id, time, http.RequestAborted) ? given with { IsHeld = true } : given;
     }
 }
 

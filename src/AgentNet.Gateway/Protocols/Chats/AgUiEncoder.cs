@@ -22,7 +22,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
 
     public bool RepeatsJoinedAnswer => true;
 
-    private object Status => new { view.Id, view.State, view.Questions, view.Error, view.IsCutOff, view.IsDelayed };
+    private object Status => new { view.Id, view.State, view.Questions, view.Error, view.IsCutOff, view.IsDelayed, view.IsHeld };
 
     private object StatusEvent => new { type = "CUSTOM", name = "exchange", value = Status };
 

@@ -101,7 +101,11 @@ internal sealed partial class ChatThread
     public async Task<ExchangeView> ShowAsync(Exchange exchange)
     {
         var view = Show(exchange);
-        if (exchange.State == ExchangeState.Paused) view.Ask(await _request.Get<ExchangeQuestions>().FindAsync(exchange.TaskId, exchange.Calls, Aborted));
+        if (exchange.State != ExchangeState.Paused) return view;
+
+        var waits = _request.Get<ExchangeQuestions>();
+        view.Ask(await waits.FindAsync(exchange.TaskId, exchange.Calls, Aborted));
+        view.IsHeld = await waits.IsHeldAsync(exchange.TaskId, Aborted) ? true : null;
         return view;
     }
 

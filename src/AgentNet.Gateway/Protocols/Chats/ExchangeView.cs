@@ -32,6 +32,9 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     /// <summary>Whether the answer waits for its model. Only a stream knows that, and only after a first delay.</summary>
     public bool? IsDelayed { get; private set; }
 
+    /// <summary>True if the answer is paused until an operator or an update lets it go on, and otherwise null.</summary>
+    public bool? IsHeld { get; set; }
+
     public string? ReplacedBy { get; private set; }
 
     /// <summary>Null if the person has sent nothing, since the agent writes first.</summary>
@@ -87,6 +90,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     {
         State = ExchangeState.Running;
         Questions = [];
+        IsHeld = null;
         switch (update)
         {
             case ExchangeUpdate.StepStarted started:
@@ -136,6 +140,7 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
                 break;
             case ExchangeUpdate.Paused paused:
                 State = ExchangeState.Paused;
+                IsHeld = paused.IsHeld ? true : null;
                 Ask(paused.Questions);
                 break;
             case ExchangeUpdate.Ended ended:

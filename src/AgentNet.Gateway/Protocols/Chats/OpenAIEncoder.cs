@@ -8,6 +8,7 @@ namespace AgentNet.Gateway.Protocols.Chats;
 internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOffset created, bool includesUsage) : IAnswerEncoder
 {
     public const string WaitNote = "[This answer waits for a decision or an event. You can go on writing meanwhile.]";
+    public const string HeldNote = "[This answer cannot go on until the operators of this service have looked at it. You can go on writing meanwhile.]";
     public const string StopNote = "[This answer was stopped.]";
 
     private const string DelayNote = "[The assistant is busy or unavailable. This answer continues by itself.]\n\n";
@@ -105,6 +106,7 @@ internal sealed class OpenAIEncoder(ExchangeView view, string model, DateTimeOff
     private string[] Notes() => view switch
     {
         { Questions: [var question, ..] } => OpenAIAnswers.Ask(question),
+        { IsHeld: true } => [HeldNote, .. Reminder()],
         { State: ExchangeState.Paused } => [WaitNote, .. Reminder()],
         { State: ExchangeState.Stopped } => [StopNote, .. Reminder()],
         _ => Reminder(),

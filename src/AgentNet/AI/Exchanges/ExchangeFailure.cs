@@ -16,7 +16,7 @@ internal static class ExchangeFailure
         "model-refused" => "The assistant could not answer. Try again later. If your message has files, try it without them.",
         "model-failed" => "The assistant is not available at the moment. Try again later.",
         "agent-loops" => "The assistant has made no progress. Ask in other words.",
-        "team-changed" => "The assistant was updated, and cannot continue this conversation. Start a new one.",
+        "team-changed" => "The assistant was updated, and could not answer. Try again.",
         "timed-out" => "The answer took too long. Try again.",
         _ => "The answer failed. Try again later.",
     });

@@ -1,6 +1,7 @@
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
 using AgentNet.Common;
+using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
 
@@ -31,6 +32,10 @@ internal sealed class ExchangeQuestions(InboxClient inbox, TaskClient tasks, Tra
         ExchangeCall? FindCall(IEnumerable<string> names) => running.Find(call => names.Contains(call.Step))
             ?? (running.FindAll(call => call.Step is null || (!names.Any() && questions.Count == 1)) is [var only] ? only : null);
     }
+
+    /// <summary>Whether the task of an exchange or one of its sub-tasks is held.</summary>
+    public async Task<bool> IsHeldAsync(string taskId, CancellationToken stop) =>
+        (await tasks.GetAsync(taskId, stop)).IsHeld || await tasks.FindAsync(new FindTasks { BelowIds = { taskId }, Held = true, Limit = 1 }, stop) is [_];
 
     private async Task<ExchangeCalls> ReadCallsAsync(string taskId, CancellationToken stop) =>
         ExchangeCalls.Of(await MemberCalls.ReadAsync(ExchangeAddress.Of(await tasks.GetAsync(taskId, stop)), hasEnded: false, store, stop));

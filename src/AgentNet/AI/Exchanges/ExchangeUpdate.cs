@@ -50,7 +50,11 @@ internal abstract record ExchangeUpdate
     /// <summary>The answer waits for people, a time or a signal, perhaps for days. More updates follow when it continues.</summary>
     /// <param name="Call">The call that waits, if any.</param>
     /// <param name="Questions">The open questions that the reader may answer, each with the call that waits for it. Those for others are left out.</param>
-    public sealed record Paused(FunctionCallContent? Call, IReadOnlyList<(OpenQuestion Question, string? CallId)> Questions) : ExchangeUpdate;
+    public sealed record Paused(FunctionCallContent? Call, IReadOnlyList<(OpenQuestion Question, string? CallId)> Questions) : ExchangeUpdate
+    {
+        /// <summary>Whether it waits for an operator, since its task or a sub-task is held.</summary>
+        public bool IsHeld { get; init; }
+    }
 
     /// <summary>The last update.</summary>
     /// <param name="Problem">Why the exchange has failed, in words for the person. It contains no text of an exception.</param>

@@ -71,6 +71,12 @@ internal sealed partial class ExchangeWriter
         }
     });
 
+    /// <summary>Adds what a keyed member has done since its team has last passed on its messages.</summary>
+    public Task CatchUpWithAsync(List<TranscriptEntry> ofMember) => WriteAsync(async () =>
+    {
+        foreach (var entry in new MemberCopy(_entries, ofMember).FindMissing().ToList()) await AppendAsync(entry, _stop);
+    });
+
     private async Task LinkAsync()
     {
         if (!_isLinked) await Retry.WhileUnavailableAsync(() => MemberCalls.LinkAsync(Info, Services, _stop), _stop);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
 using AgentNet.Messages;
 using AgentNet.Tasks;
@@ -30,12 +31,21 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
     /// <param name="file">The file that the call has given to the person.</param>
     public static void Add(Dictionary<string, string> results, FunctionCallContent call, object? result, HostedFileContent? file)
     {
-        var text = ToolResult.PartsOf(result) is { } parts ? ToolResult.TextOf(parts) : $"{result}";
+        var text = TextOf(result);
         if (text.StartsWith(NotRepeated, StringComparison.Ordinal) || !results.TryAdd(KeyOf(call), Shorten(text))) return;
 
         results.TryAdd(LiteralKeyOf(call), Shorten(text));
         results.TryAdd(call.Name, "");
         if (file is not null) results[$"file of {KeyOf(call)}"] = JsonSerializer.Serialize(file, ChatInput.Json);
+    }
+
+    /// <summary>Adds a completed or denied call that an update may have given another name or other parameters. It is recognized by its values.</summary>
+    /// <param name="function">The present name of its function. Null if that is unknown, so that any function counts.</param>
+    public static void AddSimilar(Dictionary<string, string> results, FunctionCallContent call, string? function, object? result)
+    {
+        var was = $"It was {call.Name} {JsonSerializer.Serialize(call.Arguments, ChatInput.Json)}";
+        var text = CallResults.StateOf(result) == ToolCallState.Denied ? $"{TextOf(result)} {was}." : $"{was}, with the result: {TextOf(result)}";
+        results.TryAdd($"like {function ?? "*"} {string.Join(',', ValuesOf(call))}", Shorten(text));
     }
 
     /// <summary>Adds the exchange of a keyed agent that was a part of a replaced answer.</summary>
@@ -44,6 +54,8 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
     /// <summary>Returns the same for calls that differ only in the order of their fields, or in how their numbers are written.</summary>
     public static string KeyOf(FunctionCallContent call) =>
         TaskIds.Hash(Encoding.UTF8.GetBytes($"{call.Name} {Normalize(JsonSerializer.SerializeToElement(call.Arguments ?? NoArguments, ChatInput.Json))}"));
+
+    public static bool IsRecalled(object? result) => TextOf(result).StartsWith(NotRepeated, StringComparison.Ordinal);
 
     public bool HasTask(string taskId) => results.ContainsKey($"task {taskId}");
 
@@ -64,10 +76,32 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
     /// <param name="run">The prefix of the run, since the members of a team do not see each other's results.</param>
     /// <param name="answer">The number of the model's answer in that run.</param>
     public string? Recall(FunctionCallContent call, string run, int answer) =>
-        KeyOf(call) is var key && (results.GetValueOrDefault(key) ?? results.GetValueOrDefault(LiteralKeyOf(call))) is { } result
+        KeyOf(call) is var key && (results.GetValueOrDefault(key) ?? results.GetValueOrDefault(LiteralKeyOf(call)) ?? FindSimilar(call)) is { } result
         && _firstAnswers.GetOrAdd((run, key), answer) == answer
-            ? NotRepeated + result
+            ? (CallResults.StateOf(result) == ToolCallState.Denied ? result : NotRepeated + result)
             : null;
+
+    private static string TextOf(object? result) => ToolResult.PartsOf(result) is { } parts ? ToolResult.TextOf(parts) : $"{result}";
+
+    private static HashSet<string> ValuesOf(FunctionCallContent call) =>
+    [
+        .. from value in (call.Arguments ?? NoArguments).Values
+           select TaskIds.Hash(Encoding.UTF8.GetBytes(Normalize(JsonSerializer.SerializeToElement(value, ChatInput.Json)))),
+    ];
+
+    /// <summary>Finds a call that has all values of this one, or whose values this one has.</summary>
+    private string? FindSimilar(FunctionCallContent call)
+    {
+        var values = ValuesOf(call);
+        foreach (var (key, result) in results)
+        {
+            if (key.Split(' ') is not ["like", var function, var list] || (function != "*" && function != call.Name)) continue;
+            var earlier = list.Split(',', StringSplitOptions.RemoveEmptyEntries);
+            if (values.Count == 0 || earlier is [] ? function != "*" : values.IsSubsetOf(earlier) || values.IsSupersetOf(earlier)) return result;
+        }
+
+        return null;
+    }
 
     private static string Normalize(JsonElement json) => json.ValueKind switch
     {

@@ -22,6 +22,8 @@ internal sealed class TurnState(TaskContext context)
     /// <summary>Set if the exchange, or that of its caller, replaces another one.</summary>
     public ReplacedCalls? ReplacedCalls { get; set; }
 
+    public UpdateEffects Update { get; } = new();
+
     /// <summary>Whether the history of the context lacks the newest turn, since its exchange was replaced.</summary>
     public bool IsRewound { get; private set; }
 

@@ -71,7 +71,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
                     ? Close(whole, Uncertain, NotRun, "[This answer has ended, and is being undone.]")
                     : Close(whole, Waits, Waits, "[This request is still open.]"));
             }
-            else if (IsOpeningWithAnswer(entries))
+            else if (IsOpeningWithAnswer(entries) || (entries.Last().IsLast && task is null or { State: TaskState.Completed }))
             {
                 found.Ended.AddRange(Close([.. entries], Uncertain, NotRun, note: ""));
             }

@@ -18,6 +18,9 @@ internal interface IModelHost
     /// <summary>Returns null for an agent that only the program's own code holds.</summary>
     Member? FindMember(AIAgent agent);
 
+    /// <summary>Whether an agent that runs in this task has this name, or names it as a former one.</summary>
+    bool HasLocalMember(string name);
+
     RequestSender CreateSender(StoredRequest request);
 
     /// <summary>Returns the options of a member with the tools and instructions for the notes about the person.</summary>
@@ -28,4 +31,10 @@ internal interface IModelHost
 /// <param name="Name">Unique in its team, and the same in each process.</param>
 /// <param name="HasApprovalRules">Whether a layer around it decides which calls need a person.</param>
 /// <param name="FailsInSilence">Whether its exceptions go straight to a workflow, which turns them into events.</param>
-internal sealed record Member(string Name, bool HasApprovalRules, bool FailsInSilence);
+internal sealed record Member(string Name, bool HasApprovalRules, bool FailsInSilence)
+{
+    public string[] FormerNames { get; init; } = [];
+
+    /// <summary>Whether it is the hosted agent itself, which is no team.</summary>
+    public bool IsAlone { get; init; }
+}

@@ -1,3 +1,4 @@
+using AgentNet.AI.Requests.Tools;
 using AgentNet.Durable;
 using AgentNet.People;
 using Microsoft.Extensions.AI;
@@ -30,11 +31,14 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
     /// <summary>Null if the request has offered no such function.</summary>
     public AIFunction? Function => function;
 
-    public string Step { get; } = $"{run.Prefix}function {answer - 1}.{index}";
+    public string Step { get; } = StepOf(run.Prefix, answer, index);
 
     public string MessageId => run.MessageIdOf(answer);
 
     public RunPolicy Policy => run.Policy;
+
+    /// <summary>The name by which the model has called a function that has another one now, or null.</summary>
+    public string? FormerName => (function as RenamedFunction.Alias)?.Name;
 
     public bool IsApproved { get; set; }
 
@@ -46,6 +50,8 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
 
     /// <summary>Whether an agent inside its function has ended the attempt.</summary>
     public bool HasFailedInside { get; set; }
+
+    public static string StepOf(string prefix, int answer, int index) => $"{prefix}function {answer - 1}.{index}";
 
     /// <summary>Returns the calls of an answer that its server has not run itself.</summary>
     public static List<FunctionCallContent> FindAll(ChatResponse answer)

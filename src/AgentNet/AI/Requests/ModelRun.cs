@@ -31,6 +31,9 @@ internal sealed class ModelRun(TaskModels models, string prefix)
         init;
     }
 
+    /// <summary>Set if an earlier version of the agent has begun the run.</summary>
+    public ResumedRun? Resumed { get; init; }
+
     /// <summary>False if its prompts may contain a sealed value. The rules of the task still apply then.</summary>
     public bool IsStored { get; } = models.MayStore();
 
@@ -70,7 +73,7 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     /// <summary>Returns the result of a call for the model. If the model only repeats its calls, the run ends at its next request.</summary>
     public object? CheckForLoop(ModelCall call, object? result)
     {
-        if (!models.Context.Options.HasDefaultsOf(Policy.EndsLoopsSince)) return result;
+        if (Resumed is not null || !models.Context.Options.HasDefaultsOf(Policy.EndsLoopsSince)) return result;
 
         result = Guard.Check(call.Answer, call.Content, result);
         if (Guard.Failure is { } loop) Fail(loop);

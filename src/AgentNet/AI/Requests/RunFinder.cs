@@ -29,9 +29,14 @@ internal sealed class RunFinder(TaskModels models)
     public ModelRun BeginOwn(AgentRunContext agent, FunctionInvokingChatClient loop)
     {
         var (scope, input) = (StepScope.NameOf(models.Context), RequestHash.Of(agent.RequestMessages, agent.Agent.Name));
-        var prefix = models.Names.Open(scope == "" ? "" : $"{scope}run", input, input, followsOrder: scope == "");
+        if (scope == "" && ResumedRun.Current is { } resumed)
+            lock (_lock) return _runs[(IdentityOf(agent), scope)] = resumed.Bind(models, agent, loop);
+
+        var member = models.Host!.FindMember(agent.Agent);
+        var name = scope == "" ? models.Names.FindEarlier("", member is { IsAlone: true } ? [member.Name] : []) : $"{scope}run";
+        var prefix = models.Names.Open(name, input, input, followsOrder: scope == "");
         var policy = scope == "" ? RunPolicy.Own : RunPolicy.Of(isInAddedAgent: true, hasAgent: true, isInFunction: ModelCall.Current is not null);
-        var run = new ModelRun(models, prefix) { Agent = agent, Member = models.Host!.FindMember(agent.Agent), Loop = loop, Policy = policy };
+        var run = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop, Policy = policy };
         lock (_lock) return _runs[(IdentityOf(agent), scope)] = run;
     }
 
@@ -46,11 +51,12 @@ internal sealed class RunFinder(TaskModels models)
             if (agent is null || loop is null || !ComesThrough(loop, agent.Agent, isFirst: known is null))
                 return new ModelRun(models, Open(Request, input: null)) { Loop = client.Loop };
             if (known is not null) return known;
+            if (scope == "" && ResumedRun.Current is { } resumed) return _runs[(IdentityOf(agent), scope)] = resumed.Bind(models, agent, loop);
 
             var member = models.Host?.FindMember(agent.Agent);
             var prefix = member is null
                 ? Open(agent.Agent.Name ?? "agent", InputOf(agent))
-                : Open(member.Name, RequestHash.Of(agent.RequestMessages), isOfTeam: ModelCall.Current is null);
+                : Open(NameOf(member), RequestHash.Of(agent.RequestMessages), member.Name);
             return _runs[(IdentityOf(agent), scope)] = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop };
         }
 
@@ -65,7 +71,11 @@ internal sealed class RunFinder(TaskModels models)
             agent.Agent.GetService<ChatOptions>()?.Instructions,
             options?.ConversationId);
 
-        string Open(string name, string? input, bool isOfTeam = false)
+        // A middleware that drops the options turns the run of a single agent into that of a member.
+        string NameOf(Member member) => models.Names.FindEarlier(
+            scope + member.Name, scope == "" ? (member.IsAlone ? [""] : []) : member.FormerNames.Select(former => scope + former))[scope.Length..];
+
+        string Open(string name, string? input, string? member = null)
         {
             // Even a hash would give away a short secret.
             if (!models.MayStore()) return models.Names.Open($"{scope}sealed {name}", "", input: null, followsOrder: false);
@@ -74,7 +84,7 @@ internal sealed class RunFinder(TaskModels models)
             var tools = options?.Tools?.Select(tool => tool.Name);
             var request = RequestHash.Of(
                 messages, model, options?.Instructions, options?.ConversationId, options?.Temperature, options?.Seed, options?.ResponseFormat, tools);
-            var prefix = models.Names.Open(scope + name, request, input, followsOrder: models.IsHosting && scope == "", isOfTeam ? name : null);
+            var prefix = models.Names.Open(scope + name, request, input, followsOrder: models.IsHosting && scope == "", member);
             if (tools?.Any() == true && !_withTools.Add($"{scope}{name} {request}") && models.Names.HasOverlapped(prefix))
                 models.Context.TaskHistory.Advise(CodeWarnings.RunsAmbiguous(scope + name));
             return prefix;

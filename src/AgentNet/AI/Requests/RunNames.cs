@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.Durable;
@@ -20,9 +21,11 @@ internal sealed class RunNames
     private readonly TaskHistory _history;
     private readonly Dictionary<string, Series> _series = [];
     private readonly Dictionary<string, Series> _byPrefix = [];
+    private readonly List<Entry> _earlier = [];
     private readonly HashSet<string> _rejected;
     private readonly HashSet<string> _replaced;
     private Entry? _unwritten;
+    private int _generation;
 
     public RunNames(TaskHistory history)
     {
@@ -34,14 +37,11 @@ internal sealed class RunNames
             var series = _byPrefix[entry.Prefix] = SeriesOf(entry.Series);
             series.Unclaimed.Add(entry);
             series.Overlaps |= entry.Overlaps;
-            if (entry.Member is not null && HasAnswer(entry)) EarlierMembers.Add(entry.Member);
+            _earlier.Add(entry);
         }
     }
 
     public bool HasEarlierRuns => _history.FindNotes(RunNote).Count > 0;
-
-    /// <summary>The members of a hosted team that have answered in earlier attempts.</summary>
-    public HashSet<string> EarlierMembers { get; } = [];
 
     public static string StepOf(string prefix, int number) => $"{prefix}model {number}";
 
@@ -68,16 +68,46 @@ internal sealed class RunNames
             string prefix;
             do prefix = PrefixOf(name, ++series.Count, hasAgent: input is not null);
             while (!_byPrefix.TryAdd(prefix, series));
-            Write(new Entry(name, prefix, request, input, series.Overlaps, member));
+            Write(new Entry(name, prefix, request, input, series.Overlaps, member, _generation));
             series.Added.Add(prefix);
             return prefix;
+        }
+    }
+
+    /// <summary>Returns the first of these names under which earlier attempts have stored answers, or else the present one.</summary>
+    public string FindEarlier(string name, IEnumerable<string> former) => _generation > 0 && !name.Contains('/')
+        ? name
+        : former.Prepend(name).FirstOrDefault(one => ListAnswered().Any(entry => entry.Series == one), name);
+
+    /// <summary>Returns the runs of the hosted agent and its members that have answers. Its own ones have an empty name.</summary>
+    /// <param name="generation">The number of times that the agent had changed its shape during the task.</param>
+    public List<(string Prefix, string Member)> ListDirect(int generation) =>
+    [
+        .. from entry in ListAnswered()
+           where entry is { IsDirect: true, Input: not null } && entry.Generation == generation && (entry.Series == "" || entry.Member is not null)
+           select (entry.Prefix, entry.Series),
+    ];
+
+    /// <summary>Returns the members that have answered inside a function.</summary>
+    public IEnumerable<string> ListMembersIn(string scope) =>
+        ListAnswered().Where(entry => entry.Series.StartsWith(scope, StringComparison.Ordinal)).Select(entry => entry.Member).OfType<string>();
+
+    /// <summary>Gives the runs of the hosted agent and its members new names from now on.</summary>
+    public void BeginGeneration(int generation)
+    {
+        lock (_lock)
+        {
+            _generation = generation;
+            _byPrefix.TryAdd("", SeriesOf(""));
+            foreach (var series in _series.Values) series.Unclaimed.RemoveAll(entry => entry.IsDirect && entry.Generation < generation);
         }
     }
 
     /// <summary>Counts the requests and functions that are under way.</summary>
     public void AddBusy(ModelRun run, int count)
     {
-        lock (_lock) _byPrefix[run.Prefix].Busy += count;
+        lock (_lock)
+            if (run.Resumed is null) _byPrefix[run.Prefix].Busy += count;
     }
 
     /// <summary>Warns if a run is new, while one of the same agent that earlier attempts have stored is left over. Returns false if the task is held.</summary>
@@ -120,6 +150,12 @@ internal sealed class RunNames
         ? null
         : series.Unclaimed.Find(entry => entry.Input == input) ?? (followsOrder ? series.Unclaimed.FirstOrDefault() : null);
 
+    private IEnumerable<Entry> ListAnswered()
+    {
+        var own = new Entry(Series: "", Prefix: "", Request: "", Input: "", Overlaps: false, Member: null);
+        return (_earlier.Exists(entry => entry.Prefix == "") ? _earlier : _earlier.Prepend(own)).Where(HasAnswer);
+    }
+
     private Entry? FindLeftOver(Series series) => series.Unclaimed.Find(entry => !_replaced.Contains(entry.Prefix) && HasAnswer(entry));
 
     private bool HasAnswer(Entry entry) =>
@@ -140,7 +176,14 @@ internal sealed class RunNames
 
     private Series SeriesOf(string name) => _series.TryGetValue(name, out var series) ? series : _series[name] = new Series(name);
 
-    private sealed record Entry(string Series, string Prefix, string Request, string? Input, bool Overlaps, string? Member);
+    private sealed record Entry(
+        string Series, string Prefix, string Request, string? Input, bool Overlaps, string? Member,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Generation = 0)
+    {
+        /// <summary>Whether it runs outside of any function, executor or step.</summary>
+        [JsonIgnore]
+        public bool IsDirect => Series == Member || !Series.Contains('/');
+    }
 
     /// <summary>The runs of one agent in one scope.</summary>
     private sealed class Series(string name)

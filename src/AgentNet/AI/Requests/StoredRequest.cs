@@ -63,6 +63,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             try
             {
                 await BeginAsync();
+                if (Known is null && Run.Resumed is not null) throw new ResumedRun.EndException();
                 if (Known is null) await _context.TaskHistory.HaltIfFindingUndosAsync();
                 if (Known is null) await _context.TaskHistory.HaltIfDryAsync("a request to a model", work);
                 if (Known is null) await _context.TaskHistory.CrashIfWantedAsync(Step, work);
@@ -241,14 +242,14 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         var calls = ModelCall.FindAll(answer).Select((call, index) => new ModelCall(Run, Number, index, call, FindTool(call.Name) as AIFunction)).ToList();
         foreach (var call in calls)
         {
-            models.NoteCall(Run.MemberName, call.Content);
+            if (Run.Resumed is null) models.NoteCall(Run.MemberName, call.Content);
             if (Run.Loop is null && call.Function is { } function) await UnrecordedCalls.CheckBeforeLoopAsync(_context, call.Content, function);
         }
 
         models.Runs.Expect(calls);
         if (calls.Count == 0 && Run.Loop is not null) models.NoteAnswer(Step);
         foreach (var call in calls.Where(call => FindTool(call.Content.Name) is null)) HandleUnknown(call);
-        Run.Host?.Calls.Answered(Run, Run.MessageIdOf(Number), answer);
+        if (Run.Resumed is null) Run.Host?.Calls.Answered(Run, Run.MessageIdOf(Number), answer);
     }
 
     private FunctionCallContent? FindApprovedCall() => Run.Agent?.RequestMessages.SelectMany(message => message.Contents)
@@ -260,9 +261,9 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
     private void HandleUnknown(ModelCall call)
     {
         var (history, name) = (_context.TaskHistory, call.Content.Name);
-        var hasEnded = history.HasValue(Slots.OfStep(call.Step));
-        if (hasEnded && options is not null && Run.Owns(options)) options.Tools = [.. options.Tools ?? [], new RemovedFunction(name)];
-        else if (hasEnded || history.Expects(call.Step)) history.HoldFor(CodeWarnings.FunctionChanged(name, "the agent has no function of this name"));
-        else Run.CheckForLoop(call, "unknown");
+        var hasBegun = history.HasValue(Slots.OfStep(call.Step)) || history.Expects(call.Step) || Run.Resumed?.Approvals is not null;
+        if (!hasBegun) Run.CheckForLoop(call, "unknown");
+        else if (options is null || !Run.Owns(options)) history.HoldFor(CodeWarnings.FunctionChanged(name, "the agent has no function of this name"));
+        else options.Tools = [.. options.Tools ?? [], new RemovedFunction(name)];
     }
 }

@@ -7,6 +7,7 @@ using AgentNet.Common;
 using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
+using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
@@ -46,6 +47,14 @@ public sealed partial class TaskContext
     /// <param name="created">Gets the operation before it begins.</param>
     internal Task<JsonElement> CallToolAsync(string capability, object? input, string member, Action<CallOperation> created) =>
         RunCallAsync<JsonElement>(capability, input, key: null, configure: null, created: created, member: member);
+
+    /// <summary>Awaits a call that an earlier attempt has begun, and that the code no longer makes.</summary>
+    internal async Task<T> FinishCallAsync<T>(RecordedOperation call, TaskInfo subTask)
+    {
+        using var scope = Tenant.Current.IsRestricted ? Tenant.UseFor(_run.Task) : null;
+        using var judgedBefore = WorkGuard.Use(null);
+        return (T)(await TaskHistory.RunAsync(await TaskHistory.RestoreCallAsync(call, subTask, typeof(T))))!;
+    }
 
     /// <summary>Runs a sub-task whose request differs from attempt to attempt. This also works in a method without a history.</summary>
     /// <param name="identity">The JSON by which the call is recognized, instead of its input.</param>

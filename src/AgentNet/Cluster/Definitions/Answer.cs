@@ -13,4 +13,9 @@ public sealed record Answer(string Text, string? By = null)
     /// <summary>The arguments that the person has changed in the call that they approve.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonElement? Arguments { get; init; }
+
+    /// <summary>Only in the response of the HTTP API to an answer: true if the task that has asked is held, and so has not gone on.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal bool? IsHeld { get; init; }
 }

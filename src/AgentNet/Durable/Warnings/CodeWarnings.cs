@@ -8,6 +8,7 @@ internal static class CodeWarnings
     public const string CallChangedCode = "call-changed";
     public const string MismatchCode = "stored-data-mismatch";
     public const string UnreadableCode = "result-unreadable";
+    public const string DropAdvice = "Or drop the call with `agentnet retry ID --again`: the model can then make a new one.";
 
     /// <summary>Returns why a task is held, and what lets it go on. A correction of the code cannot take back a call that is stored.</summary>
     public static Problem ExplainHold(CodeWarning warning) => new(Problem.Held, warning.Code == CallChangedCode
@@ -40,7 +41,12 @@ internal static class CodeWarnings
         $"'{run}' runs several times at once with the same prompt and tools, so a replay may swap the runs. "
         + "Name the item in the message or in the agent's name, or put each run into a step with a name of its own.");
 
-    public static CodeWarning FunctionChanged(string function, string problem) => StoredDataMismatch(function, $"call of the function '{function}'", problem);
+    public static CodeWarning FunctionChanged(string function, string problem) =>
+        StoredDataMismatch(function, $"call of the function '{function}'", problem);
+
+    /// <summary>Says that a begun call cannot run any more, and how an operator drops it.</summary>
+    public static CodeWarning CallObsolete(string function, string problem) =>
+        new(MismatchCode, function, $"{FunctionChanged(function, problem).Message} {DropAdvice}");
 
     public static CodeWarning NotDurable(string part, string reason) => new("not-durable", part, $"'{part}' runs again after a crash or a sleep: {reason}");
 

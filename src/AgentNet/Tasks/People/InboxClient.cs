@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.Audit;
 using AgentNet.Common.Tenants;
@@ -14,6 +15,8 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
 {
     private const int BatchSize = 100;
     private const int SkippedAtOnce = 1000;
+
+    private static readonly TimeSpan HoldPollInterval = TimeSpan.FromMilliseconds(50);
 
     // A program may set a deadline beyond the calendar, which means "never".
     private static readonly long LastTime = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
@@ -162,6 +165,33 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         }
 
         return answer;
+    }
+
+    /// <summary>
+    /// Waits until the task of an answered question has gone on, and returns whether it is held instead. That happens if an
+    /// update has removed the function of an approved call. An operator then decides, see docs/ai/updates.md.
+    /// </summary>
+    /// <param name="wait">The longest time to wait. A task that is still working then counts as not held.</param>
+    /// <exception cref="AgentNetException">There is no such question for the current person.</exception>
+    public async Task<bool> IsHeldAsync(string questionId, TimeSpan wait, CancellationToken cancellationToken = default)
+    {
+        var caller = Tenant.Current;
+        var named = new FindTasks { Ids = { StoredIdsOf(questionId) }, Capability = Question.Capability, Limit = 2 };
+        named.WithoutTenant = caller is { IsRestricted: true, Name: "" };
+        using var scope = caller.WithoutPerson();
+        var question = (await tasks.FindAsync(named, cancellationToken)).FirstOrDefault(found => MayAnswer(caller, found))
+            ?? throw new AgentNetException("unknown-task", $"There is no question '{questionId}' for you.");
+        if (question is { EndedAt: 0 } or { Request.ParentId: "" }) return false;
+
+        // This waits for other nodes, and not for the clock of the network, which stands still in a test.
+        for (var begun = Stopwatch.GetTimestamp(); ; await Task.Delay(HoldPollInterval, cancellationToken))
+        {
+            var task = await tasks.GetAsync(question.Request.ParentId, cancellationToken);
+
+            // The team of a member whose agent is gone finishes its call.
+            if (task is { State: TaskState.Cancelled, Request.ParentId: not "" }) task = await tasks.GetAsync(task.Request.ParentId, cancellationToken);
+            if (task.IsHeld || task.EndedAt > 0 || task.AsleepSince >= question.EndedAt || Stopwatch.GetElapsedTime(begun) >= wait) return task.IsHeld;
+        }
     }
 
     /// <summary>Returns the answer that a text stands for. A question that has ended is reported as closed, even if a form does not fit.</summary>

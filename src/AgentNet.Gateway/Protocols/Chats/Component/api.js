@@ -12,7 +12,7 @@
  * @typedef {{ id: string, text: string, choices?: string[], isApproval: boolean, answerUntil?: string, link?: string, schema?: Schema,
  *   edit?: { arguments: Record<string, unknown>, schema: Schema } }} Question
  * @typedef {{ id: string, state: "running" | "paused" | "completed" | "stopped" | "failed", message?: Message, steps: Step[], questions: Question[],
- *   error?: { code: string, message: string }, isCutOff?: boolean, replacedBy?: string, isDelayed?: boolean }} Exchange
+ *   error?: { code: string, message: string }, isCutOff?: boolean, replacedBy?: string, isDelayed?: boolean, isHeld?: boolean }} Exchange
  * @typedef {() => string | Promise<string>} TokenSource
  */
 

@@ -202,7 +202,7 @@ export class ChatView {
   /** Tells a screen reader each answer once, when it ends or waits. The history is not read aloud. @param {Exchange[]} exchanges */
   #announce(exchanges) {
     const earlier = this.#announced;
-    this.#announced = new Map(exchanges.map(({ id, state, questions, isDelayed }) => [id, `${state} ${questions.length} ${!!isDelayed}`]));
+    this.#announced = new Map(exchanges.map(({ id, state, questions, isDelayed, isHeld }) => [id, `${state} ${questions.length} ${!!(isDelayed || isHeld)}`]));
     const firstKnown = exchanges.findIndex(exchange => earlier?.has(exchange.id));
     for (const exchange of earlier ? exchanges.slice(Math.max(0, firstKnown)) : []) {
       if (earlier?.get(exchange.id) === this.#announced.get(exchange.id) || exchange.replacedBy) continue;

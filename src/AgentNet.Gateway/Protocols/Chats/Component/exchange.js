@@ -93,7 +93,7 @@ function partsOfStep(chat, { member, reasoning, text, files, sources = [], calls
 export function statusOf(texts, exchange) {
   switch (exchange.state) {
     case "running": return exchange.isDelayed ? texts.waitingForModel : texts.writing;
-    case "paused": return exchange.questions.length > 0 ? "" : texts.paused;
+    case "paused": return exchange.questions.length > 0 ? "" : exchange.isHeld ? texts.held : texts.paused;
     case "stopped": return texts.stopped;
     case "failed": return exchange.error ? explain(texts, exchange.error) : texts.failed;
     default: return exchange.isCutOff ? texts.cutOff : "";

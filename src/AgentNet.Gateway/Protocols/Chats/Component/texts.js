@@ -32,6 +32,7 @@ export const defaultTexts = {
   writing: "Writing …",
   waitingForModel: "The assistant is not available at the moment. Your message is kept, and will be answered when it is back.",
   paused: "Waiting for a decision or an event. You can keep writing.",
+  held: "This answer cannot go on until the operators of this service have looked at it. You can keep writing.",
   stopped: "Stopped.",
   failed: "The answer has failed.",
   cutOff: "The answer has reached its maximum length.",

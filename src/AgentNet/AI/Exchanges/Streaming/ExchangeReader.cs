@@ -134,8 +134,9 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
         if (_answer.Calls.HasNotes && _task.AsleepSince == 0 && AgentId.IsConversation(_task.Request.Agent)) return updates;
 
         var questions = _task.AsksPersonSince == 0 ? [] : await asked.FindAsync(taskId, _answer.Calls, cancellationToken);
-        var pause = $"{_answer.Next} {string.Join(' ', questions.Select(open => open.Question.Id))}";
-        if (pause != _pause) updates.Add(new Paused(_answer.Calls.Current?.Content, questions));
+        var isHeld = _task.AsksPersonSince == 0 && await asked.IsHeldAsync(taskId, cancellationToken);
+        var pause = $"{_answer.Next} {isHeld} {string.Join(' ', questions.Select(open => open.Question.Id))}";
+        if (pause != _pause) updates.Add(new Paused(_answer.Calls.Current?.Content, questions) { IsHeld = isHeld });
         _pause = pause;
         return updates;
     }

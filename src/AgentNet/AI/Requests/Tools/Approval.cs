@@ -12,13 +12,17 @@ namespace AgentNet.AI.Requests.Tools;
 /// <summary>Asks a person whether a call may run, and tells the model what they have decided.</summary>
 internal static class Approval
 {
+    public const string QuestionValue = "question";
+    public const string AgentValue = "agent";
+
     /// <param name="call">Null if the function was not called through a known loop.</param>
     /// <param name="appliesEdits">Whether the caller runs the function with the arguments of the answer. Otherwise edits are refused.</param>
     public static Task<Answer> AskAsync(TaskContext context, ModelCall? call, AIFunction function, AIFunctionArguments arguments, bool appliesEdits) =>
         ObserveAsync(call, async () =>
         {
             var addressed = function.GetService<AddressedFunction>();
-            if (addressed is null && call?.Verdict is not { Asks: true }) return await AskAsync(context, function.Name, arguments, call?.Run.MemberName ?? "");
+            if (addressed is null && call?.Verdict is not { Asks: true })
+                return await AskAsync(context, call?.FormerName ?? function.Name, arguments, call?.Run.MemberName ?? "");
 
             // A rule that asks too shares this question.
             var question = ApprovalQuestion.Write(addressed?.Question, function, arguments);
@@ -58,10 +62,10 @@ internal static class Approval
     public static Task<Answer> AskAsync(TaskContext context, string tool, IEnumerable<KeyValuePair<string, object?>>? arguments, string member = "")
     {
         // Another agent of the pool may continue the task, and must find the same question.
-        var agent = context.TaskHistory.GetValue("agent", Tenant.Current.LeaveAgent(context.AgentId));
+        var agent = context.TaskHistory.GetValue(AgentValue, Tenant.Current.LeaveAgent(context.AgentId));
         var call = $"{tool} {JsonSerializer.Serialize(new Dictionary<string, object?>(arguments ?? []), AgentJson.Options)}";
         var question = $"{(member == "" ? agent : $"{member} of {agent}")} wants to call {call}. May it?";
-        return context.AskForApprovalAsync(to: null, Warn(context, tool, question), edit: null);
+        return FindGiven(to: null) ?? context.AskForApprovalAsync(to: null, Warn(context, tool, question), edit: null);
     }
 
     /// <summary>Returns a sentence with the person's reason, or null if they have given none.</summary>
@@ -88,11 +92,15 @@ internal static class Approval
     private static string Warn(TaskContext context, string function, string question) =>
         context.Turn.ReplacedCalls?.FindWarning(function) is { } warning ? $"{warning} {question}" : question;
 
+    private static Task<Answer>? FindGiven(Addressee? to) =>
+        ModelCall.Current?.Run.Resumed?.Approvals?.GetValueOrDefault(to?.ToString() ?? "") is { } given ? Task.FromResult(given) : null;
+
     /// <summary>A call that waits keeps its question if an update rewords it.</summary>
     private static Task<Answer> AskAsync(TaskContext context, Addressee? to, string? reason, string question, ApprovalEdit? edit) =>
-        context.AskForApprovalAsync(to, context.TaskHistory.GetValue("question", string.IsNullOrEmpty(reason) ? question : $"{reason} {question}"), edit);
+        FindGiven(to) ?? context.AskForApprovalAsync(
+            to, context.TaskHistory.GetValue(QuestionValue, string.IsNullOrEmpty(reason) ? question : $"{reason} {question}"), edit);
 
-    private static async Task<Answer> ObserveAsync(ModelCall? call, Func<Task<Answer>> ask)
+    public static async Task<Answer> ObserveAsync(ModelCall? call, Func<Task<Answer>> ask)
     {
         var observer = call?.Run.Host?.Calls;
         if (observer is not null) await observer.BeginApprovalAsync(call!);

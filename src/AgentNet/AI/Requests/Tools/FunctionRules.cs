@@ -38,7 +38,8 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
             return;
         }
 
-        context.Services.GetRequiredService<RuleNameCheck>().NoteTools(invocation.Options?.Tools?.OfType<AIFunction>().Select(NameOf) ?? []);
+        var tools = invocation.Options?.Tools?.OfType<AIFunction>().Where(tool => tool is not RenamedFunction.Alias);
+        context.Services.GetRequiredService<RuleNameCheck>().NoteTools(tools?.Select(NameOf) ?? []);
         call.Verdict = await JudgeAsync(gate, call.Step, invocation.Function, ArgumentsOf(invocation));
     }
 

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
+using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
@@ -18,7 +19,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
     public async ValueTask<object?> InvokeAsync(CancellationToken cancellationToken)
     {
         ModelCall.Current = call;
-        invocation.Function = (AIFunction)new ToolRules(_context, call.Run).Bind(invocation.Function);
+        var function = invocation.Function is RenamedFunction.Alias alias ? alias.Function : invocation.Function;
+        invocation.Function = (AIFunction)new ToolRules(_context, call.Run).Bind(function);
 
         // An agent is usually created without services, and its functions get those of the task.
         if (call.Run.Host is { } host && (call.Policy.LeadsCalls || invocation.Arguments.Services?.GetService<IServiceScopeFactory>() is null))
@@ -55,7 +57,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
             return await KeepAsync($"Error: nothing was done, since the arguments of this call are not a JSON object. Call {name} again with all its arguments.");
         }
 
-        if (_context.Turn.ReplacedCalls is { } replaced && replaced.Recall(call.Content, call.Run.Prefix, call.Answer) is { } earlier)
+        if (_context.Turn.ReplacedCalls is { } replaced && Recall(replaced) is { } earlier)
         {
             await (call.Run.Host?.Calls.AddResultAsync(call, earlier, replaced.FindFile(call.Content)) ?? Task.CompletedTask);
             return earlier;
@@ -65,9 +67,20 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         if (invocation.Function.GetService<RefusedFunction>() is { } refused)
             return await KeepAsync(await refused.InvokeAsync(invocation.Arguments, cancellationToken));
 
+        if (call.Run.Resumed is { Approvals: null } && !HasBegun()) return await KeepAsync(ResumedRun.NotBegun);
+
         var next = new StoredFunction(models, call, invocation, new GuardedFunction(models, call, invocation, hook), KeepAsync);
         return await KeepAsync(await next.InvokeAsync(cancellationToken));
     }
+
+    private string? Recall(ReplacedCalls replaced) => RenamedFunction.FormerNamesOf(invocation.Function)
+        .Select(name => new FunctionCallContent(call.Content.CallId, name, call.Content.Arguments)).Prepend(call.Content)
+        .Select(content => replaced.Recall(content, call.Run.Prefix, call.Answer)).FirstOrDefault(result => result is not null);
+
+    /// <summary>Whether an earlier attempt has begun the call, or a person has approved it.</summary>
+    private bool HasBegun() => call.IsApproved || (invocation.Function.GetService<NetworkFunction>() is { Capability: var capability }
+        ? _context.TaskHistory.ListUnreachedCalls().Exists(record => record.Begun.Name == capability)
+        : _context.TaskHistory.Expects(call.Step) || _context.TaskHistory.HasValue(Slots.OfStep(call.Step)));
 
     /// <summary>Adds a result to the transcript, and returns it for the model. A single file goes to the person.</summary>
     private async Task<object?> KeepAsync(object? result)
@@ -77,6 +90,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         var file = _context.Exchange is null ? null : FunctionResult.FindFile(result);
         var stored = file is null ? await StoreFilesAsync(result) : result = FunctionResult.Describe(file, invocation.Function);
         await host.Calls.AddResultAsync(call, stored, file);
+        call.Run.Resumed?.Results.Enqueue((call, stored));
         return call.Policy.LeadsCalls ? stored : result;
     }
 

@@ -3,6 +3,7 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.Durable;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
@@ -34,6 +35,7 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
             // The program's own invoker may do the work without calling the function.
             var approved = hook.HasOwnInvoker || History.DryRun is not null ? invocation.Function.GetService<ApprovedFunction>() : null;
             var result = await new FunctionRules(_context, call).EnforceAsync(invocation)
+                ?? await ApplyEarlierApprovalsAsync()
                 ?? (approved is null ? null : (await approved.AskAsync(invocation.Arguments)).Refusal)
                 ?? await RunAsync(cancellationToken);
 
@@ -64,6 +66,18 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
         if (History.DryRun is not null && (hook.HasOwnInvoker || !(StoredFunction.MayRunAgain(function) || function.GetService<NetworkFunction>() is not null)))
             await History.HaltIfDryAsync(History.CurrentStep?.Begun.Name == call.Step ? null : $"the function '{function.Name}'");
         return await hook.RunAsync(invocation, cancellationToken);
+    }
+
+    /// <summary>Returns the result for the model if a guard that an update has removed does not let the call run.</summary>
+    private async ValueTask<string?> ApplyEarlierApprovalsAsync()
+    {
+        if (call.IsApproved || invocation.Function.GetService<ApprovedFunction>() is not null) return null;
+        var refusal = await EarlierApprovals.FindDenialAsync(_context, call)
+            ?? await new FunctionRules(_context, call).JudgeEditAsync(invocation.Function, invocation.Arguments);
+        if (refusal is not null || call.Amendment?.Arguments is not { } edits) return refusal;
+
+        foreach (var (name, value) in ApprovalEdit.Apply(edits, invocation.Arguments)) invocation.Arguments[name] = value;
+        return null;
     }
 
     /// <summary>The exception may be the function's own, so the model gets what the schema says about its arguments instead.</summary>

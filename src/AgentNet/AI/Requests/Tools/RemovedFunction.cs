@@ -2,7 +2,7 @@ using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;
 
-/// <summary>Takes the place of a function that an update has removed, so that the loop asks for the stored result of a finished call.</summary>
+/// <summary>Takes the place of a function that an update has removed, so that the loop gets to the step of a stored call.</summary>
 internal sealed class RemovedFunction(string name) : AIFunction
 {
     public override string Name => name;

@@ -17,8 +17,6 @@ namespace AgentNet.AI.Requests.Tools;
 internal sealed class StoredFunction(
     TaskModels models, ModelCall call, FunctionInvocationContext invocation, GuardedFunction next, Func<object?, Task<object?>> keep)
 {
-    private const string UnfitNote = "unfit arguments";
-
     private readonly TaskContext _context = models.Context;
     private readonly TaskStep _step = new() { Name = call.Step, What = invocation.Function.Name, Member = call.Run.MemberName };
     private object? _result;
@@ -98,9 +96,8 @@ internal sealed class StoredFunction(
     private async Task<JsonElement> RunStoredAsync(CancellationToken cancellationToken)
     {
         _step.StartedAt = Now();
-        await HoldIfParameterIsRenamedAsync();
         var effects = new FunctionEffects(invocation);
-        _result = await next.InvokeAsync(cancellationToken);
+        _result = await new ObsoleteCall(models, call, invocation).TryEndAsync() ?? await next.InvokeAsync(cancellationToken);
         if (_result is DataContent file && _context.Exchange is { } exchange
             && call.Policy.GivesFilesSince is { } since && _context.Options.HasDefaultsOf(since))
             _result = FunctionResult.TryWrite(await exchange.StoreFileAsync(file), _step.What);
@@ -113,29 +110,6 @@ internal sealed class StoredFunction(
         if (next.IsCancelled(cancellationToken)) await keep(FunctionResult.Read(outcome, call));
         else _outcome = outcome;
         return outcome.Write();
-    }
-
-    /// <summary>Arguments that have never fitted are a mistake of the model, and not the result of an update.</summary>
-    private async Task HoldIfParameterIsRenamedAsync()
-    {
-        if (FindRenamedParameter() is not { } renamed || History.FindNotes(UnfitNote).Contains(call.Step)) return;
-        if (!History.ResumesStep)
-        {
-            History.AddNote(UnfitNote, call.Step);
-            return;
-        }
-
-        History.HoldFor(CodeWarnings.FunctionChanged(_step.What, $"it has no argument for the parameter '{renamed}'"));
-        await History.HaltIfEndedAsync();
-    }
-
-    /// <summary>Returns a parameter that lacks its argument: a required one, or any other if an argument is left over.</summary>
-    private string? FindRenamedParameter()
-    {
-        var (function, arguments) = (invocation.Function, invocation.Arguments);
-        var parameters = ApprovalQuestion.ParametersOf(function).ToList();
-        return function.JsonSchema.ItemsOf("required").Select(name => name.ToString()).Except(arguments.Keys).FirstOrDefault()
-            ?? (arguments.Keys.Except(parameters).Any() ? parameters.Except(arguments.Keys).FirstOrDefault() : null);
     }
 
     private long Now() => _context.Clock.GetUtcNow().ToUnixTimeMilliseconds();

@@ -12,15 +12,18 @@ internal readonly struct ToolRules(TaskContext context, ModelRun run)
 
         // The loop looks up the functions in these options after the answer.
         var guarded = tools.Select(Guard).ToList();
+        guarded.AddRange(RenamedFunction.CreateAliases(guarded));
         if (!guarded.SequenceEqual(tools) && run.Owns(options)) options.Tools = guarded;
 
         var sent = options.Clone();
-        sent.Tools = guarded.FindAll(tool => tool.GetService<RefusedFunction>() is null && tool.GetService<RemovedFunction>() is null);
+        sent.Tools = guarded.FindAll(tool => tool is not RenamedFunction.Alias
+            && tool.GetService<RefusedFunction>() is null && tool.GetService<RemovedFunction>() is null);
         return sent;
     }
 
     public AITool Guard(AITool tool)
     {
+        if (tool is RenamedFunction.Alias) return tool;
         var bound = Bind(tool);
         return bound is AIFunction function && AsksPerson(function) ? new ApprovedFunction(function, context) : bound;
     }

@@ -10,7 +10,7 @@ internal sealed class UndoableFunction(AIFunction function, Func<JsonElement, AI
     {
         if (TaskContext.Current is not { TaskHistory: not null, HasCompleted: false } context) return await base.InvokeCoreAsync(arguments, cancellationToken);
 
-        var step = ModelCall.Current is { } call ? $"{Name} ({call.Step})" : Name;
+        var step = ModelCall.Current is { } call ? $"{call.FormerName ?? Name} ({call.Step})" : Name;
         var result = await context.Steps.EachAsync(step, RunAsync, undo: done => undo(done, arguments));
         return result.ValueKind == JsonValueKind.Null ? null : result;
 

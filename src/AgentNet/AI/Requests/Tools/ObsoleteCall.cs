@@ -1,0 +1,58 @@
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Inspection;
+using AgentNet.Common.Schemas;
+using AgentNet.Durable;
+using AgentNet.Durable.Warnings;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.AI.Requests.Tools;
+
+/// <summary>Ends a begun call that an update has left without a function that can run it. Used inside the step of the call.</summary>
+internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, FunctionInvocationContext invocation)
+{
+    private const string UnfitNote = "unfit arguments";
+    private const string Dropped =
+        "Error: an update has changed this function, so the call was not completed, even if a person has approved it. "
+        + "If it is still needed, make a new call. Otherwise tell the user.";
+
+    private TaskHistory History => models.Context.TaskHistory;
+
+    /// <summary>Returns null if the call can run. Otherwise it holds the task, until the call is denied or an operator drops it.</summary>
+    public async ValueTask<string?> TryEndAsync()
+    {
+        if (FindProblem() is not { } problem) return null;
+        var warning = CodeWarnings.CallObsolete(call.Content.Name, problem);
+        models.Context.Turn.Update.Obstacles.Enqueue(warning);
+        if (await EarlierApprovals.FindDenialAsync(models.Context, call) is { } denial) return denial;
+        if (!History.HoldUntilDecided(warning)) await History.HaltIfEndedAsync();
+
+        History.WithdrawVerdict(call.Verdict);
+        call.Amendment = null;
+        return Dropped;
+    }
+
+    private string? FindProblem()
+    {
+        if (invocation.Function.GetService<RemovedFunction>() is not null) return "the agent has no function of this name";
+        if (History.ResumesStep && models.Host is { } host
+            && models.Names.ListMembersIn($"{call.Step}/").FirstOrDefault(name => !host.HasLocalMember(name)) is { } member)
+        {
+            return $"'{member}' has worked on it, and is no longer a local agent of the function";
+        }
+
+        // Arguments that have never fitted are a mistake of the model, and not the result of an update.
+        if (FindRenamedParameter() is not { } renamed || History.FindNotes(UnfitNote).Contains(call.Step)) return null;
+        if (History.ResumesStep || call.Run.Resumed is not null) return $"it has no argument for the parameter '{renamed}'";
+        History.AddNote(UnfitNote, call.Step);
+        return null;
+    }
+
+    /// <summary>Returns a parameter that lacks its argument: a required one, or any other if an argument is left over.</summary>
+    private string? FindRenamedParameter()
+    {
+        var (function, arguments) = (invocation.Function, invocation.Arguments);
+        var parameters = ApprovalQuestion.ParametersOf(function).ToList();
+        return function.JsonSchema.ItemsOf("required").Select(name => name.ToString()).Except(arguments.Keys).FirstOrDefault()
+            ?? (arguments.Keys.Except(parameters).Any() ? parameters.Except(arguments.Keys).FirstOrDefault() : null);
+    }
+}

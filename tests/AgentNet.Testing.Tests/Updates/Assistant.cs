@@ -1,0 +1,121 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using AgentNet.People;
+using Microsoft.Agents.AI;
+using Microsoft.Agents.AI.Workflows;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace AgentNet.Testing.Tests.Updates;
+
+/// <summary>The program of the agent "desk". Its agents are created for each attempt, so a new design is an update.</summary>
+internal sealed class Assistant(Design first)
+{
+    public const int MaxMembers = 7;
+
+    // A keyed agent stays in the network after its team has let it go.
+    private readonly ConcurrentDictionary<string, Design.Member> _keyed = new(first.Members.ToDictionary(member => member.Id));
+    private AIAgentOptions? _options;
+
+    public Design Design { get; private set; } = first;
+
+    /// <summary>The number of each job that a tool has done, and whether that tool had a guard.</summary>
+    public ConcurrentQueue<(int Job, bool IsGuarded)> Effects { get; } = [];
+
+    public void Deploy(Design design)
+    {
+        Design = design;
+        foreach (var member in design.Members) _keyed[member.Id] = member;
+        _options?.Memory = design.HasMemory ? MemoryScope.Person : MemoryScope.Conversation;
+    }
+
+    /// <param name="addsAllKeyed">Whether it also adds the keyed agents that only other designs have.</param>
+    public void AddTo(AgentNetBuilder net, bool addsAllKeyed)
+    {
+        net.AddAgent("desk", Create, options => _options = options);
+        Deploy(Design);
+        var used = Design.Members.Where(member => member.IsKeyed && Design.Pattern != Pattern.Single).Select(member => member.Id);
+        foreach (var id in addsAllKeyed ? Enumerable.Range(0, MaxMembers).Select(number => $"member{number}") : used)
+            net.AddAgent(id, _ => CreateLocal(_keyed.GetValueOrDefault(id) ?? new Design.Member(id, [])), $"Is {id}.");
+        net.AddCallRule((PendingCall call) => Design.Tools.Concat(_keyed.Values.SelectMany(member => member.Tools))
+            .FirstOrDefault(tool => tool.Name == call.Tool) is { Guard: Guard.Rule } ? CallVerdict.Ask(Addressee.Role("manager"), "It costs.") : CallVerdict.Allow);
+    }
+
+    private AIAgent Create(IServiceProvider services)
+    {
+        if (Design.Pattern == Pattern.Single) return CreateLocal(Design.Members[0] with { Tools = [.. Design.Tools] });
+
+        var members = Design.Members.ConvertAll(member => member.IsKeyed ? services.GetRequiredKeyedService<AIAgent>(member.Id) : CreateLocal(member));
+        var team = Design.Pattern switch
+        {
+            Pattern.Sequence => AgentWorkflowBuilder.BuildSequential(members),
+            Pattern.Concurrent => AgentWorkflowBuilder.BuildConcurrent(members),
+            Pattern.GroupChat => AgentWorkflowBuilder
+                .CreateGroupChatBuilderWith(agents => new RoundRobinGroupChatManager(agents) { MaximumIterationCount = members.Count })
+                .AddParticipants(members).Build(),
+            _ => BuildHandoff(members),
+        };
+        return team.AsAIAgent();
+    }
+
+    private Workflow BuildHandoff(IReadOnlyList<AIAgent> members)
+    {
+        var team = AgentWorkflowBuilder.CreateHandoffBuilderWith(members[0]);
+        foreach (var (member, agent) in Design.Members.Zip(members).Skip(1))
+        {
+            team.WithHandoff(members[0], agent, DescribeTools(member.Tools));
+            if (Design.HandsBack) team.WithHandoff(agent, members[0], DescribeTools(Design.Tools.Except(member.Tools)));
+        }
+
+        return (Design.ReturnsToPrevious ? team.EnableReturnToPrevious() : team).Build();
+
+        static string DescribeTools(IEnumerable<Design.Tool> tools) => $"Has {string.Join(' ', tools.Select(tool => tool.Id))} .";
+    }
+
+    private AIAgent CreateLocal(Design.Member member)
+    {
+        AIAgent agent = new JobModel(member.IsForgetful).AsAIAgent(member.Instructions, member.Name, tools: [.. member.Tools.Select(CreateTool)]);
+        if (member.HasMiddleware)
+        {
+            agent = agent.AsBuilder().Use((_, call, next, stop) => next(call, stop)).Build();
+
+            // Members need their options for handoffs and for notes.
+            if (member.DropsOptions && Design is { Pattern: Pattern.Single, HasMemory: false })
+                agent = agent.AsBuilder().Use((messages, session, _, next, stop) => next(messages, session, null, stop)).Build();
+        }
+
+        return member.FormerNames is [] ? agent : agent.FormerlyNamed(member.FormerNames);
+    }
+
+    private AITool CreateTool(Design.Tool tool)
+    {
+        AIFunction function = new JobFunction(tool, job => Effects.Enqueue((job, tool.Guard != Guard.None)));
+        if (tool.FormerNames is not []) function = function.FormerlyNamed(tool.FormerNames);
+        return tool.Guard switch
+        {
+            Guard.Plain => new ApprovalRequiredAIFunction(function),
+            Guard.Role => function.ApprovedBy(Addressee.Role("manager")),
+            _ => function,
+        };
+    }
+
+    private sealed class JobFunction(Design.Tool tool, Action<int> work) : AIFunction
+    {
+        public override string Name => tool.Name;
+
+        public override string Description => tool.Id;
+
+        public override JsonElement JsonSchema { get; } = JsonSerializer.SerializeToElement(new
+        {
+            type = "object",
+            properties = tool.Parameters.ToDictionary(name => name.TrimEnd('?'), name => new { type = name.StartsWith("job") ? "integer" : "string" }),
+            required = tool.Parameters.Where(name => !name.EndsWith('?')),
+        });
+
+        protected override ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)
+        {
+            work(int.Parse($"{arguments[tool.Parameters.Single(name => name.StartsWith("job"))]}"));
+            return new("done");
+        }
+    }
+}

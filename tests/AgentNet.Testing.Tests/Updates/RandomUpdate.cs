@@ -1,0 +1,167 @@
+using System.Text.RegularExpressions;
+using AgentNet.Exchanges;
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Retries;
+using AgentNet.Tasks;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Testing.Tests.Updates;
+
+/// <summary>Gives an assistant threads and waiting answers, updates it, and judges by what customers and approvers see.</summary>
+internal sealed class RandomUpdate(int seed)
+{
+    private static readonly string[] People = ["ada", "bob", "cy"];
+
+    private readonly Random _random = new(seed);
+    private readonly List<string> _story = [];
+    private readonly List<(string Person, string Word, TestTask<string> Task)> _sent = [];
+    private readonly Dictionary<int, bool> _decisions = [];
+    private readonly HashSet<string> _held = [];
+    private Assistant _assistant = null!;
+    private TestNetwork _network = null!;
+    private bool _mayHold;
+    private bool _askedAgain;
+    private int _lastJob = 1000;
+
+    /// <summary>The answers that were open during the update.</summary>
+    public int Open { get; private set; }
+
+    public int Held => _held.Count;
+
+    public async Task RunAsync()
+    {
+        var first = Design.Create(_random);
+        _assistant = new Assistant(first);
+        _story.Add($"{first}");
+        var options = new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = _random.Pick(["0.2", "0.3", "0.4", "0.4"]) } };
+        await using var network = _network = await TestNetwork.StartAsync(net => _assistant.AddTo(net, addsAllKeyed: true), options);
+        try
+        {
+            await BeginThreadsAsync();
+            await UpdateAsync();
+            if (_random.Next(2) == 0) await CheckHistoryAsync(_random.Pick(People));
+            await AnswerAsync();
+
+            if (_random.Next(3) == 0) await RollBackAsync(first);
+            for (var round = 0; await AnswerAsync(); round++) round.ShouldBeLessThan(20, "The questions do not end.");
+            await CheckAsync();
+        }
+        catch (Exception error)
+        {
+            throw new InvalidOperationException($"Seed {seed}: {error.Message}\n{string.Join('\n', _story)}\n{network.Timeline}", error);
+        }
+    }
+
+    /// <summary>Ada's thread is idle, Bob's second answer waits, and so do Cy's first one and a task without a thread.</summary>
+    private async Task BeginThreadsAsync()
+    {
+        await SendAsync("ada", jobs: 1);
+        await SendAsync("bob", jobs: _random.Next(2));
+        foreach (var person in (string[])["bob", "cy", ""]) await SendAsync(person, jobs: 3);
+        if (_random.Next(3) == 0) await SendAsync("bob", jobs: 0);
+        foreach (var (_, _, task) in _sent) Open += (await task.GetAsync()).EndedAt == 0 ? 1 : 0;
+    }
+
+    private Task UpdateAsync()
+    {
+        var design = _assistant.Design;
+        for (var count = _random.Next(1, 4); count > 0; count--)
+        {
+            var edit = _random.Pick(Edit.All);
+            design = edit.Apply(design, _random);
+            _mayHold |= edit.MayHold;
+            _story.Add($"{edit.Name}: {design}");
+        }
+
+        return DeployAsync(design);
+    }
+
+    private Task RollBackAsync(Design first)
+    {
+        // The first release knows no later name or parameter.
+        _mayHold |= _assistant.Design.Tools.Any(tool => !first.Tools.Any(old => old.Name == tool.Name && old.Parameters.SequenceEqual(tool.Parameters)));
+        _story.Add("roll back");
+        return DeployAsync(first);
+    }
+
+    private async Task DeployAsync(Design design)
+    {
+        await _network.AdvanceAsync(TimeSpan.FromMinutes(5));
+        _assistant.Deploy(design);
+    }
+
+    /// <summary>The first job needs no approval, and the others do.</summary>
+    private async Task<TestTask<string>> SendAsync(string person, int jobs)
+    {
+        var tools = _random.Pick(_assistant.Design.Members).Tools;
+        var word = $"word{_sent.Count}";
+        var text = string.Join(' ', Enumerable.Range(0, jobs).Select(index => $"{tools[Math.Min(index, 1)].Id}:{++_lastJob}").Prepend(word));
+        _story.Add($"{person}: {text}");
+        using var scope = CurrentPerson.Use(person == "" ? "dee" : person);
+        var sent = await _network.SubmitAsync<string>("desk", text, task => task.Agent = person == "" ? "" : "desk@main");
+        _sent.Add((person, word, sent));
+        return sent;
+    }
+
+    /// <summary>Answers the open questions, and drops the calls for which tasks are held. Returns false if nothing was open.</summary>
+    private async Task<bool> AnswerAsync()
+    {
+        var inbox = _network.Services.GetRequiredService<InboxClient>();
+        var questions = await inbox.GetAsync();
+        foreach (var question in questions)
+        {
+            var job = int.Parse(Regex.Match(question.Text, @"\b1\d{3}\b").Value);
+            _story.Add($"{question.Text} {(_decisions.TryAdd(job, _random.Next(4) > 0) ? "" : "Asked again: ")}{_decisions[job]}");
+            _askedAgain |= _story[^1].Contains("Asked again") && _held.Count == 0;
+            await inbox.AnswerAsync(question.Id, _decisions[job] ? "yes" : "no");
+            await _network.AdvanceAsync(TimeSpan.FromMinutes(1));
+        }
+
+        var held = await _network.Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { Held = true, Limit = 100 });
+        foreach (var task in held)
+        {
+            _story.Add($"held: {task.Problem.Message}");
+            _mayHold.ShouldBeTrue("A task is held, although the functions of its calls still exist.");
+            _held.Add(task.Request.ParentId == "" ? task.Request.Id : task.Request.ParentId);
+            await _network.Services.GetRequiredService<RetryClient>().RetryAsync(task.Request.Id, new RetryOptions { Again = true, Confirm = true });
+            await _network.AdvanceAsync(TimeSpan.FromMinutes(1));
+        }
+
+        return questions.Count + held.Count > 0;
+    }
+
+    private async Task CheckHistoryAsync(string person)
+    {
+        List<string> words = [];
+        foreach (var (_, word, task) in _sent.Where(sent => sent.Person == person))
+            if ((await task.GetAsync()).State == TaskState.Completed) words.Add(word);
+
+        var answer = await (await SendAsync(person, jobs: 0)).ResultAsync();
+        foreach (var word in words) answer.ShouldContain($" {word} ", customMessage: $"The thread of {person} has lost a message.");
+    }
+
+    private async Task CheckAsync()
+    {
+        foreach (var (_, _, task) in _sent) await task.ResultAsync();
+        foreach (var person in People) await CheckHistoryAsync(person);
+
+        var effects = _assistant.Effects.ToLookup(effect => effect.Job, effect => effect.IsGuarded);
+        effects.Where(job => job.Count() > 1).Select(job => job.Key).ShouldBeEmpty("These jobs were done twice.");
+        effects.Where(job => !_decisions.GetValueOrDefault(job.Key, !job.First())).Select(job => job.Key).ShouldBeEmpty("These jobs were not approved.");
+        _askedAgain.ShouldBeFalse("A person had to decide twice.");
+        _decisions.Count(job => job.Value && !effects.Contains(job.Key)).ShouldBeLessThanOrEqualTo(_story.Count(line => line.StartsWith("held")), "An approval is lost.");
+        await CheckTranscriptsAsync();
+    }
+
+    private async Task CheckTranscriptsAsync()
+    {
+        foreach (var person in People)
+        {
+            using var scope = CurrentPerson.Use(person);
+            var page = await _network.Services.GetRequiredService<TranscriptClient>().GetAsync("desk@main");
+            page.SelectMany(exchange => exchange.Calls.All).Where(call => call.Result is null && !call.Content.Name.StartsWith("handoff"))
+                .Select(call => call.Content.Name).ShouldBeEmpty($"The thread of {person} shows calls without results.");
+        }
+    }
+}

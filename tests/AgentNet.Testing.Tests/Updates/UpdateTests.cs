@@ -1,0 +1,262 @@
+using AgentNet.People;
+using AgentNet.ReadyAgents.Tests.Models;
+using AgentNet.Retries;
+using Microsoft.Agents.AI;
+using Microsoft.Agents.AI.Workflows;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.Logging;
+
+namespace AgentNet.Testing.Tests.Updates;
+
+/// <summary>What the random updates do not judge. The agent is created for each attempt, so another factory is an update.</summary>
+public sealed class UpdateTests
+{
+    private readonly ScriptedModel _triage = new();
+    private readonly ScriptedModel _cashier = new();
+    private readonly List<string> _done = [];
+    private readonly LogLines _log = new();
+    private Func<IServiceProvider, AIAgent> _create = null!;
+
+    [Theory]
+    [InlineData("cashier", "Found.")]
+    [InlineData("teller", "Found.")]
+    [InlineData("stranger", "Triage again.")]
+    public async Task A_rebuilt_thread_goes_on_with_its_active_member_if_that_still_exists(string name, string answer)
+    {
+        await using var network = await StartAsync(_ => Team(Cashier()));
+        _triage.CallTool("handoff_to_1").Reply("Triage again.");
+        _cashier.Reply("Which order?").Reply("Found.");
+        await AskAsync(network, "Refund it.");
+
+        _create = _ => Team(Lawyer(), name == "teller" ? Cashier(name).FormerlyNamed("cashier") : Cashier(name));
+
+        (await AskAsync(network, "17")).ShouldBe(answer);
+        (name == "stranger" ? _triage : _cashier).Requests[^1].Select(message => message.Text).ShouldBe(["Refund it.", "Which order?", "17"]);
+        _log.Text.Contains("that 'cashier' has answered last").ShouldBe(name == "stranger");
+    }
+
+    [Fact]
+    public async Task The_log_says_once_what_is_lost()
+    {
+        await using var network = await StartAsync(_ => Cashier());
+        _cashier.Reply("Hello.").Reply("Hello.");
+        _triage.Reply("Bye.").Reply("Bye.");
+        foreach (var thread in (string[])["ada", "bob"]) await AskAsync(network, "Hi.", thread);
+
+        _create = _ => Team(Cashier());
+        foreach (var thread in (string[])["ada", "bob"]) await AskAsync(network, "Bye.", thread);
+
+        _log.Text.Split('\n').Count(line => line.Contains("session-rebuilt")).ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task A_checkpoint_that_the_framework_refuses_for_another_reason_is_rebuilt_too()
+    {
+        await using var network = await StartAsync(_ => Flow(hasOutput: false));
+        _cashier.Reply("Hello.").Reply("Bye.").Reply("Bye again.");
+        await AskAsync(network, "Hi.");
+
+        _create = _ => Flow(hasOutput: true);
+        await AskAsync(network, "Bye.");
+        await AskAsync(network, "Bye again.");
+
+        _log.Text.ShouldContain("session-rebuilt");
+        _cashier.Requests[^1].Select(message => message.Text).ShouldBe(["Hi.", "Hello.", "Bye.", "Bye.", "Bye again."]);
+
+        AIAgent Flow(bool hasOutput)
+        {
+            ExecutorBinding cashier = Cashier();
+            var flow = new WorkflowBuilder(cashier);
+            return (hasOutput ? flow.WithOutputFrom(cashier) : flow).Build().AsAIAgent();
+        }
+    }
+
+    [Fact]
+    public async Task An_approved_call_passes_the_middleware_of_its_new_member_and_keeps_its_idempotency_key()
+    {
+        var pay = AIFunctionFactory.Create(
+            async (TaskContext context) =>
+            {
+                _done.Add(context.IdempotencyKey);
+                await context.DelayAsync(Networks.Day);
+            },
+            "pay");
+        await using var network = await StartAsync(_ => Cashier(tools: pay));
+        _cashier.CallTool("pay").Reply("Paid.");
+        var answer = await SubmitAsync(network, "Pay.");
+
+        _create = _ => Team(Cashier(tools: pay).AsBuilder().Use((_, call, next, stop) =>
+        {
+            _done.Add("middleware");
+            return next(call, stop);
+        }).Build());
+        _triage.Reply("It is paid.");
+
+        (await answer.ResultAsync()).ShouldBe("It is paid.");
+        _done.ShouldBe([_done[0], "middleware", _done[0]]);
+    }
+
+    [Fact]
+    public async Task An_edit_of_the_approver_counts_although_the_update_has_removed_the_approval()
+    {
+        await using var network = await StartAsync(_ => Cashier(tools: Refund().ApprovedBy(Addressee.Role("manager"), null, "amount")));
+        _cashier.CallTool("refund", new { amount = 500 }).Reply("Refunded.");
+        var answer = await SubmitAsync(network, "Refund it.");
+
+        _create = _ => Cashier(tools: Refund());
+        await network.AnswerAsync(new ApprovalAnswer(true) { Arguments = new { amount = 50 } });
+
+        await answer.ResultAsync();
+        _done.ShouldBe(["refund 50"]);
+    }
+
+    [Fact]
+    public async Task A_rule_judges_a_call_of_a_former_name_by_the_present_one()
+    {
+        await using var network = await StartAsync(
+            _ => Cashier(tools: Refund("pay_back").FormerlyNamed("refund")), net => net.AddCallRule("pay_back", _ => CallVerdict.Refuse("Never.")));
+        _cashier.CallTool("refund", new { amount = 5 }).Reply("Sorry.");
+
+        await AskAsync(network, "Refund it.");
+
+        _done.ShouldBeEmpty();
+        _cashier.Requests[^1][^1].Contents.OfType<FunctionResultContent>().Single().Result!.ToString()!.ShouldContain("Never.");
+    }
+
+    [Fact]
+    public async Task A_held_call_runs_as_approved_once_its_function_is_back()
+    {
+        await using var network = await StartAsync(_ => Cashier(tools: Approved(Refund())));
+        _cashier.CallTool("refund", new { amount = 5 }).Reply("Refunded.");
+        var answer = await SubmitAsync(network, "Refund it.");
+
+        _create = _ => Cashier(tools: Approved(Refund("pay_back")));
+        var question = await network.AnswerAsync("yes");
+        (await network.Services.GetRequiredService<InboxClient>().IsHeldAsync(question.Id, TimeSpan.Zero)).ShouldBeTrue();
+        (await answer.GetAsync()).Problem.Message.ShouldContain("agentnet retry ID --again");
+
+        _create = _ => Cashier(tools: Approved(Refund("pay_back").FormerlyNamed("refund")));
+        await network.Services.GetRequiredService<RetryClient>().RetryAsync(answer.Id);
+
+        (await answer.ResultAsync()).ShouldBe("Refunded.");
+        _done.ShouldBe(["refund 5"]);
+    }
+
+    [Fact]
+    public async Task A_call_from_before_the_update_is_undone_if_the_answer_fails_afterwards()
+    {
+        await using var network = await StartAsync(_ => Cashier(tools: [Book("book"), Approved(Refund())]));
+        _cashier.CallTool("book").CallTool("refund", new { amount = 5 });
+        var answer = await SubmitAsync(network, "Book it.");
+
+        // The script of the triage is empty, so it fails.
+        _create = _ => Team(Cashier(tools: [Book("reserve").FormerlyNamed("book"), Approved(Refund())]));
+        await network.AnswerAsync("yes");
+
+        await Should.ThrowAsync<TestNetworkException>(answer.ResultAsync());
+        _done.ShouldBe(["book", "refund 5", "cancel"]);
+
+        AIFunction Book(string name) => AIFunctionFactory.Create(() => Note("book"), name).WithUndo((string _) => Task.FromResult(Note("cancel")));
+    }
+
+    [Fact]
+    public async Task A_finished_call_of_a_capability_is_not_repeated_by_the_new_team()
+    {
+        await using var network = await TestNetwork.StartAsync(net => net
+            .AddAgent("shipper", "ship", (string parcel) => Note($"ship {parcel}"))
+            .AddAgent("desk", services => _create(services), tools: "ship"));
+        _create = _ => Cashier(tools: Approved(Refund()));
+        _cashier.CallTool("ship", new { input = "box" }).CallTool("refund", new { amount = 5 });
+        var answer = await SubmitAsync(network, "Ship it.");
+
+        _create = _ => Team(Cashier(tools: Approved(Refund())));
+        _triage.Reply("Done.");
+        await network.AnswerAsync("yes");
+
+        await answer.ResultAsync();
+        _done.ShouldBe(["ship box", "refund 5"]);
+        _triage.Requests[^1][^2].Text.ShouldMatch("Call: ship .*box.*\nResult: .*\nCall: refund ");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_renamed_agent_inside_a_function_repeats_nothing(bool namesFormer)
+    {
+        var first = AIFunctionFactory.Create(() => Note("first"), "first");
+        await using var network = await StartAsync(_ => Outer(Cashier(tools: [first, Approved(Refund())])));
+        _triage.CallTool("specialist", new { query = "Refund it." }).Reply("Done.");
+        _cashier.CallTool("first").CallTool("refund", new { amount = 5 }).Reply("Refunded.");
+        var answer = await SubmitAsync(network, "Refund it.");
+
+        var renamed = Cashier("teller", first, Approved(Refund()));
+        _create = _ => Outer(namesFormer ? renamed.FormerlyNamed("cashier") : renamed);
+        await network.AnswerAsync("yes");
+
+        (await answer.GetAsync()).IsHeld.ShouldBe(!namesFormer);
+        _done.ShouldBe(namesFormer ? ["first", "refund 5"] : ["first"]);
+
+        AIAgent Outer(AIAgent inner) => _triage.AsAIAgent(tools: [inner.AsAIFunction(new() { Name = "specialist" })]);
+    }
+
+    [Fact]
+    public async Task A_handover_survives_a_crash_at_every_point()
+    {
+        Assistant assistant = null!;
+        var single = new Design(Pattern.Single, [new("member0", []), new("member1", [new("find", Guard.None), new("pay", Guard.Role)]) { IsForgetful = true }]);
+
+        var crashes = await TestNetwork.CrashEverywhereAsync(
+            net => (assistant = new Assistant(single)).AddTo(net, addsAllKeyed: false),
+            async network =>
+            {
+                var answer = await SubmitAsync(network, "word1 find:1001 pay:1002 find:1003");
+                await network.AdvanceAsync(Networks.Day);
+                assistant.Deploy(single with { Pattern = Pattern.Handoff });
+                await network.AnswerAsync("yes");
+                await answer.ResultAsync();
+                assistant.Effects.Select(effect => effect.Job).ShouldBe([1001, 1002, 1003]);
+            });
+
+        crashes.ShouldBeGreaterThan(8);
+    }
+
+    [Fact]
+    public void A_former_name_must_not_be_empty() => Should.Throw<ArgumentException>(() => Refund().FormerlyNamed(" ")).Message.ShouldContain("former name");
+
+    private static Task<TestTask<string>> SubmitAsync(TestNetwork network, string message, string thread = "ada") =>
+        network.SubmitAsync<string>("desk", message, task => task.Agent = $"desk@{thread}");
+
+    private static async Task<string> AskAsync(TestNetwork network, string message, string thread = "ada") =>
+        await (await SubmitAsync(network, message, thread)).ResultAsync();
+
+    private static AIFunction Approved(AIFunction function) => function.ApprovedBy(Addressee.Role("manager"));
+
+    private Task<TestNetwork> StartAsync(Func<IServiceProvider, AIAgent> first, Action<AgentNetBuilder>? more = null)
+    {
+        _create = first;
+        return TestNetwork.StartAsync(net =>
+        {
+            net.Services.AddLogging(logging => logging.AddProvider(_log));
+            net.AddAgent("desk", services => _create(services));
+            more?.Invoke(net);
+        });
+    }
+
+    private string Note(string effect)
+    {
+        _done.Add(effect);
+        return "done";
+    }
+
+    private AIFunction Refund(string name = "refund") => AIFunctionFactory.Create((int amount) => Note($"refund {amount}"), name);
+
+    private AIAgent Cashier(string name = "cashier", params AITool[] tools) => _cashier.AsAIAgent(name: name, description: "Refunds.", tools: tools);
+
+    private AIAgent Lawyer() => new ScriptedModel().AsAIAgent(name: "lawyer", description: "Advises.");
+
+    private AIAgent Team(params AIAgent[] specialists)
+    {
+        var triage = _triage.AsAIAgent(name: "triage");
+        return AgentWorkflowBuilder.CreateHandoffBuilderWith(triage).WithHandoffs(triage, specialists).EnableReturnToPrevious().Build().AsAIAgent();
+    }
+}
