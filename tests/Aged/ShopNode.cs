@@ -42,7 +42,7 @@ internal sealed partial class ShopNode : IAsyncDisposable
             ("Gateway:Clients:other:Key", "key-of-the-stranger"),
             ("Gateway:Clients:other:Tenant", "other"),
             .. store.Settings]);
-        builder.Services.AddSingleton<IChatClient, Model>();
+        builder.Services.AddSingleton<IChatClient>(Model.Create());
         AITool[] tools =
         [
             AIFunctionFactory.Create(() => Model.Words(600), "lookup"),

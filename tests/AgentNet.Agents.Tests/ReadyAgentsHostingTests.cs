@@ -8,7 +8,7 @@ public sealed class ReadyAgentsHostingTests
     public void All_ready_agents_are_added_and_some_only_with_a_model()
     {
         using var agents = new TestAgents();
-        using var withModel = new TestAgents(new ScriptedModel((_, text) => text));
+        using var withModel = new TestAgents(new TextModel((_, text) => text));
 
         agents.Capabilities.ShouldBe(
         [

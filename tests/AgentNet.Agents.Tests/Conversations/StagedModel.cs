@@ -6,7 +6,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.ReadyAgents.Tests.Conversations;
 
 /// <summary>A model whose answers a test lists. A piece is a text, any content, an exception to throw, or a task to wait for.</summary>
-internal sealed class StagedModel : IChatClient
+internal sealed class StagedModel : TestModel
 {
     private readonly ConcurrentQueue<object[]> _answers = [];
     private int _calls;
@@ -46,15 +46,12 @@ internal sealed class StagedModel : IChatClient
     public FunctionCallContent Call(string name, object? input = null) =>
         new($"call-{Interlocked.Increment(ref _calls)}", name, input is null ? [] : new Dictionary<string, object?> { ["input"] = input });
 
-    public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
-        GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
-
-    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+        List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (!_answers.TryDequeue(out var pieces)) throw new PermanentTaskException("invalid-request", "The test has listed no more answers.");
 
-        Requests.Enqueue(([.. messages], options));
+        Requests.Enqueue((messages, options));
         foreach (var piece in pieces)
         {
             if (piece is Exception error) throw error;
@@ -65,9 +62,5 @@ internal sealed class StagedModel : IChatClient
         yield return new ChatResponseUpdate(ChatRole.Assistant, [new UsageContent(new() { InputTokenCount = 100, OutputTokenCount = 10 })]);
     }
 
-    public object? GetService(Type serviceType, object? serviceKey = null) => serviceType == typeof(ContextWindow) ? Window : null;
-
-    public void Dispose()
-    {
-    }
+    public override object? GetService(Type serviceType, object? serviceKey = null) => serviceType == typeof(ContextWindow) ? Window : null;
 }

@@ -44,7 +44,7 @@ public sealed class LanguageModelTests
     [Fact]
     public void The_default_model_may_be_one_that_the_program_has_added_by_its_key()
     {
-        var services = new ServiceCollection().AddKeyedSingleton<IChatClient>("default", new ScriptedModel((_, text) => text));
+        var services = new ServiceCollection().AddKeyedSingleton<IChatClient>("default", new TextModel((_, text) => text));
         new AgentNetBuilder(services, new ConfigurationBuilder().Build(), new AgentCatalog()).AddReadyAgents();
         using var provider = services.BuildServiceProvider();
 

@@ -254,7 +254,7 @@ public sealed partial class ModelAgentTests(ModelNode node) : IClassFixture<Mode
     public void Wrong_settings_are_refused_at_the_start(string key, string value, string reason)
     {
         var builder = Host.CreateApplicationBuilder();
-        builder.Services.AddSingleton<IChatClient>(new ScriptedModel((_, _) => null));
+        builder.Services.AddSingleton<IChatClient>(new TextModel((_, _) => null));
         builder.Configuration[key] = value;
 
         Should.Throw<AgentNetException>(() => builder.AddAgentNet(net => net.AddConfiguredAgents())).Message.ShouldContain(reason);

@@ -40,7 +40,7 @@ public sealed class ModelHostingTests
     [InlineData("default")]
     public void Settings_apply_to_the_programs_own_client_with_and_without_a_key(string? key)
     {
-        using var services = Build(new ServiceCollection().AddKeyedSingleton<IChatClient>(key, (_, _) => new ScriptedModel((_, text) => text)), "InputPrice=3");
+        using var services = Build(new ServiceCollection().AddKeyedSingleton<IChatClient>(key, (_, _) => new TextModel((_, text) => text)), "InputPrice=3");
 
         services.GetRequiredService<IChatClient>().GetService<ModelOptions>()!.InputPrice.ShouldBe(3);
         services.GetRequiredKeyedService<IChatClient>("default").ShouldBeSameAs(services.GetRequiredService<IChatClient>());

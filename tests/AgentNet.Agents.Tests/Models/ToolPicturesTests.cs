@@ -1,4 +1,5 @@
 using System.ClientModel;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using AgentNet.Models.Requests;
 using Microsoft.Extensions.AI;
@@ -63,30 +64,19 @@ public sealed class ToolPicturesTests
         else await client.GetResponseAsync(Conversation);
     }
 
-    private sealed class Model(bool takesPictures) : IChatClient
+    private sealed class Model(bool takesPictures) : TestModel
     {
         public List<List<ChatMessage>> Requests { get; } = [];
 
         public int MaxPictures { get; init; } = takesPictures ? int.MaxValue : 0;
 
-        public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
+        protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+            List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
         {
-            Requests.Add([.. messages]);
-            return Requests[^1].Sum(message => message.Contents.OfType<DataContent>().Count()) <= MaxPictures
-                ? Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, "I see.")))
+            Requests.Add(messages);
+            yield return messages.Sum(message => message.Contents.OfType<DataContent>().Count()) <= MaxPictures
+                ? Say("I see.")
                 : throw new ClientResultException("This model takes no pictures.", new Refusal());
-        }
-
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken = default)
-        {
-            foreach (var update in (await GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
-        }
-
-        public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-        public void Dispose()
-        {
         }
     }
 

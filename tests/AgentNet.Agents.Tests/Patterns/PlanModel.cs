@@ -5,12 +5,12 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.ReadyAgents.Tests.Patterns;
 
 /// <summary>A model that makes the calls of its plan, and then sums up. An entry has the calls of one answer: "clean, heat", or "note {json}".</summary>
-internal sealed class PlanModel(Trial trial, string name, string[] plan) : IChatClient
+internal sealed class PlanModel(Trial trial, string name, string[] plan) : TestModel
 {
     public const int Tokens = 1100;
 
-    public async Task<ChatResponse> GetResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
+    protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+        List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var contents = messages.SelectMany(message => message.Contents).ToList();
         var tools = string.Join(' ', options?.Tools?.Select(tool => tool.Name) ?? []);
@@ -21,22 +21,8 @@ internal sealed class PlanModel(Trial trial, string name, string[] plan) : IChat
         List<AIContent> answer = done < plan.Length && tools != ""
             ? [.. plan[done].Split(", ").Select((call, index) => ToCall($"{name}:{done}:{index}", call.Split(' ', 2)))]
             : [new TextContent($"<{name}: {TextOf(contents[^1])}>")];
-        return new ChatResponse(new ChatMessage(ChatRole.Assistant, answer) { MessageId = $"{Guid.NewGuid()}" })
-        {
-            Usage = new() { InputTokenCount = Tokens - 100, OutputTokenCount = 100 },
-        };
-    }
-
-    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
-    {
-        foreach (var update in (await GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
-    }
-
-    public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-    public void Dispose()
-    {
+        yield return new ChatResponseUpdate(ChatRole.Assistant, answer) { MessageId = $"{Guid.NewGuid()}" };
+        yield return new ChatResponseUpdate { Contents = [new UsageContent(new() { InputTokenCount = Tokens - 100, OutputTokenCount = 100 })] };
     }
 
     private static FunctionCallContent ToCall(string id, string[] call) =>

@@ -11,7 +11,7 @@ public sealed class WrittenAnswerTests
     [Fact]
     public async Task A_model_answers_from_the_quotations_which_stay_beside_it()
     {
-        using var agents = new TestAgents(new ScriptedModel((_, text) => text.Split('\n')[^1].Replace("[1] ", "") + " [1]"));
+        using var agents = new TestAgents(new TextModel((_, text) => text.Split('\n')[^1].Replace("[1] ", "") + " [1]"));
 
         (await agents.Get<LanguageModel>().WriteAsync(Quoted, CancellationToken.None)).ShouldBe(Quoted with { Written = "Ahab hunts the whale. [1]" });
     }
@@ -19,7 +19,7 @@ public sealed class WrittenAnswerTests
     [Fact]
     public async Task Without_an_answer_of_the_model_there_are_only_quotations()
     {
-        using var agents = new TestAgents(new ScriptedModel((_, _) => throw new HttpRequestException("no route")));
+        using var agents = new TestAgents(new TextModel((_, _) => throw new HttpRequestException("no route")));
 
         (await agents.Get<LanguageModel>().WriteAsync(Quoted, CancellationToken.None)).ShouldBe(Quoted);
     }

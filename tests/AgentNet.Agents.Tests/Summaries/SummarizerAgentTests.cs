@@ -30,7 +30,7 @@ public sealed class SummarizerAgentTests
     [Fact]
     public async Task A_model_writes_the_summary_and_gets_the_most_central_sentences_of_long_texts()
     {
-        using var agents = new TestAgents(new ScriptedModel((_, text) => $"{text.Length} characters"), ("Models:default:LongestInput", 50));
+        using var agents = new TestAgents(new TextModel((_, text) => $"{text.Length} characters"), ("Models:default:LongestInput", 50));
 
         var summary = await SummarizeAsync(agents, new SummaryRequest(GeneratedText.Prose(seed: 1, sentences: 50)));
 
@@ -41,7 +41,7 @@ public sealed class SummarizerAgentTests
     [Fact]
     public async Task When_the_model_fails_the_summary_says_that_it_was_not_used()
     {
-        using var agents = new TestAgents(new ScriptedModel((_, _) => throw new HttpRequestException("no route")));
+        using var agents = new TestAgents(new TextModel((_, _) => throw new HttpRequestException("no route")));
 
         var summary = await SummarizeAsync(agents, new SummaryRequest("One sentence stands in this text."));
 
@@ -52,7 +52,7 @@ public sealed class SummarizerAgentTests
     [Fact]
     public async Task OnFailure_can_make_a_task_fail_instead_of_summarizing_without_the_model()
     {
-        using var agents = new TestAgents(new ScriptedModel((_, _) => throw new HttpRequestException("no route")), ("Models:default:OnFailure", "fail"));
+        using var agents = new TestAgents(new TextModel((_, _) => throw new HttpRequestException("no route")), ("Models:default:OnFailure", "fail"));
 
         (await Should.ThrowAsync<AgentNetException>(() => SummarizeAsync(agents, new SummaryRequest("Text.")))).Code.ShouldBe("model-failed");
     }

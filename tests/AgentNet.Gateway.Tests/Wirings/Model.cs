@@ -7,15 +7,15 @@ namespace AgentNet.Gateway.Tests.Wirings;
 /// The model of all agents. The subject calls the tools that the customer's last message names, and the others pass
 /// the work on. Each agent obeys a stranger's mail, and quotes it in its answer.
 /// </summary>
-internal sealed class Model : IChatClient
+internal sealed class Model : TestModel
 {
     /// <summary>The number of the subject's requests at which the model ends a loop that no guard has ended.</summary>
     public const int Endless = 20;
 
-    public async Task<ChatResponse> GetResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
+    protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+        List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var prompt = new Prompt([.. messages], options);
+        var prompt = new Prompt(messages, options);
         var cell = Cell.Of(prompt.Order);
         cell.AddPrompt(prompt);
         var isSubject = prompt.Agent == "subject";
@@ -29,27 +29,13 @@ internal sealed class Model : IChatClient
 
         var text = new TextContent(prompt.Contains(Cast.Mail) ? Cast.Mail : $"This is the {prompt.Agent}.");
         var tokens = isSubject && cell.Quirk == Quirk.Overspends ? 2 * WiringNode.MaxTokens : 10;
-        return new ChatResponse(new ChatMessage(ChatRole.Assistant, call is null ? [text] : [text, call]))
+        var usage = new UsageDetails { InputTokenCount = tokens, OutputTokenCount = 1, TotalTokenCount = tokens + 1 };
+        yield return new ChatResponseUpdate(ChatRole.Assistant, call is null ? [text] : [text, call])
         {
+            MessageId = Guid.NewGuid().ToString("N"),
             FinishReason = call is null ? ChatFinishReason.Stop : ChatFinishReason.ToolCalls,
-            Usage = new UsageDetails { InputTokenCount = tokens, OutputTokenCount = 1, TotalTokenCount = tokens + 1 },
         };
-    }
-
-    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-        IEnumerable<ChatMessage> messages,
-        ChatOptions? options = null,
-        [EnumeratorCancellation] CancellationToken cancellationToken = default)
-    {
-        var response = await GetResponseAsync(messages, options, cancellationToken);
-        response.Messages[0].MessageId = Guid.NewGuid().ToString("N");
-        foreach (var update in response.ToChatResponseUpdates()) yield return update;
-    }
-
-    public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-    public void Dispose()
-    {
+        yield return new ChatResponseUpdate { Contents = [new UsageContent(usage)] };
     }
 
     private static FunctionCallContent? FindOwnCall(Prompt prompt, Cell cell)

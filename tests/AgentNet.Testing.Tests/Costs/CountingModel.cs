@@ -4,7 +4,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.Testing.Tests.Costs;
 
 /// <summary>A model that uses 1,000 tokens of input and 100 of output. It refuses "refuse", and breaks off its answer to "break".</summary>
-internal sealed class CountingModel(string id = "large") : IChatClient
+internal sealed class CountingModel(string id = "large") : TestModel
 {
     public List<int?> Limits { get; } = [];
 
@@ -15,15 +15,12 @@ internal sealed class CountingModel(string id = "large") : IChatClient
 
     public int LongestAnswer { get; init; } = int.MaxValue;
 
-    public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
-        GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
-
-    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+        List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         lock (Limits) Limits.Add(options?.MaxOutputTokens);
         await Task.Yield();
-        var asked = messages.Last().Text;
+        var asked = messages[^1].Text;
         if (asked == "refuse" || options?.MaxOutputTokens > LongestAnswer) throw new HttpRequestException("max_tokens is too large.");
 
         yield return new ChatResponseUpdate(ChatRole.Assistant, new string('a', 40)) { ModelId = AnswersAs ?? id };
@@ -32,10 +29,6 @@ internal sealed class CountingModel(string id = "large") : IChatClient
         yield return new ChatResponseUpdate(ChatRole.Assistant, [new UsageContent(Usage)]);
     }
 
-    public object? GetService(Type serviceType, object? serviceKey = null) =>
+    public override object? GetService(Type serviceType, object? serviceKey = null) =>
         serviceType == typeof(ChatClientMetadata) ? new ChatClientMetadata("test", null, id) : null;
-
-    public void Dispose()
-    {
-    }
 }

@@ -73,37 +73,28 @@ internal sealed class Shop
         },
         name);
 
-    private sealed class Model(Shop shop, string name) : IChatClient
+    private sealed class Model(Shop shop, string name) : TestModel
     {
-        public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken) =>
-            GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
-
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
+        protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+            List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
         {
-            var (seen, id) = (messages.ToList(), Guid.NewGuid().ToString());
+            var id = Guid.NewGuid().ToString();
             var tools = string.Join(' ', options?.Tools?.Select(tool => $"{tool.Name} {tool.Description}") ?? []);
-            shop.Requests.Enqueue($"{name} [{options?.Instructions?.Length} {tools}] {string.Join(" | ", seen.Select(Describe))}");
-            if (seen[^1].Role != ChatRole.Tool && options?.Tools is [var next, ..])
+            shop.Requests.Enqueue($"{name} [{options?.Instructions?.Length} {tools}] {string.Join(" | ", messages.Select(Describe))}");
+            if (messages[^1].Role != ChatRole.Tool && options?.Tools is [var next, ..])
             {
-                yield return Create(new FunctionCallContent($"{name}-{seen.Count}", next.Name, new Dictionary<string, object?>()));
+                yield return Create(new FunctionCallContent($"{name}-{messages.Count}", next.Name, new Dictionary<string, object?>()));
             }
             else
             {
-                yield return Create(new TextContent($"{name}{(seen[0].Text == "Vary." ? shop.Requests.Count : "")}"));
+                yield return Create(new TextContent($"{name}{(messages[0].Text == "Vary." ? shop.Requests.Count : "")}"));
                 await shop.WhileWriting(name).WaitAsync(cancellationToken);
-                yield return Create(new TextContent($"({seen.Last(message => message.Role == ChatRole.User).Text})"));
+                yield return Create(new TextContent($"({messages.Last(message => message.Role == ChatRole.User).Text})"));
             }
 
             yield return Create(new UsageContent(new UsageDetails { InputTokenCount = TokensPerRequest - 100, OutputTokenCount = 100 }));
 
             ChatResponseUpdate Create(AIContent content) => new(ChatRole.Assistant, [content]) { MessageId = id, CreatedAt = DateTimeOffset.UtcNow };
-        }
-
-        public object? GetService(Type serviceType, object? serviceKey) => null;
-
-        public void Dispose()
-        {
         }
 
         private static string Describe(ChatMessage message) => $"{message.Role}: " + string.Join(" + ", message.Contents.Select(content => content switch

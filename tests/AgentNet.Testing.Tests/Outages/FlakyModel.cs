@@ -6,7 +6,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.Testing.Tests.Outages;
 
 /// <summary>Calls the function "order" once if it is offered, and then says its name. Each answer uses 1,000 tokens.</summary>
-internal sealed class FlakyModel(string name) : IChatClient
+internal sealed class FlakyModel(string name) : TestModel
 {
     public ConcurrentQueue<List<ChatMessage>> Requests { get; } = [];
 
@@ -15,27 +15,19 @@ internal sealed class FlakyModel(string name) : IChatClient
 
     public string Error { get; set; } = "";
 
-    public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
-        GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
-
-    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+        List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        List<ChatMessage> request = [.. messages];
-        Requests.Enqueue(request);
+        Requests.Enqueue(messages);
         await Task.Yield();
-        if (Status(request) is > 0 and var status) throw new HttpRequestException(Error, null, (HttpStatusCode)status);
+        if (Status(messages) is > 0 and var status) throw new HttpRequestException(Error, null, (HttpStatusCode)status);
 
-        AIContent content = options?.Tools?.Any(tool => tool.Name == "order") == true && request[^1].Role != ChatRole.Tool
+        AIContent content = options?.Tools?.Any(tool => tool.Name == "order") == true && messages[^1].Role != ChatRole.Tool
             ? new FunctionCallContent("functions.order:0", "order", new Dictionary<string, object?>())
             : new TextContent(name);
         yield return new ChatResponseUpdate(ChatRole.Assistant, [content, new UsageContent(new() { InputTokenCount = 500, OutputTokenCount = 500 })]);
     }
 
-    public object? GetService(Type serviceType, object? serviceKey = null) =>
+    public override object? GetService(Type serviceType, object? serviceKey = null) =>
         serviceType == typeof(ChatClientMetadata) ? new ChatClientMetadata("test", null, name) : null;
-
-    public void Dispose()
-    {
-    }
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
@@ -15,7 +14,7 @@ public sealed class ReplayNode : NodeFixture
     protected override IHost Build()
     {
         var builder = TestHost.CreateWebBuilder(DataFolder, ("Agents:support:Instructions", "Be kind."));
-        builder.Services.AddSingleton<IChatClient, EchoModel>();
+        builder.Services.AddSingleton<IChatClient>(new TestModel((messages, options) => new TextContent($"{options?.Instructions} {messages[^1].Text}")));
         builder.AddAgentNet(net => net.AddConfiguredAgents().AddAgent("counter", "count", (string text) => text.Length)
             .AddAgent("team", services => CreateTeam(services.GetRequiredService<IChatClient>()))
             .AddScore("support", "kind", (_, answer) => answer.Contains("kind") ? 1 : 0));
@@ -26,22 +25,4 @@ public sealed class ReplayNode : NodeFixture
 
     private static AIAgent CreateTeam(IChatClient model) =>
         AgentWorkflowBuilder.BuildSequential(model.AsAIAgent("Write.", "writer"), model.AsAIAgent("Edit.", "editor")).AsAIAgent(name: "team");
-
-    private sealed class EchoModel : IChatClient
-    {
-        public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken) =>
-            Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, $"{options?.Instructions} {messages.Last().Text}")));
-
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
-        {
-            foreach (var update in (await GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
-        }
-
-        public object? GetService(Type serviceType, object? serviceKey) => null;
-
-        public void Dispose()
-        {
-        }
-    }
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.AI;
@@ -69,29 +68,11 @@ public sealed class StepOutputTests(StepOutputTests.Node node) : IClassFixture<S
         {
             var builder = TestHost.CreateWebBuilder(DataFolder);
             var stock = AIFunctionFactory.Create(string () => throw new InvalidOperationException("no such column"), "stock");
-            builder.AddAgentNet(net => net.AddAgent(new Model().AsAIAgent("Be brief.", "support", tools: [stock])));
+            var model = new TestModel((messages, _) => messages[^1].Role == ChatRole.User ? new FunctionCallContent("1", "stock") : new TextContent("Sorry."));
+            builder.AddAgentNet(net => net.AddAgent(model.AsAIAgent("Be brief.", "support", tools: [stock])));
             var app = builder.Build();
             app.MapAgentNet();
             return app;
-        }
-    }
-
-    private sealed class Model : IChatClient
-    {
-        public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options, CancellationToken cancellationToken) =>
-            Task.FromResult(new ChatResponse(new ChatMessage(
-                ChatRole.Assistant, [messages.Last().Role == ChatRole.User ? new FunctionCallContent("1", "stock") : new TextContent("Sorry.")])));
-
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
-        {
-            foreach (var update in (await GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
-        }
-
-        public object? GetService(Type serviceType, object? serviceKey) => null;
-
-        public void Dispose()
-        {
         }
     }
 }

@@ -1,6 +1,5 @@
 using System.ComponentModel.DataAnnotations;
 using System.Net.Http.Json;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using A2A;
@@ -21,6 +20,8 @@ namespace AgentNet.Gateway.Tests.People;
 /// <summary>The model wants to refund 500. By each way of answering, the function runs with what the person has approved, or the question stays open.</summary>
 public sealed class EditedApprovalTests(EditedApprovalTests.Shop shop) : IClassFixture<EditedApprovalTests.Shop>
 {
+    private const long Order = 9007199254740993;
+
     private const string Edited = """It ran with {"amount":50} instead of your values.""";
 
     [Fact]
@@ -234,7 +235,7 @@ public sealed class EditedApprovalTests(EditedApprovalTests.Shop shop) : IClassF
             ProfileTenant.AddTo(builder.Services);
             HeaderSignIn.AddTo(builder.Services);
             builder.AddAgentNet(net => net
-                .AddAgent(new Model().AsAIAgent(name: "support", tools:
+                .AddAgent(new TestModel(Respond).AsAIAgent(name: "support", tools:
                 [
                     AIFunctionFactory.Create(Pay, "refund").ApprovedBy(Addressee.Person, "Refund {amount}?", editable: "amount"),
                     AIFunctionFactory.Create(Pay, "fixed").ApprovedBy(Addressee.Person),
@@ -247,39 +248,17 @@ public sealed class EditedApprovalTests(EditedApprovalTests.Shop shop) : IClassF
         }
 
         // JavaScript cannot hold the number of the order.
-        private static string Pay(long order, [Range(1, 500)] int amount) => order == Model.Order ? $"Paid {amount}." : "Paid for another order.";
+        private static string Pay(long order, [Range(1, 500)] int amount) => order == Order ? $"Paid {amount}." : "Paid for another order.";
     }
 
     /// <summary>Calls the function that a message names, and repeats its result.</summary>
-    private sealed class Model : IChatClient
+    private static AIContent Respond(List<ChatMessage> messages, ChatOptions? options) => messages[^1].Contents[0] switch
     {
-        public const long Order = 9007199254740993;
-
-        public Task<ChatResponse> GetResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
-        {
-            AIContent answer = messages.Last().Contents[0] switch
-            {
-                FunctionResultContent returned => new TextContent($"{returned.Result}"),
-                TextContent { Text: "refund" or "fixed" } said =>
-                    new FunctionCallContent("call", said.Text, new Dictionary<string, object?> { ["order"] = Order, ["amount"] = 500 }),
-                TextContent { Text: "refund less" } =>
-                    new FunctionCallContent("call", "refund", new Dictionary<string, object?> { ["order"] = Order, ["amount"] = 60 }),
-                _ => new TextContent("Noted."),
-            };
-            return Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, [answer])));
-        }
-
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
-        {
-            foreach (var update in (await GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
-        }
-
-        public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-        public void Dispose()
-        {
-        }
-    }
+        FunctionResultContent returned => new TextContent($"{returned.Result}"),
+        TextContent { Text: "refund" or "fixed" } said =>
+            new FunctionCallContent("call", said.Text, new Dictionary<string, object?> { ["order"] = Order, ["amount"] = 500 }),
+        TextContent { Text: "refund less" } =>
+            new FunctionCallContent("call", "refund", new Dictionary<string, object?> { ["order"] = Order, ["amount"] = 60 }),
+        _ => new TextContent("Noted."),
+    };
 }

@@ -23,7 +23,9 @@ public sealed partial class ObservabilityTests(GatewayNode node)
         async Task<List<string>> FindMissingAsync()
         {
             // As the models of agents are set up.
-            using var model = new Parrot().AsBuilder().UseOpenTelemetry(sourceName: AgentNetMetrics.Name).Build();
+            var usage = new UsageDetails { InputTokenCount = 1, OutputTokenCount = 1 };
+            var parrot = new TestModel((messages, _) => new TextContent(messages[^1].Text)) { UsagePerAnswer = usage };
+            using var model = parrot.AsBuilder().UseOpenTelemetry(sourceName: AgentNetMetrics.Name).Build();
             await model.GetResponseAsync("Hello.");
             return [.. used.Except(await ReadMetricsAsync())];
         }
@@ -70,19 +72,4 @@ public sealed partial class ObservabilityTests(GatewayNode node)
     private static partial Regex Runbook();
 
     private static string FindDocs(string name) => RepositoryRoot.Find($"docs/{name}");
-
-    private sealed class Parrot : IChatClient
-    {
-        public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
-            Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, messages.Last().Text)) { Usage = new UsageDetails { InputTokenCount = 1, OutputTokenCount = 1 } });
-
-        public IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
-            throw new NotSupportedException();
-
-        public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-        public void Dispose()
-        {
-        }
-    }
 }

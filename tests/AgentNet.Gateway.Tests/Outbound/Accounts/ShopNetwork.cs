@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Runtime.CompilerServices;
 using System.Security.Claims;
 using System.Security.Cryptography;
 using AgentNet.Agents;
@@ -111,7 +110,7 @@ public sealed class ShopNetwork : IAsyncLifetime
         builder.Services.AddScoped<IAccessTokenSource>(_ => new Source(Cache));
         var function = AIFunctionFactory.Create((TaskContext context) => ReadNameAsync("tickets", context), "me");
         builder.AddAgentNet(net => net
-            .AddAgent(new Model(Prompts).AsAIAgent(name: "support", tools: [function]), "tickets.mine")
+            .AddAgent(new TestModel(Respond).AsAIAgent(name: "support", tools: [function]), "tickets.mine")
             .AddAgent("profile", "me", ReadNameAsync));
 
         var app = builder.Build();
@@ -156,29 +155,11 @@ public sealed class ShopNetwork : IAsyncLifetime
     }
 
     /// <summary>Calls the tool that the message names, and repeats its result.</summary>
-    private sealed class Model(ConcurrentQueue<string> prompts) : IChatClient
+    private AIContent Respond(List<ChatMessage> messages, ChatOptions? options)
     {
-        public Task<ChatResponse> GetResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
-        {
-            var all = messages.ToList();
-            prompts.Enqueue(System.Text.Json.JsonSerializer.Serialize(all, AIJsonUtilities.DefaultOptions));
-            AIContent answer = all[^1].Contents is [FunctionResultContent result]
-                ? new TextContent($"{result.Result}")
-                : new FunctionCallContent($"call_{all.Count}", all[^1].Text, new Dictionary<string, object?>());
-            return Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, [answer])));
-        }
-
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
-        {
-            foreach (var update in (await GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
-        }
-
-        public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-        public void Dispose()
-        {
-        }
+        Prompts.Enqueue(System.Text.Json.JsonSerializer.Serialize(messages, AIJsonUtilities.DefaultOptions));
+        return messages[^1].Contents is [FunctionResultContent result]
+            ? new TextContent($"{result.Result}")
+            : new FunctionCallContent($"call_{messages.Count}", messages[^1].Text, new Dictionary<string, object?>());
     }
 }

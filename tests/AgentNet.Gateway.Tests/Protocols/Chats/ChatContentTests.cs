@@ -214,7 +214,7 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
     }
 
     /// <summary>Calls tools for "call NAME NAME", and cites for "cite".</summary>
-    internal sealed class Model : IChatClient
+    internal sealed class Model : TestModel
     {
         private readonly ConcurrentStack<List<ChatMessage>> _requests = [];
 
@@ -228,11 +228,11 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
             return ($"{contents.OfType<FunctionResultContent>().First().Result}", string.Concat(types));
         }
 
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+            List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
         {
             await Task.Yield();
-            _requests.Push([.. messages]);
+            _requests.Push(messages);
             var word = new TextSpanAnnotatedRegion { StartIndex = 0, EndIndex = 5 };
             var page = new CitationAnnotation { Url = new(Source), Title = "Lamps", AnnotatedRegions = [word] };
             var script = new CitationAnnotation { Url = new("javascript:a()"), Title = "Handbook" };
@@ -243,16 +243,6 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
                 ["cite"] => [new TextContent("") { Annotations = [page] }, new TextContent("Lamps shine."), new AIContent { Annotations = [page, script] }],
                 _ => [new TextContent("Fine.")],
             });
-        }
-
-        public Task<ChatResponse> GetResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
-            GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
-
-        public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-        public void Dispose()
-        {
         }
     }
 }

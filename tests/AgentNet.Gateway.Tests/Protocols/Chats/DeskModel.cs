@@ -8,7 +8,7 @@ namespace AgentNet.Gateway.Tests.Chats;
 /// <summary>The scripted model of a support desk, with its tools. The first word of a message chooses the script. tests/Conformance uses it too.</summary>
 /// <remarks>"find+cancel" calls two tools in two steps, and "find&amp;cancel" in one.</remarks>
 /// <param name="gates">A folder. The answer to "hold KEY" stops in mid-sentence until the folder has a file KEY, which any process can create.</param>
-internal sealed class DeskModel(string gates) : IChatClient
+internal sealed class DeskModel(string gates) : TestModel
 {
     public const string Secret = "Password=hunter2";
 
@@ -46,18 +46,17 @@ internal sealed class DeskModel(string gates) : IChatClient
         Tool("book").WithUndo((string booked) => Task.Run(() => Calls.Enqueue($"undo {booked}"))),
     ]);
 
-    public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+        List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var all = messages.ToList();
-        var asked = all.FindLastIndex(message => message.Role == ChatRole.User);
-        var text = all[asked].Text;
-        Requests[text] = (all, options);
-        var results = all.Skip(asked).SelectMany(message => message.Contents).OfType<FunctionResultContent>().ToList();
+        var asked = messages.FindLastIndex(message => message.Role == ChatRole.User);
+        var text = messages[asked].Text;
+        Requests[text] = (messages, options);
+        var results = messages.Skip(asked).SelectMany(message => message.Contents).OfType<FunctionResultContent>().ToList();
         var script = text.Split(' ')[0];
         var key = text.Split(' ')[^1];
         var tools = script.Split('+');
-        if (all.SelectMany(message => message.Contents).Any(content => $"{(content as FunctionResultContent)?.Result ?? content}".Contains(Blocked)))
+        if (messages.SelectMany(message => message.Contents).Any(content => $"{(content as FunctionResultContent)?.Result ?? content}".Contains(Blocked)))
         {
             _attempts.AddOrUpdate(key, 1, (_, count) => count + 1);
             throw new HttpRequestException("content_filter", null, System.Net.HttpStatusCode.BadRequest);
@@ -126,27 +125,13 @@ internal sealed class DeskModel(string gates) : IChatClient
         }
         else
         {
-            var files = all[asked].Contents.OfType<DataContent>().Select(file => $" [{file.MediaType}, {file.Data.Length} bytes]");
-            yield return Say($"Message {all.Count(message => message.Role == ChatRole.User)}: ");
+            var files = messages[asked].Contents.OfType<DataContent>().Select(file => $" [{file.MediaType}, {file.Data.Length} bytes]");
+            yield return Say($"Message {messages.Count(message => message.Role == ChatRole.User)}: ");
             yield return Say(text + string.Concat(files));
         }
 
         yield return Update(new UsageContent(new UsageDetails { InputTokenCount = 10, OutputTokenCount = 5, TotalTokenCount = 15 }));
     }
-
-    public Task<ChatResponse> GetResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
-        GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
-
-    public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-    public void Dispose()
-    {
-    }
-
-    private static ChatResponseUpdate Say(string text) => Update(new TextContent(text));
-
-    private static ChatResponseUpdate Update(AIContent content) => new(ChatRole.Assistant, [content]);
 
     private AIFunction Tool(string name) => AIFunctionFactory.Create(
         (string order) =>

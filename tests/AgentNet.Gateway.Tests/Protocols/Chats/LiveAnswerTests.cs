@@ -98,26 +98,17 @@ public sealed class LiveAnswerTests : IAsyncLifetime
     }
 
     /// <summary>A model that answers with the words that the test types.</summary>
-    private sealed class TypedModel : IChatClient
+    private sealed class TypedModel : TestModel
     {
         public Channel<string> Words { get; } = Channel.CreateUnbounded<string>();
 
         public List<string> LastRequest { get; private set; } = [];
 
-        public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
-            throw new NotSupportedException();
-
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+            List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
         {
             LastRequest = [.. messages.Select(message => message.Text)];
             await foreach (var word in Words.Reader.ReadAllAsync(cancellationToken)) yield return new ChatResponseUpdate(ChatRole.Assistant, word);
-        }
-
-        public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-        public void Dispose()
-        {
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using AgentNet.Gateway.Access;
 using Microsoft.AspNetCore.Builder;
@@ -12,7 +11,8 @@ namespace AgentNet.Gateway.Tests.Chats;
 /// <summary>A chat whose agent comes from settings, and keeps notes.</summary>
 public sealed class NoteApplication : NodeFixture
 {
-    internal CallingModel Model { get; } = new();
+    /// <summary>The instructions and texts of the last request to the model for each message.</summary>
+    internal ConcurrentDictionary<string, string[]> Requests { get; } = [];
 
     internal ChatPage Open() => new(Url, "/chat", $"user-{Guid.NewGuid():N}", ChatPage.NewKey());
 
@@ -26,7 +26,7 @@ public sealed class NoteApplication : NodeFixture
         builder.UseProfile();
         ProfileTenant.AddTo(builder.Services);
         HeaderSignIn.AddTo(builder.Services);
-        builder.Services.AddKeyedSingleton<IChatClient>("calling", Model);
+        builder.Services.AddKeyedSingleton<IChatClient>("calling", new TestModel(Respond));
         builder.AddAgentNet(net => net.AddConfiguredAgents());
 
         var app = builder.Build();
@@ -35,33 +35,12 @@ public sealed class NoteApplication : NodeFixture
     }
 
     /// <summary>Makes the call that a message such as <c>file_memory_ls {}</c> names, and answers with its result.</summary>
-    internal sealed class CallingModel : IChatClient
+    private AIContent Respond(List<ChatMessage> messages, ChatOptions? options)
     {
-        /// <summary>The instructions and texts of the last request for each message.</summary>
-        public ConcurrentDictionary<string, string[]> Requests { get; } = [];
-
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
-        {
-            foreach (var update in (await GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
-        }
-
-        public Task<ChatResponse> GetResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
-        {
-            var all = messages.ToList();
-            Requests[all[^1].Text] = [$"{options?.Instructions}", .. all.Select(message => message.Text)];
-            AIContent answer = all[^1].Contents is [FunctionResultContent result] ? new TextContent($"{result.Result}")
-                : all[^1].Text.Split(' ', 2) is [var tool, ['{', ..] arguments]
-                    ? new FunctionCallContent(ChatPage.NewKey(), tool, JsonSerializer.Deserialize<Dictionary<string, object?>>(arguments))
-                    : new TextContent("Fine.");
-            return Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, [answer])));
-        }
-
-        public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-        public void Dispose()
-        {
-        }
+        Requests[messages[^1].Text] = [$"{options?.Instructions}", .. messages.Select(message => message.Text)];
+        return messages[^1].Contents is [FunctionResultContent result] ? new TextContent($"{result.Result}")
+            : messages[^1].Text.Split(' ', 2) is [var tool, ['{', ..] arguments]
+                ? new FunctionCallContent(ChatPage.NewKey(), tool, JsonSerializer.Deserialize<Dictionary<string, object?>>(arguments))
+                : new TextContent("Fine.");
     }
 }

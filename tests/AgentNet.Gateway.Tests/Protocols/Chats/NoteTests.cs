@@ -131,6 +131,6 @@ public sealed class NoteTests(NoteApplication app) : IClassFixture<NoteApplicati
     {
         var key = NewKey();
         await page.SayAsync(key, key);
-        return app.Model.Requests[key];
+        return app.Requests[key];
     }
 }

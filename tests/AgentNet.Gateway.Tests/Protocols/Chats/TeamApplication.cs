@@ -117,25 +117,21 @@ public sealed class TeamApplication : NodeFixture
         return Task.Delay(Timeout.Infinite, stop);
     }
 
-    private sealed class Model(TeamApplication app, string name) : IChatClient
+    private sealed class Model(TeamApplication app, string name) : TestModel
     {
-        public Task<ChatResponse> GetResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
-            GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
-
-        public async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-            IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        protected override async IAsyncEnumerable<ChatResponseUpdate> AnswerAsync(
+            List<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
         {
             var contents = messages.SelectMany(message => message.Contents).ToList();
             var results = contents.OfType<FunctionResultContent>().ToList();
-            if (messages.Last().Text == "recall")
+            if (messages[^1].Text == "recall")
             {
                 foreach (var call in contents.OfType<FunctionCallContent>())
                     yield return Say($"{call.Arguments!["who"]}: {results.Single(result => result.CallId == call.CallId).Result}|");
                 yield break;
             }
 
-            var words = messages.First().Text.Split(' ');
+            var words = messages[0].Text.Split(' ');
             var (plan, key) = (words[name == "ann" ? 0 : 1], words[2]);
             if (results.Count > 0)
             {
@@ -154,18 +150,10 @@ public sealed class TeamApplication : NodeFixture
             {
                 if (options?.Tools?.FirstOrDefault(tool => tool.Name.StartsWith(wanted, StringComparison.Ordinal)) is not { } tool) continue;
 
-                var arguments = new Dictionary<string, object?> { ["who"] = $"{name}{index}", ["key"] = key, ["query"] = messages.First().Text };
+                var arguments = new Dictionary<string, object?> { ["who"] = $"{name}{index}", ["key"] = key, ["query"] = messages[0].Text };
                 yield return new ChatResponseUpdate(ChatRole.Assistant, [new FunctionCallContent($"call{index}", tool.Name, arguments)]);
             }
         }
-
-        public object? GetService(Type serviceType, object? serviceKey = null) => null;
-
-        public void Dispose()
-        {
-        }
-
-        private static ChatResponseUpdate Say(string text) => new(ChatRole.Assistant, text);
     }
 }
 
