@@ -8,6 +8,7 @@ using AgentNet.Cli.Commands.Check;
 using AgentNet.Cli.Commands.Dev;
 using AgentNet.Cli.Commands.Doctor;
 using AgentNet.Cli.Commands.Mcp;
+using AgentNet.Cli.Commands.Moving;
 using AgentNet.Cli.Commands.Replays;
 using AgentNet.Cli.Commands.Retries;
 using AgentNet.Cli.Commands.Run;
@@ -120,6 +121,7 @@ internal static class CommandLine
             AuditCommand.Create(),
             BackupCommand.Create(),
             RestoreCommand.Create(),
+            MoveCommand.Create(),
             StandbyCommand.Create(),
             ExplainCommand.Create(),
         };

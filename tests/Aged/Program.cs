@@ -5,11 +5,13 @@ const double MaxRatio = 2;
 int[] sizes = [10, 100];
 
 var people = args is [_, var count] && int.TryParse(count, out var given) ? given : args.Length == 1 ? 4 : 0;
-if (args is not ["sqlite" or "postgres", ..] || people < 4)
+if (args is not ["sqlite" or "postgres" or "move", ..] || people < 4)
 {
-    Console.Error.WriteLine("Usage: Aged sqlite|postgres [PEOPLE]. A day has 4 people or more.");
+    Console.Error.WriteLine("Usage: Aged sqlite|postgres|move [PEOPLE]. A day has 4 people or more.");
     return 2;
 }
+
+if (args[0] == "move") return await new MoveTrial().RunAsync(people);
 
 await using var original = args[0] == "sqlite" ? new SqliteStore() : await PostgresStore.CreateAsync();
 var began = DateTimeOffset.UtcNow;

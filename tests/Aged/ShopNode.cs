@@ -27,7 +27,7 @@ internal sealed partial class ShopNode : IAsyncDisposable
     private readonly HttpClient _http = new();
     private readonly WebApplication _app;
 
-    private ShopNode(IStore store)
+    private ShopNode(IStore store, (string Key, string Value)[] settings)
     {
         var builder = TestHost.CreateWebBuilder(store.DataFolder, [
             ("AgentNet:Service", "shop"),
@@ -41,7 +41,8 @@ internal sealed partial class ShopNode : IAsyncDisposable
             ("Gateway:Clients:acme:Tenant", "acme"),
             ("Gateway:Clients:other:Key", "key-of-the-stranger"),
             ("Gateway:Clients:other:Tenant", "other"),
-            .. store.Settings]);
+            .. store.Settings,
+            .. settings]);
         builder.Services.AddSingleton<IChatClient>(Model.Create());
         AITool[] tools =
         [
@@ -69,9 +70,9 @@ internal sealed partial class ShopNode : IAsyncDisposable
         where !_used.ContainsKey(use)
         select use;
 
-    public static async Task<ShopNode> StartAsync(IStore store)
+    public static async Task<ShopNode> StartAsync(IStore store, params (string Key, string Value)[] settings)
     {
-        var node = new ShopNode(store);
+        var node = new ShopNode(store, settings);
         await node._app.StartNodeAsync();
         await node._app.UntilReadyAsync();
         return node;
@@ -80,8 +81,9 @@ internal sealed partial class ShopNode : IAsyncDisposable
     public T Get<T>()
         where T : notnull => Services.GetRequiredService<T>();
 
+    /// <summary>Returns the answer, or "" for a stream.</summary>
     /// <param name="number">The number of the person of the first day.</param>
-    public async Task SendAsync(Request request, int number)
+    public async Task<string> SendAsync(Request request, int number)
     {
         using var message = new HttpRequestMessage(new HttpMethod(request.Method), _app.Urls.First() + Fill(request.Path, number));
         if (request.Body is not null) message.Content = new StringContent(Fill(request.Body, number), Encoding.UTF8, MediaTypeNames.Application.Json);
@@ -96,13 +98,14 @@ internal sealed partial class ShopNode : IAsyncDisposable
         {
             using var timeout = new CancellationTokenSource(StreamTimeout);
             await answer.Content.CopyToAsync(Stream.Null, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return;
+            return "";
         }
 
         var text = await answer.Content.ReadAsStringAsync();
         if (request.Status is { } status ? (int)answer.StatusCode != status : !answer.IsSuccessStatusCode || text.Contains("\"type\":\"error\""))
             throw new InvalidOperationException($"The answer is {(int)answer.StatusCode}: {text[..Math.Min(text.Length, 400)]}");
         if (request.Words.Contains("keep")) _kept[number] = JsonNode.Parse(text);
+        return text;
     }
 
     public string Fill(string text, int number) => Placeholder().Replace(text, found => found.Groups[1].Value switch

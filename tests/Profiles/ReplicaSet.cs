@@ -76,7 +76,7 @@ internal sealed class ReplicaSet
         }
     }
 
-    private AgentNetOptions OptionsOf(int index) => new()
+    public AgentNetOptions OptionsOf(int index) => new()
     {
         Database = AgentNetOptions.ReplicatedDatabase,
         DataFolder = index == 0 ? _folder : Path.Combine(_folder, $"replica-{index}"),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using AgentNet.Cli.Commands.Moving;
 using AgentNet.Cli.Output;
 using AgentNet.Storage;
 
@@ -10,11 +11,14 @@ internal static class RestoreCommand
     public static CliCommand Create()
     {
         var backup = new Argument<string>("FILE") { Description = "The file that `agentnet backup` has written" };
-        var command = new CliCommand("restore", "Restores a backup to a data folder or database without a store", "agentnet restore backups/agentnet-20260101-030000.backup --data restored") { backup };
-        command.SetAction(context =>
+        var command = new CliCommand(
+            "restore",
+            "Restores a backup of any kind to a data folder or database without a store",
+            "agentnet restore backups/agentnet-20260101-030000.backup --data restored") { backup };
+        command.SetAction(async context =>
         {
             var (database, clock) = (new Database(context.Options), Stopwatch.StartNew());
-            StoreBackup.Restore(context.Get(backup), database);
+            await context.CopyAsync(mover => StoreBackup.Restore(context.Get(backup), database, mover));
             var seconds = clock.Elapsed.TotalSeconds;
             var next = context.Options.IsReplicated
                 ? "Start all nodes, and this one gives the others a copy."

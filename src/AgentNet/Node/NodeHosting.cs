@@ -4,6 +4,7 @@ using AgentNet.Common.Settings;
 using AgentNet.Joining;
 using AgentNet.Security;
 using AgentNet.Storage;
+using AgentNet.Storage.Moving;
 using AgentNet.Storage.Postgres;
 using AgentNet.Storage.Replication;
 using AgentNet.Storage.Standby;
@@ -60,6 +61,7 @@ internal static class NodeHosting
 
         var database = OpenDatabase(services);
         invitation?.CheckStore(database.StoreId);
+        if (UnusedStore.Explain(database, database.StoreId) is { } unused) logger.LogWarning("{Warning}", unused);
         akka
             .WithJournals(database)
             .WithActors((system, _) => NodeReleases.Announce(system))

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
+using AgentNet.Storage.Moving;
 using AgentNet.Storage.Postgres;
 using AgentNet.Storage.Replication;
 using LinqToDB;
@@ -90,6 +91,9 @@ public sealed partial class Database
         Format = Math.Max(Format, format);
     }
 
+    /// <exception cref="AgentNetException">The store has moved away, or is an unfinished copy.</exception>
+    internal void ThrowIfMoved() => Read(MoveMark.Find)?.ThrowIfClosed();
+
     /// <summary>Returns why the database does not answer. Null if it does, or if waiting would not help, as with a wrong password.</summary>
     private string? FindTemporaryProblem()
     {
@@ -118,7 +122,10 @@ public sealed partial class Database
     {
         Format = int.Parse(stored, CultureInfo.InvariantCulture);
         if (Format > NewestFormat)
+        {
+            ThrowIfMoved();
             throw new AgentNetException("store-format", $"The store has format {Format}, and this build reads {NewestFormat}. Use the build that wrote it.");
+        }
     }
 
     /// <summary>Returns the stored value of a setting, or stores this one if there is none.</summary>

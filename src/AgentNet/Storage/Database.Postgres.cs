@@ -39,7 +39,7 @@ public sealed partial class Database
     internal NpgsqlConnection CreateUnpooledConnection() => Connector.Host.Unpooled.CreateConnection();
 
     /// <summary>Returns the key of one of this store's advisory locks in PostgreSQL, which all schemas of a database share.</summary>
-    internal long LockKey(int number) => (Schema.LockSpace << 32) + number;
+    internal long LockKey(int number) => Schema.LockKey(number);
 
     private PostgresAccess FindPostgres()
     {

@@ -11,8 +11,9 @@ namespace AgentNet.Storage;
 /// </summary>
 internal sealed class LostWrites(Database database, TimeProvider clock, ILogger<LostWrites> log) : BackgroundService
 {
+    public const string MarkPrefix = "write-mark ";
+
     private const string Setting = "lost-writes";
-    private const string MarkPrefix = "write-mark ";
 
     private static readonly TimeSpan MarkInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IdleMarkInterval = TimeSpan.FromHours(6);

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using AgentNet.Storage.Moving;
 using AgentNet.Storage.Postgres;
 using LinqToDB.Data;
 using Microsoft.Data.Sqlite;
@@ -21,6 +22,7 @@ public static class StoreBackup
 
         RefuseExisting(target);
         var tables = database.IsPostgres ? ListTables(database) : [];
+        RefuseMoved(database);
 
         Write(target, unfinished =>
         {
@@ -44,27 +46,69 @@ public static class StoreBackup
         });
     }
 
-    /// <summary>Creates a store from a backup. Fails if a store exists already.</summary>
-    public static void Restore(string backup, Database database)
+    /// <summary>Creates a store from a backup, which may be of another kind. Fails if a store exists already.</summary>
+    public static void Restore(string backup, Database database) => Restore(backup, database, new StoreMover(_ => { }, CancellationToken.None));
+
+    /// <param name="mover">Converts a backup of another kind.</param>
+    internal static void Restore(string backup, Database database, StoreMover mover)
     {
         if (!File.Exists(backup))
             throw new AgentNetException("store-unavailable", $"There is no file {backup}.");
-        if (database.IsPostgres)
-        {
-            if (StartsWith(backup, "SQLite format 3"u8))
-                throw new AgentNetException("store-unavailable", $"{backup} is a backup of a data folder. Restore it with --data, and not to PostgreSQL.");
-            RestorePostgres(backup, database);
-            return;
-        }
 
-        if (StartsWith(backup, "PGDMP"u8))
-            throw new AgentNetException("store-unavailable", $"{backup} is a backup of PostgreSQL. Name a database for it with --config or AgentNet:Database.");
-        RefuseExisting(database.Path);
-        Write(database.Path, unfinished =>
+        if (StartsWith(backup, database.IsPostgres ? "SQLite format 3"u8 : "PGDMP"u8))
         {
-            File.Copy(backup, unfinished);
-            VerifyFile(unfinished);
-        });
+            Convert(backup, database, mover);
+        }
+        else if (database.IsPostgres)
+        {
+            RestorePostgres(backup, database);
+        }
+        else
+        {
+            RefuseExisting(database.Path);
+            Write(database.Path, unfinished =>
+            {
+                File.Copy(backup, unfinished);
+                VerifyFile(unfinished);
+            });
+        }
+    }
+
+    private static void Convert(string backup, Database database, StoreMover mover)
+    {
+        try
+        {
+            if (database.IsPostgres)
+            {
+                VerifyFile(backup);
+                using var file = new SqliteTables(Path.GetFullPath(backup), isReadOnly: true);
+                mover.Restore(file, database);
+            }
+            else
+            {
+                var dump = new PostgresDump(backup);
+                var schema = ChooseStore(dump.FindSchemas(), database.WantedSchema ?? PostgresSchema.DefaultName, current: "public");
+                mover.Restore(new DumpTables(dump, schema, $"the file {Path.GetFullPath(backup)}"), database);
+            }
+        }
+        catch (Exception error) when (error is IOException or DbException)
+        {
+            throw new AgentNetException("store-unavailable", $"{backup} cannot be restored: {error.Message}", error);
+        }
+    }
+
+    // A job that still has the settings from before a move would replace all backups by outdated ones.
+    private static void RefuseMoved(Database database)
+    {
+        try
+        {
+            using var tables = StoreTables.Of(database);
+            tables.Mark?.ThrowIfClosed();
+        }
+        catch (DbException error)
+        {
+            throw new AgentNetException("store-unavailable", $"The store cannot be opened: {error.Message}", error);
+        }
     }
 
     private static bool StartsWith(string backup, ReadOnlySpan<byte> signature)

@@ -8,7 +8,7 @@ namespace AgentNet.Storage;
 public sealed class StoreLock(Database database) : IDisposable
 {
     // A restart of the database, or of a proxy before it, frees the locks of running nodes. They take them again within a second of its return.
-    private static readonly TimeSpan TimeToRetake = TimeSpan.FromSeconds(5);
+    internal static readonly TimeSpan TimeToRetake = TimeSpan.FromSeconds(5);
 
     private readonly NodeStore _nodes = new(database);
     private IDisposable? _lock;
@@ -44,6 +44,8 @@ public sealed class StoreLock(Database database) : IDisposable
 
         try
         {
+            // A move may have had the lock since this node opened the store.
+            database.ThrowIfMoved();
             if (formsNetwork)
             {
                 _nodes.Clear();
@@ -65,21 +67,21 @@ public sealed class StoreLock(Database database) : IDisposable
     private FileStream? TryTakeFile(bool formsNetwork)
     {
         // Only one node at a time may try this: otherwise two could both find the store free, and then share it.
-        using var forming = formsNetwork ? TryOpen("forming", alone: true) : null;
+        using var forming = formsNetwork ? TryOpen(database.Path, "forming", alone: true) : null;
         if (formsNetwork)
         {
-            using var store = forming is null ? null : TryOpen("lock", alone: true);
+            using var store = forming is null ? null : TryOpen(database.Path, "lock", alone: true);
             if (store is null) return null;
         }
 
-        return TryOpen("lock", alone: false);
+        return TryOpen(database.Path, "lock", alone: false);
     }
 
-    private FileStream? TryOpen(string name, bool alone)
+    internal static FileStream? TryOpen(string store, string name, bool alone)
     {
         try
         {
-            var path = $"{database.Path}-{name}";
+            var path = $"{store}-{name}";
             return alone
                 ? new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None)
                 : new FileStream(path, FileMode.OpenOrCreate, FileAccess.Read, FileShare.Read);

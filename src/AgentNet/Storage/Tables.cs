@@ -29,6 +29,12 @@ internal static class Tables
         select (table.Relation, Name: column.Groups[1].Value))
         .ToLookup(column => column.Relation, column => column.Name);
 
+    /// <summary>All columns of each table.</summary>
+    public static ILookup<string, string> Columns => field ??= FirstColumns
+        .SelectMany(table => table, (table, column) => (Table: table.Key, Name: column))
+        .Concat(Changes.Where(change => change.Column is not null).Select(change => (Table: change.Relation, Name: change.Column!)))
+        .ToLookup(column => column.Table, column => column.Name);
+
     public static IEnumerable<string> Names => Changes.Concat(Journal).Where(change => change.CreatesTable).Select(change => change.Relation);
 
     public static IEnumerable<string> IndexNames => Changes.Concat(Journal).Where(change => change.CreatesIndex).Select(change => change.Relation);
@@ -50,6 +56,12 @@ internal static class Tables
         using var transaction = db.BeginTransaction();
         foreach (var change in FindMissing(db, Changes)) db.Run(change.ToSqlite());
         transaction.Commit();
+    }
+
+    /// <summary>Does the same for a file that no node uses, also for Akka's journal, in the transaction of the caller.</summary>
+    public static void UpdateWithJournal(DataConnection db)
+    {
+        foreach (var change in FindMissing(db, [.. Changes, .. Journal])) db.Run(change.ToSqlite());
     }
 
     /// <summary>Creates the tables, columns and indexes that do not exist yet in PostgreSQL, in the transaction of the caller.</summary>

@@ -50,9 +50,9 @@ public sealed class BackupCommandTests(TestNode node) : IDisposable
     }
 
     [Theory]
-    [InlineData("PGDMP", "", "is a backup of PostgreSQL. Name a database")]
-    [InlineData("SQLite format 3", "Host=/no/such/folder", "is a backup of a data folder")]
-    public async Task A_backup_of_another_kind_of_store_is_refused_with_advice(string signature, string database, string advice)
+    [InlineData("PGDMP", "", "pg_restore")]
+    [InlineData("SQLite format 3", "Host=/no/such/folder", "cannot be restored")]
+    public async Task A_damaged_backup_of_another_kind_of_store_is_refused(string signature, string database, string advice)
     {
         File.WriteAllText(_folder["copy"], $"{signature}\0 and more");
         string[] settings = database == "" ? [] : ["--set", $"AgentNet:Database={database}"];

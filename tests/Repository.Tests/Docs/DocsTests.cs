@@ -17,7 +17,7 @@ public sealed partial class DocsTests
 
         // These set up other nodes, versions, keys or tenants.
         "docs/deploy/production.md", "docs/deploy/replicated.md", "docs/deploy/standby.md", "docs/deploy/versions.md", "docs/secure/sealed-values.md",
-        "docs/secure/tenants.md",
+        "docs/secure/tenants.md", "docs/deploy/moving.md",
 
         // These need a certain task or question.
         "docs/ai/replay.md", "docs/ai/steps.md", "docs/durable/questions.md", "docs/durable/testing.md",

@@ -1,6 +1,8 @@
 using System.Data.Common;
+using AgentNet.Gateway;
 using AgentNet.Sealing;
 using AgentNet.Storage;
+using AgentNet.Storage.Moving;
 
 namespace AgentNet.Cli.Commands.Doctor;
 
@@ -14,7 +16,12 @@ internal static class DatabaseChecks
         try
         {
             var inspector = new DatabaseInspector(database);
-            return [.. database.IsPostgres ? CheckPostgres(inspector) : [CheckFile(inspector, database)], .. CheckPayloads(database, options)];
+            return
+            [
+                .. database.IsPostgres ? CheckPostgres(inspector) : [CheckFile(inspector, database)],
+                .. CheckMove(database, hasNode: NodeFile.FindRunning(options.DataFolder).Count > 0),
+                .. CheckPayloads(database, options),
+            ];
         }
         catch (DbException failure)
         {
@@ -66,6 +73,22 @@ internal static class DatabaseChecks
                 "Start the standbys in synchronous_standby_names, make room on its disk, or turn off default_transaction_read_only.")
             : Finding.Ok("database", $"PostgreSQL answers, schema {schema}");
         return [state, .. Judge(database.GetSettings(), database.CountStandbys())];
+    }
+
+    /// <param name="hasNode">A node that runs on the folder may have other settings than this command, and reports an unused store itself.</param>
+    private static IEnumerable<Finding> CheckMove(Database database, bool hasNode)
+    {
+        using var tables = StoreTables.Of(database);
+        if (hasNode && tables.Mark is { State: MoveState.Left } left)
+        {
+            var found = $"The store in {tables.Place} has moved to {left.OtherPlace}";
+            return [Finding.Warning("database", found, "Delete this copy once the new store has a backup.")];
+        }
+
+        tables.Mark?.ThrowIfClosed();
+        return !hasNode && UnusedStore.Explain(database, tables.FindSetting("id")) is { } advice
+            ? [Finding.Warning("database", "The data folder has a store that nodes with these settings do not use", advice)]
+            : [];
     }
 
     private static IEnumerable<Finding> CheckPayloads(Database database, AgentNetOptions options)

@@ -69,6 +69,10 @@ internal sealed class Membership(
             {
                 // The database health check reports this. The next round tries again.
             }
+            catch (AgentNetException closed) when (closed.Code is "store-moved" or "store-incomplete")
+            {
+                await ExitAsync(system, logger, closed.Message);
+            }
 
             if (releases.Refusal is { } refusal && !storeLock.IsTaken && !waiter.MayWait) await ExitAsync(system, logger, refusal);
 

@@ -2,7 +2,7 @@ using AgentNet.Diagnosis;
 
 namespace AgentNet.Node.Diagnosis;
 
-/// <summary>The rules for a database that is unavailable, or has lost writes.</summary>
+/// <summary>The rules for a database that is unavailable, has lost writes, or lacks the store of the data folder.</summary>
 internal static class DatabaseFindings
 {
     private static readonly TimeSpan TimeToShowLoss = TimeSpan.FromDays(1);
@@ -15,6 +15,9 @@ internal static class DatabaseFindings
                 "database-unavailable", "store", FindingLevel.Wrong, "", "No PostgreSQL server accepts writes",
                 $"{problem} The nodes continue by themselves once one does.");
         }
+
+        if (network.UnusedStore is { } advice)
+            yield return new Finding("store-unused", "store", FindingLevel.Warning, "", "The data folder has a store that the network does not use", advice);
 
         if (network.LostWritesAt is { } time && network.At - time < TimeToShowLoss)
         {

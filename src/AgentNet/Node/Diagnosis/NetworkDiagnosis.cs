@@ -5,6 +5,7 @@ using AgentNet.Node.Diagnosis;
 using AgentNet.Registry;
 using AgentNet.Schedules;
 using AgentNet.Storage;
+using AgentNet.Storage.Moving;
 using AgentNet.Storage.Replication;
 using AgentNet.Tasks;
 
@@ -62,6 +63,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             Pending = found.Pending,
             DatabaseProblem = _database?.ServerProblem,
             LostWritesAt = withFailures && problem is null ? await FindLostWritesAsync(cancellationToken) : last.LostWritesAt,
+            UnusedStore = withFailures && _database is not null ? UnusedStore.Explain(_database, _database.StoreId) : last.UnusedStore,
             Replicas = _database?.Replication?.Members ?? [],
             Schedules = withFailures && problem is null && schedules is not null ? await FindSchedulesAsync(schedules, cancellationToken) : last.Schedules,
         };

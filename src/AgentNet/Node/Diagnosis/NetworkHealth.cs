@@ -41,6 +41,9 @@ internal sealed record NetworkHealth(
     /// <summary>When a node last noticed that the database had lost writes.</summary>
     public DateTimeOffset? LostWritesAt { get; init; }
 
+    /// <summary>What to do about a store in the data folder of this node that the network does not use.</summary>
+    public string? UnusedStore { get; init; }
+
     public IReadOnlyList<Finding> Findings => field ??= DiagnosisRules.FindAll(this);
 }
 

@@ -24,7 +24,27 @@ internal sealed partial class PostgresDump(string file)
     ];
 
     /// <summary>Creates and fills the tables of the store that the file has in this schema. They go to the current schema of the connection.</summary>
-    public void Restore(string schema, NpgsqlConnection connection)
+    public void Restore(string schema, NpgsqlConnection connection) => ReadScript(schema, ListTables(schema), script => Run(script, schema, connection));
+
+    /// <summary>Reads the statements that create and fill these tables.</summary>
+    /// <param name="useRow">Gets the lines that follow a COPY, with one character for each byte.</param>
+    public void Read(string schema, IReadOnlyCollection<string> tables, Action<string> useStatement, Action<string> useRow) =>
+        ReadScript(schema, tables, script =>
+        {
+            while (ReadStatement(script) is { } statement)
+            {
+                useStatement(statement);
+                if (!statement.StartsWith("COPY ", StringComparison.Ordinal)) continue;
+
+                while (script.ReadLine() is { } row && row != @"\.") useRow(row);
+            }
+        });
+
+    /// <summary>Returns the encoding of the rows, if this statement sets it.</summary>
+    public static string? FindEncoding(string statement) => EncodingSetting().Match(statement) is { Success: true } setting ? setting.Groups[1].Value : null;
+
+    /// <summary>Returns the tables of the store in this schema. The file may lack some.</summary>
+    public HashSet<string> ListTables(string schema)
     {
         // A later release may have tables that this one does not know.
         var tables = Tables.Names.ToHashSet();
@@ -36,7 +56,7 @@ internal sealed partial class PostgresDump(string file)
                     tables.Add(line.Split('\t')[0][PostgresSchema.TableSetting.Length..]);
             }
         });
-        ReadScript(schema, tables, script => Run(script, schema, connection));
+        return tables;
     }
 
     private static void Run(StreamReader script, string schema, NpgsqlConnection connection)
@@ -45,7 +65,7 @@ internal sealed partial class PostgresDump(string file)
         var encoding = "UTF8";
         while (ReadStatement(script) is { } statement)
         {
-            if (EncodingSetting().Match(statement) is { Success: true } setting) encoding = setting.Groups[1].Value;
+            encoding = FindEncoding(statement) ?? encoding;
             if (AnySetting().IsMatch(statement)) continue;
 
             var sql = qualifier.Replace(statement, "");

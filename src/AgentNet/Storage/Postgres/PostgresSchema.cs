@@ -15,7 +15,7 @@ internal sealed partial record PostgresSchema(string Name, string ConnectionStri
     /// <summary>Precedes the name of each table of the store, in the table "settings".</summary>
     public const string TableSetting = "table ";
 
-    private const string LockSetting = "lock-space";
+    public const string LockSetting = "lock-space";
 
     /// <summary>Whether the tables of Akka's journal were complete at the last <see cref="Update"/>.</summary>
     public bool HasJournal { get; private init; }
@@ -49,9 +49,13 @@ internal sealed partial record PostgresSchema(string Name, string ConnectionStri
         return new PostgresSchema(name, path, hasStore, lockSpace);
     }
 
+    /// <inheritdoc cref="Database.LockKey"/>
+    public long LockKey(int number) => (LockSpace << 32) + number;
+
     /// <summary>Creates the schema, tables, columns and indexes that do not exist yet.</summary>
+    /// <param name="more">Runs at the end of the same transaction.</param>
     /// <exception cref="AgentNetException">The schema cannot be created, or another program has a table in it whose name the store needs.</exception>
-    public PostgresSchema Update(DataConnection db)
+    public PostgresSchema Update(DataConnection db, Action? more = null)
     {
         // Nodes that start at the same time do this one after the other.
         using var transaction = db.BeginTransaction();
@@ -66,6 +70,7 @@ internal sealed partial record PostgresSchema(string Name, string ConnectionStri
         var names = Tables.Names.Select(table => TableSetting + table);
         db.Run($"INSERT INTO settings(name, value) SELECT unnest(ARRAY[{names}]), '' ON CONFLICT DO NOTHING");
         var updated = this with { HasStore = true, HasJournal = Tables.HasJournal(catalog, Name), LockSpace = ReadLockSpace(db, Name) };
+        more?.Invoke();
         transaction.Commit();
         return updated;
     }

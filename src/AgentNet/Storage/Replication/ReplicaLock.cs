@@ -3,7 +3,7 @@ namespace AgentNet.Storage.Replication;
 /// <summary>The <see cref="StoreLock"/> in a replicated store: each replica tells the others whether its node belongs to a network.</summary>
 internal sealed class ReplicaLock : IDisposable
 {
-    private const string Setting = "formed";
+    public const string Setting = "formed";
 
     private readonly ReplicatedStore _replicas;
 
