@@ -73,10 +73,12 @@ internal sealed class HostedTurn(
         var session = await StoredSession.OpenAsync(agent, _members, unfinished.Paused, shapes.IsSessionRefused, context);
         context.Turn.Update.IsRebuilt |= session.IsReplaced;
         await DryAnswer.HaltAsync(_members, context);
+
+        // A turn that is only taken back has no exchange, and asks no model.
         var ended = unfinished.Ended;
-        if (session.IsReplaced)
+        if (session.IsReplaced && context.Exchange is { } exchange)
         {
-            var rebuilt = new RebuiltConversation(context, services.GetRequiredService<TeamWarnings>());
+            var rebuilt = new RebuiltConversation(exchange, context, services.GetRequiredService<TeamWarnings>());
             ended = await rebuilt.ReadAsync();
             host.ActiveMemberId = await rebuilt.FindActiveMemberAsync(_members, _handover.ActiveMember, shapes.Generation);
         }

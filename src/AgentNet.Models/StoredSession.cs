@@ -70,7 +70,7 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
             {
                 return await LoggedSession.ReadAsync(agent, json, context.Log, stop);
             }
-            catch (JsonException) when (context.Exchange is not null)
+            catch (JsonException)
             {
                 return null;
             }

@@ -57,25 +57,23 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
 
     public Task WaitForMessageAsync(string messageId) => DeliverAsync(messageId, answer: null);
 
-    public Task BeginCallAsync(ModelCall call) => WriteAsync(call, (exchange, invocation) => exchange.BeginCallAsync(invocation));
+    public Task BeginCallAsync(ModelCall call) => WriteAsync(call, (transcript, invocation) => transcript.BeginCallAsync(invocation));
 
-    public Task BeginApprovalAsync(ModelCall call) => WriteAsync(call, (exchange, invocation) => exchange.BeginApprovalAsync(invocation));
+    public Task BeginApprovalAsync(ModelCall call) => WriteAsync(call, (transcript, invocation) => transcript.BeginApprovalAsync(invocation));
 
     public Task EndApprovalAsync(ModelCall call) =>
-        WriteAsync(call, (exchange, invocation) => exchange.EndApprovalAsync(invocation, call.Amendment?.Arguments));
+        WriteAsync(call, (transcript, invocation) => transcript.EndApprovalAsync(invocation, call.Amendment?.Arguments));
 
     public Task AddResultAsync(ModelCall call, object? result, HostedFileContent? file) =>
-        WriteAsync(call, (exchange, invocation) => exchange.AddResultAsync(invocation, result, file));
+        WriteAsync(call, (transcript, invocation) => transcript.AddResultAsync(invocation, result, file));
 
     /// <summary>The transcript has only the outer call of an agent that runs as a function.</summary>
-    private async Task WriteAsync(ModelCall call, Func<ExchangeWriter, ExchangeWriter.Invocation, Task> write)
+    private async Task WriteAsync(ModelCall call, Func<ITranscript, ExchangeWriter.Invocation, Task> write)
     {
-        if (context.Exchange is not { } exchange) return;
-
         using var awake = context.TaskHistory.KeepAwake(endsByItself: true);
         await (call.Policy.WritesTranscript
-            ? write(exchange, new(call.Content, call.MessageId, call.Step, IsInOrder: call.Policy.LeadsCalls))
-            : exchange.HaltIfEndedAsync());
+            ? write(context.Transcript, new(call.Content, call.MessageId, call.Step, IsInOrder: call.Policy.LeadsCalls))
+            : context.Transcript.HaltIfEndedAsync());
     }
 
     private string? MemberOf(AgentResponseUpdate update)
@@ -101,8 +99,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
                 if (answer is not null) _order.AddAnswer(messageId, answer);
                 _undelivered[messageId] = delivered;
             });
-            if (context.Exchange is { } exchange)
-                await delivered.Task.WaitAsync(DeliveryTimeout, exchange.Ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await delivered.Task.WaitAsync(DeliveryTimeout, context.Transcript.Ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         catch (Exception error)
         {
@@ -131,7 +128,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
     {
         // The output of a workflow may repeat the conversation.
         var isRepeated = (!_passed.Add(update.MessageId) || update.Role == ChatRole.User) && update.RawRepresentation is WorkflowEvent;
-        if (context.Exchange is { } exchange && !isRepeated) await exchange.AddAsync(update.MessageId, member, update.Role, update.Contents);
+        if (!isRepeated) await context.Transcript.AddAsync(update.MessageId, member, update.Role, update.Contents);
         if (update.Role == ChatRole.User) return;
 
         HasFile |= update.Contents.Any(MessageFiles.IsStored);
@@ -141,7 +138,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
     private async Task EndMessageAsync()
     {
         using var awake = context.TaskHistory.KeepAwake(endsByItself: true);
-        if (context.Exchange is { } exchange) await exchange.EndMessageAsync();
+        await context.Transcript.EndMessageAsync();
         await _text.SendAsync();
     }
 }

@@ -34,17 +34,11 @@ internal static class KeyedMembers
     /// <summary>Removes the team's copies of the calls that a member has in its own conversation. Its model would take each for a second call.</summary>
     public static async Task<List<ChatMessage>> RemoveOwnCallsAsync(IReadOnlyList<ChatMessage> messages, TaskContext context)
     {
-        if (context.Exchange is not { } exchange) return [.. messages];
-
         HashSet<string> own = [];
         var calls = messages.SelectMany(message => message.Contents).OfType<FunctionCallContent>();
         foreach (var made in calls.GroupBy(call => call.AdditionalProperties?.GetValueOrDefault(MemberCopy.TaskProperty)?.ToString()))
         {
-            if (made.Key is not { } task) continue;
-
-            var position = await Retry.WhileUnavailableAsync(
-                () => exchange.Services.Store.FindPositionAsync(exchange.Owner, task, context.CancellationToken), context.CancellationToken);
-            if (position is not null) own.UnionWith(made.Select(call => call.CallId));
+            if (made.Key is { } task && await context.Transcript.HasExchangeAsync(task)) own.UnionWith(made.Select(call => call.CallId));
         }
 
         return [.. own.Count == 0 ? messages : messages.Select(WithoutOwn).Where(message => message.Contents.Count > 0)];

@@ -31,9 +31,10 @@ internal sealed class Handover(TaskContext context)
     public IReadOnlyList<ChatMessage> Notes => _notes;
 
     /// <summary>The later messages of the person that have joined the answer before the update.</summary>
-    public IEnumerable<ChatMessage> Steering => _finished == 0 || context.Exchange is not { } exchange
+    public IEnumerable<ChatMessage> Steering => _finished == 0
         ? []
-        : exchange.Entries.Skip(1).SelectMany(entry => entry.Messages).Where(message => message is { AuthorName: null } && message.Role == ChatRole.User);
+        : context.Transcript.Entries.Skip(1).SelectMany(entry => entry.Messages)
+            .Where(message => message is { AuthorName: null } && message.Role == ChatRole.User);
 
     /// <summary>The member that has worked last, or null.</summary>
     public string? ActiveMember { get; private set; }
@@ -116,7 +117,7 @@ internal sealed class Handover(TaskContext context)
             entries.AddRange(await new RetiredMember(ended, successors, context).FinishAsync(entries, $"retired {call.Number}/"));
 
         using var awake = context.TaskHistory.KeepAwake(endsByItself: true);
-        if (context.Exchange is { } exchange && entries is [{ SharesCalls: true }, ..]) await exchange.CatchUpWithAsync(entries);
+        if (entries is [{ SharesCalls: true }, ..]) await context.Transcript.CatchUpWithAsync(entries);
         return new Work(call.Begun.Name,
         [
             .. from made in ExchangeCalls.Of(entries).All

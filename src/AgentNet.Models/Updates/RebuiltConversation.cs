@@ -9,7 +9,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.Models.Updates;
 
 /// <summary>Reads a conversation from its transcript, for an agent that cannot continue its session.</summary>
-internal sealed class RebuiltConversation(TaskContext context, TeamWarnings warnings)
+internal sealed class RebuiltConversation(ExchangeWriter exchange, TaskContext context, TeamWarnings warnings)
 {
     // Keyed members get the messages as the input of a task, and few models read more.
     private const int MaxTokens = 500_000;
@@ -21,10 +21,8 @@ internal sealed class RebuiltConversation(TaskContext context, TeamWarnings warn
     {
         warnings.NoteRebuilt(context.Capability, "what providers, executors and functions have kept in the session");
 
-        // A turn that is only taken back has no exchange, and asks no model.
-        if (context.Exchange is not { } exchange) return [];
         var all = await Retry.WhileUnavailableAsync(() => UnfinishedExchanges.ReadAsync(exchange, [], context.Turn.ReplacedCalls, Stop), Stop);
-        List<ChatMessage> messages = [.. await ReadTurnsWithoutExchangeAsync(exchange), .. WithoutHandoffs(all.Ended)];
+        List<ChatMessage> messages = [.. await ReadTurnsWithoutExchangeAsync(), .. WithoutHandoffs(all.Ended)];
         var kept = HistoryFit.Shorten(messages, MaxTokens, question: messages.Count);
         if (!ReferenceEquals(kept, messages)) warnings.NoteRebuilt(context.Capability, $"the oldest messages, beyond {MaxTokens} tokens");
         return [.. kept];
@@ -34,8 +32,8 @@ internal sealed class RebuiltConversation(TaskContext context, TeamWarnings warn
     /// <param name="ofAnswer">The last member of this answer before an update, if any.</param>
     public async Task<string?> FindActiveMemberAsync(TeamMembers members, string? ofAnswer, int generation)
     {
-        if (members.Shape == "" || context.Exchange is not { } exchange) return null;
-        var name = await context.Steps.FindOrRunAsync($"active member {generation}", async () => ofAnswer ?? await ReadLastAuthorAsync(exchange) ?? "");
+        if (members.Shape == "") return null;
+        var name = await context.Steps.FindOrRunAsync($"active member {generation}", async () => ofAnswer ?? await ReadLastAuthorAsync() ?? "");
         if (name == "") return null;
         if (members.FindDirect(name) is { } member) return member.Agent.Id;
 
@@ -65,13 +63,12 @@ internal sealed class RebuiltConversation(TaskContext context, TeamWarnings warn
     }
 
     /// <summary>The first releases kept no transcript.</summary>
-    private async Task<List<ChatMessage>> ReadTurnsWithoutExchangeAsync(ExchangeWriter exchange)
+    private async Task<List<ChatMessage>> ReadTurnsWithoutExchangeAsync()
     {
         List<ChatMessage> messages = [];
         foreach (var turn in context.History.Where(turn => turn.LastPosition == 0))
         {
-            var position = await Retry.WhileUnavailableAsync(() => exchange.Services.Store.FindPositionAsync(exchange.Owner, turn.TaskId, Stop), Stop);
-            if (position is not null) continue;
+            if (await exchange.HasExchangeAsync(turn.TaskId)) continue;
             messages.Add(new ChatMessage(ChatRole.User, ChatInput.TextOf(await context.ReadContentAsync(turn.Input))));
             messages.Add(new ChatMessage(ChatRole.Assistant, ChatInput.TextOf(await context.ReadContentAsync(turn.Output))));
         }
@@ -79,7 +76,7 @@ internal sealed class RebuiltConversation(TaskContext context, TeamWarnings warn
         return messages;
     }
 
-    private async Task<string?> ReadLastAuthorAsync(ExchangeWriter exchange)
+    private async Task<string?> ReadLastAuthorAsync()
     {
         var store = exchange.Services.Store;
         if (context.History is not [.., var turn]) return null;

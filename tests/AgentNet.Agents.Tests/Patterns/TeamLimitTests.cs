@@ -36,12 +36,13 @@ public sealed class TeamLimitTests(PatternNode node) : IClassFixture<PatternNode
     }
 
     [Fact]
-    public async Task An_update_that_renames_a_member_holds_the_task()
+    public async Task An_update_that_renames_a_member_repeats_no_call()
     {
-        var ended = await node.RunAsync(context => Team(_trial.Agent($"maid{context.Attempt}", _trial.Function("clean"), _trial.Approved("bill"))));
+        var ended = await node.RunAsync(
+            context => Team(_trial.Agent($"maid{Math.Min(context.Attempt, 2)}", _trial.Function("clean"), _trial.Approved("bill"))));
 
-        ended.Task.Problem.Message.ShouldContain("no member of this name");
-        _trial.Effects.ShouldBe(["clean 7"]);
+        ended.Answer.ShouldNotBeNull();
+        _trial.Effects.ShouldBe(["clean 7", "bill 7"]);
     }
 
     [Fact]

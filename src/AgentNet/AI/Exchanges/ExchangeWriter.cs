@@ -16,7 +16,7 @@ namespace AgentNet.AI.Exchanges;
 /// Writes the answer of one attempt: each finished message into the transcript, and the unfinished one to a <see cref="DraftPublisher"/>. Messages
 /// arrive one after the other, and calls from any thread.
 /// </summary>
-internal sealed partial class ExchangeWriter : IAsyncDisposable
+internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
 {
     private static readonly TimeSpan TimeAfterStop = TimeSpan.FromSeconds(10);
 
@@ -158,6 +158,10 @@ internal sealed partial class ExchangeWriter : IAsyncDisposable
             if (await Retry.WhileUnavailableAsync(() => Services.Files.FindAsync(owner, id, _stop), _stop) is { } file) return file;
         return null;
     }
+
+    /// <summary>Whether the conversation has an exchange of this task, which may have expired.</summary>
+    public async Task<bool> HasExchangeAsync(string taskId) =>
+        await Retry.WhileUnavailableAsync(() => Services.Store.FindPositionAsync(Owner, taskId, _stop), _stop) is not null;
 
     /// <summary>Keeps the unfinished text of an exchange that was stopped, since the person has read it.</summary>
     public async ValueTask DisposeAsync()

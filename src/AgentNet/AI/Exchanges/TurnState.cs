@@ -61,6 +61,8 @@ internal static class TurnStateAccess
         /// <inheritdoc cref="TurnState.Exchange"/>
         public ExchangeWriter? Exchange => context.Find<TurnState>()?.Exchange;
 
+        public ITranscript Transcript => context.Exchange ?? (ITranscript)NoTranscript.Instance;
+
         /// <inheritdoc cref="TurnState.Log"/>
         public SessionMessages? Log => context.Find<TurnState>()?.Log;
     }

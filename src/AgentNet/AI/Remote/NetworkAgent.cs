@@ -70,9 +70,10 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         IEnumerable<ChatMessage> messages, AgentSession? session, AgentRunOptions? options, bool isStreamed, [EnumeratorCancellation] CancellationToken stop)
     {
         var (caller, sent) = (Caller, RunMessages.ToRequest([.. messages]));
+        var transcript = caller?.Transcript ?? NoTranscript.Instance;
         if (caller is not null) KeyedRuns.Of(caller);
         var target = ChatTarget.Of(name, await agents.DescribeAsync(name, stop));
-        if (caller?.Exchange is { } exchange) await RunMessages.LoadFilesAsync(sent, exchange);
+        await RunMessages.LoadFilesAsync(sent, transcript);
         var isMember = caller is { TaskHistory: not null, Models.IsHosting: true } && ModelCall.Current is null;
         var input = new ChatInput(sent)
         {
@@ -104,7 +105,7 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
 
         // Of an agent that runs inside a function, the transcript has only that outer call.
         if (hasCalls && isMember && caller!.Exchange is not null) input = input with { SharesCalls = true };
-        var withFiles = input with { Messages = await RunMessages.RestoreFilesAsync(sent, caller?.Exchange, target.Capability) };
+        var withFiles = input with { Messages = await RunMessages.RestoreFilesAsync(sent, transcript, target.Capability) };
         AgentRun run = ChatInput.Is(request.Input)
             ? new ExchangeRun(name, new(request, withFiles), tasks, Services!.Exchanges) { Caller = caller, IsStreamed = isStreamed, HasCalls = hasCalls }
             : new TextRun(name, request, tasks) { Caller = caller, IsStreamed = isStreamed };

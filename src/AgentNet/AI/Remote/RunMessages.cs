@@ -29,7 +29,7 @@ internal static class RunMessages
     }
 
     /// <summary>Replaces references to files of the caller's conversation by the files, since each conversation reads only its own.</summary>
-    public static async Task LoadFilesAsync(List<ChatMessage> messages, ExchangeWriter exchange)
+    public static async Task LoadFilesAsync(List<ChatMessage> messages, ITranscript exchange)
     {
         for (var index = 0; index < messages.Count; index++)
         {
@@ -44,14 +44,14 @@ internal static class RunMessages
     }
 
     /// <summary>Replaces the text of an upload by its file, if the agent takes that. As text, it would pass for the person's trusted words.</summary>
-    public static async Task<List<ChatMessage>> RestoreFilesAsync(List<ChatMessage> messages, ExchangeWriter? exchange, Capability capability)
+    public static async Task<List<ChatMessage>> RestoreFilesAsync(List<ChatMessage> messages, ITranscript exchange, Capability capability)
     {
         List<ChatMessage> restored = [.. messages];
         foreach (var (index, message) in messages.Index().Where(one => one.Item.Role == ChatRole.User))
         {
             foreach (var (place, content) in message.Contents.Index())
             {
-                if (exchange is null || content.AdditionalProperties?.GetValueOrDefault(MessageFiles.SourceProperty) is not { } id) continue;
+                if (content.AdditionalProperties?.GetValueOrDefault(MessageFiles.SourceProperty) is not { } id) continue;
                 if (await exchange.FindFileAsync($"{id}") is not { } file || !FileRules.Takes(capability, file)) continue;
 
                 var contents = restored[index].Contents.ToList();

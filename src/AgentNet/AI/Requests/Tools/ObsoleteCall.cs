@@ -34,11 +34,8 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
     private string? FindProblem()
     {
         if (invocation.Function.GetService<RemovedFunction>() is not null) return "the agent has no function of this name";
-        if (History.ResumesStep && models.Host is { } host
-            && models.Names.ListMembersIn($"{call.Step}/").FirstOrDefault(name => !host.HasLocalMember(name)) is { } member)
-        {
+        if (History.ResumesStep && models.Names.ListMembersIn($"{call.Step}/").FirstOrDefault(IsGone) is { } member)
             return $"'{member}' has worked on it, and is no longer a local agent of the function";
-        }
 
         // Arguments that have never fitted are a mistake of the model, and not the result of an update.
         if (FindRenamedParameter() is not { } renamed || History.FindNotes(UnfitNote).Contains(call.Step)) return null;
@@ -46,6 +43,8 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
         History.AddNote(UnfitNote, call.Step);
         return null;
     }
+
+    private bool IsGone(string member) => models.Host?.HasLocalMember(member) == false;
 
     /// <summary>Returns a parameter that lacks its argument: a required one, or any other if an argument is left over.</summary>
     private string? FindRenamedParameter()
