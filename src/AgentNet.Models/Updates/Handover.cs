@@ -70,10 +70,13 @@ internal sealed class Handover(TaskContext context)
         List<string> tools = [];
         foreach (var call in calls)
         {
-            // Other calls are those of tools, or of the program's own code, which makes them again.
+            // A member without a model cannot be told what it has done, so its next run gets the earlier result. Other
+            // calls are those of tools, or of the program's own code, which makes them again.
             var subTask = await context.TaskHistory.FindSubTaskAsync(call);
             if (subTask is { Request: var request } && ChatInput.Is(request.Input) && AgentId.IsConversation(request.Agent))
                 work.Add(() => FinishMemberAsync(successors, call, subTask));
+            else if (subTask is not null && successors.IsOfMember(subTask.Request))
+                context.TaskHistory.ReuseCallsOf(call.Begun.Name);
             else
                 tools.Add(call.Begun.Name);
         }

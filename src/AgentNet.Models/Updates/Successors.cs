@@ -3,6 +3,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Requests;
 using AgentNet.AI.Requests.Tools;
 using AgentNet.Durable.Recording;
+using AgentNet.Messages;
 using AgentNet.Models.Answers;
 using AgentNet.Models.Replays;
 using AgentNet.Models.Teams;
@@ -23,6 +24,10 @@ internal sealed class Successors(TeamMembers members, ModelHost host, AgentTools
 
     /// <summary>Returns the name that a function has now, or null if no known agent has it.</summary>
     public string? FindPresentName(string function) => All.Select(one => FindTool(one.Agent, function)?.Name).FirstOrDefault(name => name is not null);
+
+    /// <summary>Whether a sub-task is a run of a present keyed member, whose key is the name of its agent or its capability.</summary>
+    public bool IsOfMember(TaskRequest run) =>
+        members.Direct.Exists(member => member.IsKeyed && (member.Name == run.Capability || member.Name == AgentId.PoolOf(run.Agent)));
 
     /// <summary>Whether a member has lost the tool of an open call to another one. A replay would not find it.</summary>
     public async Task<bool> HasMovedToolAsync(int generation)

@@ -1,5 +1,6 @@
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;
+using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
@@ -20,6 +21,12 @@ internal sealed partial class TaskHistory
     /// <summary>Returns the calls among these that this attempt has not made.</summary>
     public List<RecordedOperation> ListUnreachedCalls() =>
         ListOperationsHere().FindAll(record => record is { Begun.Kind: OperationKind.Call, Live: null });
+
+    /// <summary>Lets a call of this capability with another input stand for an unreached one.</summary>
+    public void ReuseCallsOf(string capability)
+    {
+        lock (Lock) _stored.AssumeReuse(CodeWarnings.CallChangedCode, capability);
+    }
 
     /// <summary>Returns the newest sub-task of a call, perhaps of a task that this one retries, or null.</summary>
     public async Task<TaskInfo?> FindSubTaskAsync(RecordedOperation call)

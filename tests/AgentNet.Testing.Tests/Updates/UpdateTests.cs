@@ -178,6 +178,40 @@ public sealed class UpdateTests
         _triage.Requests[^1][^2].Text.ShouldMatch("Call: ship .*box.*\nResult: .*\nCall: refund ");
     }
 
+    [Fact]
+    public async Task A_member_without_a_model_does_its_work_once()
+    {
+        await using var network = await StartAsync(services => Sequence(services), net => net.AddAgent("shipper", "ship", (string _) => Note("ship")));
+        _cashier.CallTool("refund", new { amount = 5 }).Reply("Refunded.");
+        _triage.Reply("Thanks.");
+        var answer = await SubmitAsync(network, "Ship it.");
+
+        _create = services => Sequence(services, _triage.AsAIAgent(name: "greeter"));
+        await network.AnswerAsync("yes");
+
+        (await answer.ResultAsync()).ShouldEndWith("Thanks.");
+        _done.ShouldBe(["ship", "refund 5"]);
+
+        AIAgent Sequence(IServiceProvider services, params AIAgent[] more) => AgentWorkflowBuilder
+            .BuildSequential([services.GetRequiredKeyedService<AIAgent>("shipper"), Cashier(tools: Approved(Refund())), .. more]).AsAIAgent();
+    }
+
+    [Fact]
+    public async Task A_replay_in_a_test_finds_a_waiting_call_without_its_function()
+    {
+        using var folder = new TemporaryFolder();
+        await using (var network = await StartAsync(_ => Cashier(tools: Approved(Refund()))))
+        {
+            _cashier.CallTool("refund", new { amount = 5 });
+            folder.Write("task.json", await (await SubmitAsync(network, "Refund it.")).ExportAsync());
+        }
+
+        (await ReplayAsync(Team(Cashier(tools: Approved(Refund("pay_back").FormerlyNamed("refund")))))).ShouldBe(1);
+        (await Should.ThrowAsync<TestNetworkException>(ReplayAsync(Cashier(tools: Refund("pay_back"))))).Message.ShouldContain("no function of this name");
+
+        Task<int> ReplayAsync(AIAgent agent) => TestNetwork.ReplayAsync(net => net.AddAgent("desk", _ => agent), folder.Path);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -69,6 +69,9 @@ internal sealed partial class StoredHistory
     /// <summary>Returns what an operator has decided about a warning: true for --reuse, false for --again, or null.</summary>
     public bool? FindDecision(string code, string subject) => _decisions.TryGetValue($"{code} {subject}", out var reuse) ? reuse : null;
 
+    /// <summary>Decides as --reuse does, but only for this attempt.</summary>
+    public void AssumeReuse(string code, string subject) => _decisions.TryAdd($"{code} {subject}", true);
+
     public bool WasHeldFor(string code, string subject) => _holds.Count > 0 && _holds.Contains($"{code} {subject}");
 
     /// <summary>Adds an entry that is being stored.</summary>

@@ -23,6 +23,9 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
         if (FindProblem() is not { } problem) return null;
         var warning = CodeWarnings.CallObsolete(call.Content.Name, problem);
         models.Context.Turn.Update.Obstacles.Enqueue(warning);
+
+        // The replay in a test ends at the open question.
+        if (History.DryRun is null) History.Observer?.Warned(warning);
         if (await EarlierApprovals.FindDenialAsync(models.Context, call) is { } denial) return denial;
         if (!History.HoldUntilDecided(warning)) await History.HaltIfEndedAsync();
 
