@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using AgentNet.Node.Updates;
 using AgentNet.ReadyAgents.Tests.Models;
 using AgentNet.Registry;
 using Microsoft.AspNetCore.Builder;
@@ -49,6 +50,24 @@ public sealed class RuleFindingTests : IDisposable
         async Task OfferAsync(string worker, string capability) =>
             (await http.PostAsJsonAsync("/v1/agents", new { id = $"{worker}-1", capabilities = new[] { new { name = capability } } }))
             .EnsureSuccessStatusCode();
+    }
+
+    [Fact]
+    public async Task The_check_before_a_deployment_refuses_such_a_build()
+    {
+        await using var app = Build("0.3");
+        await app.StartNodeAsync();
+        await app.UntilReadyAsync();
+
+        var checking = () => UpdateCheck.RunAsync(app.Services, next =>
+        {
+            next.Configuration["AgentNet:Defaults"] = "0.4";
+            next.AddAgentNet(net => net.AddAgent("bank", "pay-back", (int amount) => amount).AskAfterUntrusted(approver: null, "refund"));
+        });
+
+        // The check fails for another reason until the node has stored its registry.
+        await Wait.UntilAsync(() => Should.ThrowAsync<AgentNetException>(checking), refused => refused.Code == "rule-unmatched");
+        await app.StopAsync();
     }
 
     public void Dispose()

@@ -127,7 +127,7 @@ public sealed class RuleNameTests : IDisposable
     {
         _creations++;
         var lawyer = _model.AsAIAgent(name: "lawyer", tools: [Tool("sign")]);
-        var buyer = _model.AsAIAgent(name: "buyer", tools: [Tool("place_order"), lawyer.AsAIFunction()]);
+        var buyer = _model.AsAIAgent(name: "buyer", tools: [Tool("place_order").FormerlyNamed("create_order"), lawyer.AsAIFunction()]);
         var triage = _model.AsAIAgent(name: "triage");
         AIAgent[] others = [buyer, services.GetRequiredKeyedService<AIAgent>("remote"), services.GetRequiredKeyedService<AIAgent>("bank")];
         return AgentWorkflowBuilder.CreateHandoffBuilderWith(triage).WithHandoffs(triage, others).Build().AsAIAgent();

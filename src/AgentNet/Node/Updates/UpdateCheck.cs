@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using AgentNet.Agents;
+using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Node.Isolation;
@@ -101,6 +102,7 @@ internal sealed class UpdateCheck(IServiceProvider services, Database database, 
 
         // A build that would not start gets no forecast.
         services.RunStartChecks();
+        await services.GetRequiredService<RuleStartCheck>().RunAsync(cancellationToken);
         await coordinator.LoadAsync(cancellationToken);
         return forecaster;
     }

@@ -29,9 +29,10 @@ internal sealed class RuleNameCheck(
     public bool IsOptional(string name) => optional.Any(tools => Array.Exists(tools.Names, pattern => CallRule.Matches(pattern, name)));
 
     /// <summary>Returns the names that match neither a noted tool nor a capability that another program offers now.</summary>
-    public List<string> FindUnmatched()
+    /// <param name="countsOthers">False if only the noted tools count.</param>
+    public List<string> FindUnmatched(bool countsOthers = true)
     {
-        List<string> others = _unseen.IsEmpty ? [] : [.. OtherCapabilities];
+        List<string> others = _unseen.IsEmpty || !countsOthers ? [] : [.. OtherCapabilities];
         return [.. _unseen.Keys.Where(name => !others.Exists(name.Matches)).Select(name => name.Text).Distinct().Order(StringComparer.Ordinal)];
     }
 

@@ -61,7 +61,8 @@ internal sealed class RuleStartCheck(
         await RunAsync(stoppingToken);
     }
 
-    private List<string> FindMissing() => names.FindUnmatched().FindAll(name => !names.IsOptional(name));
+    /// <summary>Whether a program starts must not depend on which others are running.</summary>
+    private List<string> FindMissing() => names.FindUnmatched(countsOthers: !StopsStart).FindAll(name => !names.IsOptional(name));
 
     /// <summary>Rules do not see the network's own tasks.</summary>
     private void Note(IEnumerable<string> tools)
