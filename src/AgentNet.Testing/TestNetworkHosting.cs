@@ -1,5 +1,6 @@
 using AgentNet.Groups;
 using AgentNet.Messaging;
+using AgentNet.Node.Updates;
 using AgentNet.Testing.Crashes;
 using AgentNet.Workers;
 using Akka.Hosting;
@@ -42,6 +43,7 @@ public static class TestNetworkHosting
             .AddSingleton<TestNode>()
             .AddSingleton<IJobObserver>(provider => provider.GetRequiredService<TestNode>())
             .AddSingleton<ITurnSource>(provider => provider.GetRequiredService<TestNode>())
+            .AddSingleton<ILiveNetwork>(provider => provider.GetRequiredService<TestNode>())
             .AddSingleton<TimeSkipper>()
             .AddSingleton(provider => new TestNetwork(provider, options))
             .AddActor<Coordinator>(node => node.ReceiveAtCoordinator)

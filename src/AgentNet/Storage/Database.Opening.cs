@@ -69,7 +69,7 @@ public sealed partial class Database
     /// <exception cref="AgentNetException">There is no store, or this build cannot read it.</exception>
     internal void OpenForReading()
     {
-        if (IsPostgres ? !Schema.HasStore : !File.Exists(Path))
+        if (IsPostgres ? !Schema.HasStore : _memory is null && !File.Exists(Path))
         {
             var place = IsPostgres ? $"in the schema '{Schema.Name}'" : Path;
             throw new AgentNetException("store-unavailable", $"There is no store {place}. Set AgentNet:DataFolder or AgentNet:Database as on the nodes.");

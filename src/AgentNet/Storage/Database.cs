@@ -33,6 +33,7 @@ public sealed partial class Database : IDisposable
 
     // A database in memory ends with its last connection.
     private readonly SqliteConnection? _memory;
+    private readonly string? _memoryName;
     private readonly string _connectionString;
     private readonly ILogger _log;
     private readonly bool _isReplicated;
@@ -59,16 +60,17 @@ public sealed partial class Database : IDisposable
     }
 
     /// <param name="setup">Null outside of a node.</param>
+    /// <param name="memory">The name of a database in memory, which takes the place of the file.</param>
     internal Database(
-        AgentNetOptions options, ILogger<Database> log, TimeProvider clock, PostgresSetup? setup, bool isInMemory = false, bool isReadOnly = false)
+        AgentNetOptions options, ILogger<Database> log, TimeProvider clock, PostgresSetup? setup, string? memory = null, bool isReadOnly = false)
     {
         _isReadOnly = isReadOnly;
+        _memoryName = memory;
         Clock = clock;
         (_log, _isReplicated) = (log, options.IsReplicated);
         IsPostgres = options.Database is not null && !_isReplicated;
         Path = System.IO.Path.GetFullPath(System.IO.Path.Combine(options.DataFolder, "agentnet.db"));
-        var source = isInMemory ? $"file:/{Guid.NewGuid():n}?vfs=memdb" : Path;
-        var file = new SqliteConnectionStringBuilder { DataSource = source, DefaultTimeout = 30 };
+        var file = new SqliteConnectionStringBuilder { DataSource = memory ?? Path, DefaultTimeout = 30 };
         if (isReadOnly) file.Mode = SqliteOpenMode.ReadOnly;
         _connectionString = IsPostgres ? ReadPostgres(options.Database!, out _hasPoolSize) : file.ConnectionString;
         WantedSchema = options.DatabaseSchema is "" ? null : options.DatabaseSchema;
@@ -79,7 +81,7 @@ public sealed partial class Database : IDisposable
             return;
         }
 
-        if (isInMemory) _memory = new SqliteConnection(_connectionString);
+        if (memory is not null) _memory = new SqliteConnection(_connectionString);
         _memory?.Open();
         _sqlite = new SqliteWriteQueue(new SqliteWriter(_connectionString));
         _sqliteOptions = new DataOptions().UseConnectionString(ProviderName.SQLiteMS, _connectionString)
@@ -123,7 +125,11 @@ public sealed partial class Database : IDisposable
 
     /// <summary>Creates the store of a test network: SQLite without a file.</summary>
     internal static Database CreateInMemory(TimeProvider clock) =>
-        new(new AgentNetOptions(), NullLogger<Database>.Instance, clock, setup: null, isInMemory: true);
+        new(new AgentNetOptions(), NullLogger<Database>.Instance, clock, setup: null, memory: $"file:/{Guid.NewGuid():n}?vfs=memdb");
+
+    /// <summary>Does the same as <see cref="CreateForReading"/> for this database in memory.</summary>
+    internal Database ShareForReading() =>
+        new(new AgentNetOptions(), NullLogger<Database>.Instance, Clock, setup: null, _memoryName, isReadOnly: true);
 
     /// <summary>Creates a view of a store that drops all writes, and reports them as done. Of a replicated store, it reads the local file.</summary>
     internal static Database CreateForReading(AgentNetOptions options, PostgresSetup setup) =>

@@ -29,6 +29,7 @@ internal sealed class Shop(string change = "") : IChatClient
         net.AddAgent("courier", "deliver", DeliverAsync);
         if (change != "no clerk") net.AddAgent("clerk", _ => CreateBuyer());
         net.AddAgent("desk", _ => CreateTeam());
+        if (change == "rule without a tool") net.AddCallRule("refund", (PendingCall _) => CallVerdict.Allow);
     }
 
     public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>

@@ -48,6 +48,20 @@ public sealed class UpdateCheckTests(ShopNode node) : IClassFixture<ShopNode>
         Find(await CheckAsync(new Shop("other price"), ("AgentNet:Tasks:ChangedCalls", "warn")), "order").Forecast.ShouldBe(Forecast.Warned);
 
     [Fact]
+    public async Task A_team_with_a_new_member_is_rebuilt()
+    {
+        var report = await CheckAsync(new Shop("new member"));
+
+        Find(report, "desk").Forecast.ShouldBe(Forecast.Rebuilt);
+        Find(report, "desk", isThread: true).Forecast.ShouldBe(Forecast.Rebuilt);
+        Find(report, "clerk", isThread: true).Forecast.ShouldBe(Forecast.GoesOn);
+    }
+
+    [Fact]
+    public async Task A_build_that_would_not_start_gets_no_forecast() =>
+        (await Should.ThrowAsync<AgentNetException>(node.CheckAsync(new Shop("rule without a tool")))).Code.ShouldBe("rule-unmatched");
+
+    [Fact]
     public async Task A_thread_whose_agent_is_gone_is_stranded() =>
         Find(await CheckAsync(new Shop("no clerk")), "clerk", isThread: true).Forecast.ShouldBe(Forecast.Stranded);
 

@@ -22,11 +22,22 @@ internal sealed class Assistant(Design first)
     /// <summary>The number of each job that a tool has done, and whether that tool had a guard.</summary>
     public ConcurrentQueue<(int Job, bool IsGuarded)> Effects { get; } = [];
 
+    /// <summary>The attempts of the agent "desk", oldest first.</summary>
+    public ConcurrentQueue<TaskContext> Attempts { get; } = [];
+
     public void Deploy(Design design)
     {
         Design = design;
         foreach (var member in design.Members) _keyed[member.Id] = member;
         _options?.Memory = design.HasMemory ? MemoryScope.Person : MemoryScope.Conversation;
+    }
+
+    /// <summary>Returns the present build as another process has it, with effects of its own.</summary>
+    public Assistant Copy()
+    {
+        var copy = new Assistant(Design);
+        foreach (var (id, member) in _keyed) copy._keyed[id] = member;
+        return copy;
     }
 
     /// <param name="addsAllKeyed">Whether it also adds the keyed agents that only other designs have.</param>
@@ -43,6 +54,7 @@ internal sealed class Assistant(Design first)
 
     private AIAgent Create(IServiceProvider services)
     {
+        if (TaskContext.Current is { } attempt) Attempts.Enqueue(attempt);
         if (Design.Pattern == Pattern.Single) return CreateLocal(Design.Members[0] with { Tools = [.. Design.Tools] });
 
         var members = Design.Members.ConvertAll(member => member.IsKeyed ? services.GetRequiredKeyedService<AIAgent>(member.Id) : CreateLocal(member));

@@ -20,6 +20,7 @@ internal sealed class RandomUpdate(int seed)
     private readonly HashSet<string> _held = [];
     private Assistant _assistant = null!;
     private TestNetwork _network = null!;
+    private UpdateForecast _forecast = null!;
     private bool _mayHold;
     private bool _askedAgain;
     private int _lastJob = 1000;
@@ -89,6 +90,7 @@ internal sealed class RandomUpdate(int seed)
     {
         await _network.AdvanceAsync(TimeSpan.FromMinutes(5));
         _assistant.Deploy(design);
+        _forecast = await UpdateForecast.MakeAsync(_network, _assistant);
     }
 
     /// <summary>The first job needs no approval, and the others do.</summary>
@@ -114,11 +116,13 @@ internal sealed class RandomUpdate(int seed)
             var job = int.Parse(Regex.Match(question.Text, @"\b1\d{3}\b").Value);
             _story.Add($"{question.Text} {(_decisions.TryAdd(job, _random.Next(4) > 0) ? "" : "Asked again: ")}{_decisions[job]}");
             _askedAgain |= _story[^1].Contains("Asked again") && _held.Count == 0;
+            _forecast.NoteAnswer(question, _decisions[job]);
             await inbox.AnswerAsync(question.Id, _decisions[job] ? "yes" : "no");
             await _network.AdvanceAsync(TimeSpan.FromMinutes(1));
         }
 
         var held = await _network.Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { Held = true, Limit = 100 });
+        _forecast.Compare([.. held.Select(task => task.Request.Id)]);
         foreach (var task in held)
         {
             _story.Add($"held: {task.Problem.Message}");

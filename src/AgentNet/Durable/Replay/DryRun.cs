@@ -22,7 +22,6 @@ internal sealed class DryRun : WaitObserver, IHistoryObserver
     private RecordedOperation? _last;
     private AttemptPause? _pause;
     private string? _firstNew;
-    private string? _hidden;
     private bool _isHalted;
 
     /// <summary>The dry run to which the code on this thread belongs, or null.</summary>
@@ -31,8 +30,8 @@ internal sealed class DryRun : WaitObserver, IHistoryObserver
     /// <summary>Whether the attempt only opens the session of a conversation, and has no message to answer.</summary>
     public bool IsOfThread { get; init; }
 
-    /// <summary>Why a session or an answer would be rebuilt; null if it fits.</summary>
-    public string? Rebuilt { get; private set; }
+    /// <summary>An unfinished step whose operations the replay has left out, since its code must not run.</summary>
+    public string? Hidden { get; private set; }
 
     /// <summary>What the code has tried outside of its history, and was refused. Nothing that it does afterwards counts.</summary>
     public string? Refusal { get; private set; }
@@ -56,8 +55,6 @@ internal sealed class DryRun : WaitObserver, IHistoryObserver
     {
     }
 
-    public void NoteRebuilt(string reason) => Rebuilt ??= reason;
-
     public void NoteRefusal(string reason) => Refusal ??= reason;
 
     /// <summary>Returns the stored work that the code has not got to, and why. Null if it has got to the end of its history.</summary>
@@ -67,7 +64,6 @@ internal sealed class DryRun : WaitObserver, IHistoryObserver
 
         lock (History.Lock)
         {
-            if (_hidden is not null) return $"The task waits inside '{_hidden}', whose code may have effects and does not run in a check.";
             if (_last is not { Live: null, IsWithdrawn: false, IsDropped: false } || History.Replay.IsExcused(_last)) return null;
 
             var next = _firstNew ?? History.Open.Where(one => one.IsAdded).Select(one => Describe(one.Begun)).FirstOrDefault();
@@ -177,7 +173,7 @@ internal sealed class DryRun : WaitObserver, IHistoryObserver
         var inside = History.StoredBeginnings.Where(record => record.Parent == step.Record && record.Live is null).ToList();
         if (inside.Count == 0) return;
 
-        if (!inside.TrueForAll(record => UndoLog.IsBackoff(record.Begun, step.Begun))) _hidden ??= step.Begun.Name;
+        if (!inside.TrueForAll(record => UndoLog.IsBackoff(record.Begun, step.Begun))) Hidden ??= step.Begun.Name;
         step.Record!.IsDecided = true;
         History.Pump.Kick();
     }

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Agents.Running;
 using AgentNet.Groups;
 using AgentNet.Messaging;
 using AgentNet.Node.Isolation;
@@ -25,15 +26,19 @@ internal static class CheckHosting
             .AddSingleton(new AkkaConfigurationBuilder(new ServiceCollection(), "agentnet"))
             .AddSingleton(provider => Database.CreateForReading(
                 provider.GetRequiredService<AgentNetOptions>(), provider.GetRequiredService<PostgresSetup>()))
-            .AddSingleton<StoredCoordinator>()
-            .AddSingleton<StoredAgents>()
+            .AddSingleton<CoordinatorStandIn>()
+            .AddSingleton<AgentStandIn>()
+            .AddSingleton<ITurnSource, AgentStandIn>()
+            .AddSingleton<ILiveNetwork, StoredNetwork>()
+            .AddSingleton<AttemptWatcher>()
+            .AddSingleton<IAttemptMiddleware>(provider => provider.GetRequiredService<AttemptWatcher>())
             .AddSingleton<DryRunner>()
             .AddSingleton<Forecaster>()
             .AddSingleton<UpdateCheck>()
-            .AddStandIn<Coordinator>(provider => provider.GetRequiredService<StoredCoordinator>().Receive)
-            .AddStandIn<TaskFeed>(provider => provider.GetRequiredService<StoredCoordinator>().ReceiveAtFeed)
-            .AddStandIn<AgentRegions.Pool>(provider => provider.GetRequiredService<StoredAgents>().Receive)
-            .AddStandIn<AgentRegions.Conversations>(provider => provider.GetRequiredService<StoredAgents>().Receive)
+            .AddStandIn<Coordinator>(provider => provider.GetRequiredService<CoordinatorStandIn>().Receive)
+            .AddStandIn<TaskFeed>(_ => CoordinatorStandIn.ReceiveAtFeed)
+            .AddStandIn<AgentRegions.Pool>(provider => provider.GetRequiredService<AgentStandIn>().Receive)
+            .AddStandIn<AgentRegions.Conversations>(provider => provider.GetRequiredService<AgentStandIn>().Receive)
             .AddStandIn<DeadLetters>(_ => Refusals.RefuseMessage)
             .AddStandIn<WorkerManager>(_ => Refusals.RefuseMessage)
             .AddStandIn<GroupManager>(_ => Refusals.RefuseMessage);

@@ -11,7 +11,7 @@ namespace AgentNet.Node.Updates;
 
 /// <summary>Runs the next attempt of a task as a <see cref="DryRun"/>, with the runner of real attempts, and says how it has ended.</summary>
 internal sealed class DryRunner(
-    AgentRunner runner, StoredCoordinator coordinator, StoredAgents agents, PayloadSeal seal, ActorSystem system)
+    AgentRunner runner, AttemptWatcher watcher, CoordinatorStandIn coordinator, ILiveNetwork network, PayloadSeal seal, ActorSystem system)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(5);
@@ -28,7 +28,7 @@ internal sealed class DryRunner(
     /// <param name="idle">Called when the replay only waits for the timers of its history.</param>
     public async Task<Verdict> RunAsync(Verdict verdict, TaskInfo task, string agentId, Action idle, CancellationToken cancellationToken)
     {
-        var state = AgentId.IsConversation(agentId) ? await agents.ReadAsync(agentId) : new AgentState();
+        var state = AgentId.IsConversation(agentId) ? await network.ReadAgentAsync(agentId) : new AgentState();
         if (verdict.IsThread && state.History.Count == 0) return verdict;
 
         var dry = new DryRun { IsOfThread = verdict.IsThread };
@@ -90,6 +90,7 @@ internal sealed class DryRunner(
 
     private Verdict Judge(Verdict verdict, TaskInfo task, DryRun dry, AttemptResult? result, bool isInTime)
     {
+        var update = watcher.TakeEffectsOf(dry);
         if (dry.Refusal is { } refusal) return verdict.As(Forecast.Unknown, refusal, Refusals.Code);
         if (dry.Hold is { } hold)
         {
@@ -106,9 +107,15 @@ internal sealed class DryRunner(
             return verdict.As(Forecast.Fails, reason, failure.Code);
         }
 
+        // Such a call holds its task only once a person has approved it.
+        if (update?.Obstacles.FirstOrDefault() is { } obstacle)
+            return verdict.As(task.IsHeld ? Forecast.StillHeld : Forecast.Held, obstacle.Message, obstacle.Code);
         if (dry.Warnings.FirstOrDefault(warning => IsNew(warning, task)) is { } first) return verdict.As(Forecast.Warned, first.Message, first.Code);
         if (!isInTime) return verdict.As(Forecast.Unknown, $"The replay has not ended within {Timeout.TotalSeconds} s.");
-        if (dry.Rebuilt is { } rebuilt) return verdict.As(Forecast.Rebuilt, rebuilt);
+        if (dry.Hidden is { } step)
+            return verdict.As(Forecast.Unknown, $"The task waits inside '{step}', whose code may have effects and does not run in a check.");
+        if (update is { IsHandedOver: true }) return verdict.As(Forecast.Rebuilt, "The agent has changed. It finishes the begun calls, and goes on from there.");
+        if (update is { IsRebuilt: true }) return verdict.As(Forecast.Rebuilt, "The agent has changed, and gets a new session with the earlier messages.");
         if (result is { Outcome: TaskState.Completed }) return verdict.As(Forecast.GoesOn, "It completes.");
         return dry.FindUnseen() is { } unseen ? verdict.As(Forecast.Unknown, unseen) : verdict;
     }

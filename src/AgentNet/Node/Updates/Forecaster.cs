@@ -13,6 +13,7 @@ namespace AgentNet.Node.Updates;
 
 /// <summary>Finds the agent that would get a task or a thread after the update, and replays what has a history.</summary>
 internal sealed class Forecaster(
+    ILiveNetwork network,
     AgentCatalog catalog,
     AgentRegistry registry,
     DescriptorStore descriptors,
@@ -28,7 +29,7 @@ internal sealed class Forecaster(
     /// <summary>Fills the registry as it will be: with the agents of this build, and those that other programs have today.</summary>
     public async Task LoadAsync()
     {
-        var stored = (await descriptors.LoadAgentsAsync()).SelectMany(part => part.Bucket.Entries.Values).ToList();
+        var stored = await network.ReadRegistryAsync();
         _earlier = [.. stored.Where(agent => agent.Service == options.Service && !agent.IsWorker).DistinctBy(agent => (agent.Name, agent.DescriptorHash))];
         if (_earlier.Count == 0)
         {

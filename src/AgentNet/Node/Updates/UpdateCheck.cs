@@ -11,7 +11,8 @@ using AgentNet.Tenants;
 namespace AgentNet.Node.Updates;
 
 /// <summary>Forecasts what this build would do to the open tasks and the threads in a store. See docs/deploy/check.md.</summary>
-internal sealed class UpdateCheck(IServiceProvider services, Database database, TaskStore store, StoredCoordinator coordinator, AgentNetOptions options)
+internal sealed class UpdateCheck(
+    IServiceProvider services, ILiveNetwork network, Database database, TaskStore store, CoordinatorStandIn coordinator, AgentNetOptions options)
 {
     public const string Failed = "check-failed";
 
@@ -36,15 +37,17 @@ internal sealed class UpdateCheck(IServiceProvider services, Database database, 
     public int Total { get; private set; }
 
     /// <summary>Checks a program against a network in the same process, with the settings of that network. The report has all verdicts.</summary>
-    /// <param name="network">The services of a node, which may have stopped but must not be disposed.</param>
+    /// <param name="node">The services of a node or of a test network.</param>
     /// <param name="addProgram">Changes settings such as the version, and calls AddAgentNet.</param>
     public static async Task<CheckReport> RunAsync(
-        IServiceProvider network, Action<HostApplicationBuilder> addProgram, CancellationToken cancellationToken = default)
+        IServiceProvider node, Action<HostApplicationBuilder> addProgram, CancellationToken cancellationToken = default)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
-        builder.Configuration.AddInMemoryCollection(network.GetRequiredService<IConfiguration>().AsEnumerable());
+        builder.Configuration.AddInMemoryCollection(node.GetRequiredService<IConfiguration>().AsEnumerable());
         addProgram(builder);
         builder.Services.AddUpdateCheck();
+        if (node.GetService<ILiveNetwork>() is { } inMemory)
+            builder.Services.AddSingleton(inMemory).AddSingleton(_ => node.GetRequiredService<Database>().ShareForReading());
 
         var host = builder.Build();
         await using ((IAsyncDisposable)host)
@@ -55,9 +58,9 @@ internal sealed class UpdateCheck(IServiceProvider services, Database database, 
     public async Task<CheckReport> RunAsync(bool listsAll, CancellationToken cancellationToken)
     {
         var started = TimeProvider.System.GetTimestamp();
-        using var network = Tenant.Use("");
+        using var allTenants = Tenant.Use("");
         var forecaster = await OpenAsync(cancellationToken);
-        var threads = (await services.GetRequiredService<StoredAgents>().ListConversationsAsync(cancellationToken)).FindAll(forecaster.IsOwnThread);
+        var threads = (await network.ListConversationsAsync(cancellationToken)).FindAll(forecaster.IsOwnThread);
         var inMemory = coordinator.Tasks.Values.Where(task => task.EndedAt == 0).ToList();
         Total = inMemory.Count + await store.CountAsync(new FindTasks { States = { OpenStates } }, cancellationToken) + threads.Count;
 
@@ -103,7 +106,8 @@ internal sealed class UpdateCheck(IServiceProvider services, Database database, 
         // A build that would not start gets no forecast.
         services.RunStartChecks();
         await services.GetRequiredService<RuleStartCheck>().RunAsync(cancellationToken);
-        await coordinator.LoadAsync(cancellationToken);
+
+        coordinator.Tasks = await network.ReadTasksAsync(cancellationToken);
         return forecaster;
     }
 
@@ -153,7 +157,7 @@ internal sealed class UpdateCheck(IServiceProvider services, Database database, 
         var doubted = verdicts.Where(verdict => verdict is { IsThread: false, Forecast: >= Forecast.Unknown }).Select(verdict => verdict.Id).ToList();
         if (doubted.Count == 0) return verdicts;
 
-        await coordinator.LoadAsync(cancellationToken);
+        coordinator.Tasks = await network.ReadTasksAsync(cancellationToken);
         var ended = new HashSet<string>();
         foreach (var ids in doubted.Chunk(PageSize))
         {
