@@ -30,7 +30,8 @@ public sealed class ShopNode : NodeFixture
             await Tasks.SubmitAsync(new TaskRequest(Request(agent)) { Agent = $"{agent}@ada", Input = Payload.FromObject("order") });
         }
 
-        foreach (var id in (string[])["order", "ship", "deliver", "clerk", "desk"]) await Wait.UntilAsync(() => Tasks.GetAsync(id), task => task.AsleepSince > 0);
+        foreach (var id in (string[])["order", "ship", "deliver", "clerk", "desk"])
+            await Wait.UntilAsync(() => Tasks.GetAsync(id), task => task.AsleepSince > 0);
 
         // The registry reaches the store a second later.
         var (descriptors, catalog) = (Services.GetRequiredService<DescriptorStore>(), Services.GetRequiredService<AgentCatalog>());

@@ -12,7 +12,8 @@ internal static class CheckOutput
     public static void Print(CommandContext context, CheckReport report)
     {
         var (tasks, threads) = (report.Tasks.Values.Sum(), report.Threads.Values.Sum());
-        context.Out.WriteLine($"Checked {report.Service} {report.Version} against {Count(tasks, "open task")} and {Count(threads, "thread")} in {report.Seconds:0.0} s.");
+        var work = $"{Count(tasks, "open task")} and {Count(threads, "thread")}";
+        context.Out.WriteLine($"Checked {report.Service} {report.Version} against {work} in {report.Seconds:0.0} s.");
         if (report.OtherTasks > 0) context.Out.WriteLine($"Left out: {Count(report.OtherTasks, "task")} of other programs and workers.");
         if (tasks + threads > 0)
         {

@@ -114,7 +114,8 @@ internal sealed class DryRunner(
         if (!isInTime) return verdict.As(Forecast.Unknown, $"The replay has not ended within {Timeout.TotalSeconds} s.");
         if (dry.Hidden is { } step)
             return verdict.As(Forecast.Unknown, $"The task waits inside '{step}', whose code may have effects and does not run in a check.");
-        if (update is { IsHandedOver: true }) return verdict.As(Forecast.Rebuilt, "The agent has changed. It finishes the begun calls, and goes on from there.");
+        if (update is { IsHandedOver: true })
+            return verdict.As(Forecast.Rebuilt, "The agent has changed. It finishes the begun calls, and goes on from there.");
         if (update is { IsRebuilt: true }) return verdict.As(Forecast.Rebuilt, "The agent has changed, and gets a new session with the earlier messages.");
         if (result is { Outcome: TaskState.Completed }) return verdict.As(Forecast.GoesOn, "It completes.");
         return dry.FindUnseen() is { } unseen ? verdict.As(Forecast.Unknown, unseen) : verdict;

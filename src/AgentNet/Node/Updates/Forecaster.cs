@@ -125,7 +125,8 @@ internal sealed class Forecaster(
         }
 
         return HasLost(agent => IsAddressed(request, agent.Name) && agent.Capabilities.Contains(request.Capability))
-            ? verdict.As(Forecast.Stranded, $"No agent of this build would take it. Keep '{request.Capability}' until its tasks have ended.", "unknown-capability")
+            ? verdict.As(
+                Forecast.Stranded, $"No agent of this build would take it. Keep '{request.Capability}' until its tasks have ended.", "unknown-capability")
             : null;
     }
 

@@ -60,7 +60,10 @@ internal sealed class StoredNetwork(
     private async Task<Dictionary<string, TaskInfo>?> TryReadTasksAsync(CancellationToken cancellationToken)
     {
         const string Id = CoordinatorJournal.PersistenceId;
-        var queue = new TaskQueue(() => RegistryView.Empty, options.Tasks, strategies, TimeProvider.System, Random.Shared, options.Tenants) { Caps = options.Caps };
+        var queue = new TaskQueue(() => RegistryView.Empty, options.Tasks, strategies, TimeProvider.System, Random.Shared, options.Tenants)
+        {
+            Caps = options.Caps,
+        };
         var loop = new CoordinatorLoop(queue, new UnstoredTasks(await store.GetStoredTurnAsync(cancellationToken)), _ => { });
         var snapshots = await database.ReadRowsAsync(
             $"SELECT sequence_number, snapshot FROM snapshot WHERE persistence_id = {Id} ORDER BY sequence_number DESC LIMIT 1",

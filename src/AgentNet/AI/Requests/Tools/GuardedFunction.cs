@@ -63,7 +63,8 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
     private async ValueTask<object?> RunAsync(CancellationToken cancellationToken)
     {
         var function = invocation.Function;
-        if (History.DryRun is not null && (hook.HasOwnInvoker || !(StoredFunction.MayRunAgain(function) || function.GetService<NetworkFunction>() is not null)))
+        if (History.DryRun is not null
+            && (hook.HasOwnInvoker || !(StoredFunction.MayRunAgain(function) || function.GetService<NetworkFunction>() is not null)))
             await History.HaltIfDryAsync(History.CurrentStep?.Begun.Name == call.Step ? null : $"the function '{function.Name}'");
         return await hook.RunAsync(invocation, cancellationToken);
     }
