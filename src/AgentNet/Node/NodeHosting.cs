@@ -25,9 +25,9 @@ internal static class NodeHosting
     public static IServiceCollection AddNode(
         this IServiceCollection services, IConfiguration configuration, IEnumerable<Action<AkkaConfigurationBuilder, IServiceProvider>> ownActors)
     {
-        // Keeps some threads free to answer heartbeats, even if agents block a hundred.
+        // Keeps some threads free to answer heartbeats, even if agents block a hundred. In a check they would only compete.
         ThreadPool.GetMinThreads(out var workers, out var completionPorts);
-        ThreadPool.SetMinThreads(Math.Max(workers, 128), completionPorts);
+        ThreadPool.SetMinThreads(Math.Max(workers, configuration["AgentNet:Check"] == "true" ? 4 : 128), completionPorts);
 
         services.AddNodeChecks();
         return services

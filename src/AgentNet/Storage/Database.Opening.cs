@@ -75,6 +75,7 @@ public sealed partial class Database
             throw new AgentNetException("store-unavailable", $"There is no store {place}. Set AgentNet:DataFolder or AgentNet:Database as on the nodes.");
         }
 
+        ThrowIfMoved();
         UseFormat(Read(db => db.FindSetting("format")) ?? $"{Formats.Oldest}");
         StoreId = Read(db => db.FindSetting("id")) ?? "";
     }

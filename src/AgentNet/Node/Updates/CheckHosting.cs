@@ -29,7 +29,7 @@ internal static class CheckHosting
             .AddSingleton<CoordinatorStandIn>()
             .AddSingleton<AgentStandIn>()
             .AddSingleton<ITurnSource, AgentStandIn>()
-            .AddSingleton<ILiveNetwork, StoredNetwork>()
+            .AddSingleton<ILiveNetwork, NetworkStore>()
             .AddSingleton<AttemptWatcher>()
             .AddSingleton<IAttemptMiddleware>(provider => provider.GetRequiredService<AttemptWatcher>())
             .AddSingleton<DryRunner>()

@@ -46,10 +46,6 @@ internal sealed class CheckProcess(AgentNetOptions options) : IObserver<Diagnost
 
     private static IHostedService RunAndExit(IServiceProvider services)
     {
-        // A node keeps many threads for its heartbeats. Here they would only compete for the processors.
-        ThreadPool.GetMinThreads(out _, out var completionPorts);
-        ThreadPool.SetMinThreads(Environment.ProcessorCount + 1, completionPorts);
-
         var last = Task.Run(() => RunAsync(services)).GetAwaiter().GetResult();
         Console.Out.WriteLine(last.Write());
         Environment.Exit(last.Report?.ExitCode ?? CheckReport.NotRun);

@@ -9,7 +9,7 @@ using AgentNet.Tasks;
 namespace AgentNet.Node.Updates;
 
 /// <summary>Reads the journals of a network, as its actors do when they start.</summary>
-internal sealed class StoredNetwork(
+internal sealed class NetworkStore(
     Database database, CoordinatorJournal journal, TaskStore store, DescriptorStore descriptors, BalancingStrategies strategies, AgentNetOptions options)
     : ILiveNetwork
 {
