@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AgentNet.Testing.Tests.Updates;
 
 /// <summary>The program of the agent "desk". Its agents are created for each attempt, so a new design is an update.</summary>
-internal sealed class Assistant(Design first)
+internal sealed partial class Assistant(Design first)
 {
     public const int MaxMembers = 7;
 
@@ -22,8 +22,8 @@ internal sealed class Assistant(Design first)
     /// <summary>The number of each job that a tool has done, and whether that tool had a guard.</summary>
     public ConcurrentQueue<(int Job, bool IsGuarded)> Effects { get; } = [];
 
-    /// <summary>The attempts of the agent "desk", oldest first.</summary>
-    public ConcurrentQueue<TaskContext> Attempts { get; } = [];
+    /// <summary>Gets the number of each job too, for a record that outlives the process.</summary>
+    public Action<int>? OnEffect { get; init; }
 
     public void Deploy(Design design)
     {
@@ -52,9 +52,11 @@ internal sealed class Assistant(Design first)
             .FirstOrDefault(tool => tool.Name == call.Tool) is { Guard: Guard.Rule } ? CallVerdict.Ask(Addressee.Role("manager"), "It costs.") : CallVerdict.Allow);
     }
 
+    partial void NoteAttempt();
+
     private AIAgent Create(IServiceProvider services)
     {
-        if (TaskContext.Current is { } attempt) Attempts.Enqueue(attempt);
+        NoteAttempt();
         if (Design.Pattern == Pattern.Single) return CreateLocal(Design.Members[0] with { Tools = [.. Design.Tools] });
 
         var members = Design.Members.ConvertAll(member => member.IsKeyed ? services.GetRequiredKeyedService<AIAgent>(member.Id) : CreateLocal(member));
@@ -101,7 +103,11 @@ internal sealed class Assistant(Design first)
 
     private AITool CreateTool(Design.Tool tool)
     {
-        AIFunction function = new JobFunction(tool, job => Effects.Enqueue((job, tool.Guard != Guard.None)));
+        AIFunction function = new JobFunction(tool, job =>
+        {
+            Effects.Enqueue((job, tool.Guard != Guard.None));
+            OnEffect?.Invoke(job);
+        });
         if (tool.FormerNames is not []) function = function.FormerlyNamed(tool.FormerNames);
         return tool.Guard switch
         {

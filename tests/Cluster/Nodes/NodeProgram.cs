@@ -86,6 +86,7 @@ internal static class NodeProgram
         "sagas" => Sagas.Add(net),
         "refunds" => MailDesk.AddGuardedDesk(RefundDesk.Add(net)),
         TicketDesk.Name => TicketDesk.Add(net),
+        ReleasedDesk.Name => ReleasedDesk.Add(net),
         "mail-desk" => MailDesk.Add(net),
         "order" => net.AddAgent<OrderAgent>(),
         "ledger" => net.AddAgent<Ledger>(),

@@ -101,6 +101,10 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("lost-writes", LostWritesStory.RunAsync, Setup.OwnNodes),
             new("standby", StandbyStory.RunAsync, Setup.TwoRegions, IsInBackground: true),
         ],
+        ["updates"] =
+        [
+            new("releases", ReleasesStory.RunAsync, Setup.OwnNodes),
+        ],
         ["wear"] =
         [
             new("wear", WearStory.RunAsync, IsLarge: true),
