@@ -78,8 +78,9 @@ internal static class InboxCommand
         var body = new AnswerBody(text, context.Get(As)) { Arguments = ApprovalForm.Join(meant.FirstOrDefault()?.Edit, edits), Reason = context.Get(Reason) };
         var wait = meant is [{ IsApproval: true }] ? "?wait=2" : "";
         var answer = await context.PostAsync<Answer>($"/v1/inbox/{Uri.EscapeDataString(question)}{wait}", body);
-        context.Print(
-            answer, answer.IsHeld == true ? $"Answered, but the task is held, and has not gone on. See why with: agentnet task {meant[0].TaskId}" : "Answered.");
+        context.Print(answer, answer.IsHeld == true
+            ? $"Answered, but the task is held, and has not gone on. See why with: agentnet task {meant[0].TaskId}"
+            : "Answered.");
     }
 
     private static string ReadAnswer(string[] words, AnswerForm? form, bool isOpen)

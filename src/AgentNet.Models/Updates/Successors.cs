@@ -80,8 +80,8 @@ internal sealed class Successors(TeamMembers members, ModelHost host, AgentTools
         return agent;
     }
 
-    private static AITool? FindTool(AIAgent agent, string name) =>
-        agent.GetService<ChatOptions>()?.Tools?.FirstOrDefault(tool => tool.Name == name || RenamedFunction.FormerNamesOf(tool).Contains(name));
+    private AITool? FindTool(AIAgent agent, string name) => agent.GetService<ChatOptions>()?.Tools?
+        .FirstOrDefault(tool => tool.Name == name || RenamedFunction.OtherNamesOf(tool, context.TaskHistory).Contains(name));
 
     private IEnumerable<(string Name, AIAgent Agent)> Open(DirectMember member, int depth)
     {

@@ -49,7 +49,9 @@ internal sealed partial class Assistant(Design first)
         foreach (var id in addsAllKeyed ? Enumerable.Range(0, MaxMembers).Select(number => $"member{number}") : used)
             net.AddAgent(id, _ => CreateLocal(_keyed.GetValueOrDefault(id) ?? new Design.Member(id, [])), $"Is {id}.");
         net.AddCallRule((PendingCall call) => Design.Tools.Concat(_keyed.Values.SelectMany(member => member.Tools))
-            .FirstOrDefault(tool => tool.Name == call.Tool) is { Guard: Guard.Rule } ? CallVerdict.Ask(Addressee.Role("manager"), "It costs.") : CallVerdict.Allow);
+            .FirstOrDefault(tool => tool.Name == call.Tool) is { Guard: Guard.Rule }
+                ? CallVerdict.Ask(Addressee.Role("manager"), "It costs.")
+                : CallVerdict.Allow);
     }
 
     partial void NoteAttempt();

@@ -34,7 +34,10 @@ internal sealed record Design(Pattern Pattern, ImmutableList<Design.Member> Memb
 
     public override string ToString() =>
         $"{Pattern}{(ReturnsToPrevious ? " returning" : "")}: "
-        + string.Join(", ", Members.Select(one => $"{one.Name}{(one.IsKeyed ? " keyed" : "")} [{string.Join(' ', one.Tools.Select(tool => $"{tool.Name}/{tool.Guard}"))}]"));
+        + string.Join(", ", Members.Select(Describe));
+
+    private static string Describe(Member member) =>
+        $"{member.Name}{(member.IsKeyed ? " keyed" : "")} [{string.Join(' ', member.Tools.Select(tool => $"{tool.Name}/{tool.Guard}"))}]";
 
     /// <param name="Id">Its first name. A keyed agent keeps that.</param>
     internal sealed record Member(string Id, ImmutableList<Tool> Tools)

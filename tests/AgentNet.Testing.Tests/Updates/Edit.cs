@@ -41,7 +41,9 @@ internal sealed record Edit(string Name, Func<Design, Random, Design> Apply, boo
 
     private static Edit OfMember(string name, Func<Member, Random, Member> change, bool mayHold = false) => new(
         name,
-        (design, random) => random.Pick(design.Members) is var member ? design with { Members = design.Members.Replace(member, change(member, random)) } : design,
+        (design, random) => random.Pick(design.Members) is var member
+            ? design with { Members = design.Members.Replace(member, change(member, random)) }
+            : design,
         mayHold);
 
     private static Edit OfTool(string name, Func<Tool, Random, Tool> change, bool mayHold = false) => OfMember(

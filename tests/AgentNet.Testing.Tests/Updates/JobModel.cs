@@ -62,7 +62,8 @@ internal sealed class JobModel(bool isForgetful) : IChatClient
     private bool IsSettled(int job, List<ChatMessage> messages)
     {
         var contents = messages.SelectMany(message => message.Contents).ToList();
-        var calls = contents.OfType<FunctionCallContent>().Where(call => JsonSerializer.Serialize(call.Arguments).Contains($"{job}")).Select(call => call.CallId);
+        var calls = contents.OfType<FunctionCallContent>().Where(call => JsonSerializer.Serialize(call.Arguments).Contains($"{job}"))
+            .Select(call => call.CallId);
         return contents.OfType<FunctionResultContent>().Any(result => calls.Contains(result.CallId) && !$"{result.Result}".StartsWith("Error"))
             || (!isForgetful && messages.Exists(message => Regex.IsMatch(message.Text, $"Call: .*{job}.*\nResult: \"(?!Error)")));
     }

@@ -22,7 +22,7 @@ internal sealed class RandomUpdate(int seed)
     private TestNetwork _network = null!;
     private UpdateForecast _forecast = null!;
     private bool _mayHold;
-    private bool _askedAgain;
+    private int _dropped;
     private int _lastJob = 1000;
 
     /// <summary>The answers that were open during the update.</summary>
@@ -80,8 +80,8 @@ internal sealed class RandomUpdate(int seed)
 
     private Task RollBackAsync(Design first)
     {
-        // The first release knows no later name or parameter.
-        _mayHold |= _assistant.Design.Tools.Any(tool => !first.Tools.Any(old => old.Name == tool.Name && old.Parameters.SequenceEqual(tool.Parameters)));
+        // The first release knows no later parameter.
+        _mayHold |= _assistant.Design.Tools.Any(tool => !first.Tools.Any(old => old.Id == tool.Id && old.Parameters.SequenceEqual(tool.Parameters)));
         _story.Add("roll back");
         return DeployAsync(first);
     }
@@ -114,8 +114,8 @@ internal sealed class RandomUpdate(int seed)
         foreach (var question in questions)
         {
             var job = int.Parse(Regex.Match(question.Text, @"\b1\d{3}\b").Value);
-            _story.Add($"{question.Text} {(_decisions.TryAdd(job, _random.Next(4) > 0) ? "" : "Asked again: ")}{_decisions[job]}");
-            _askedAgain |= _story[^1].Contains("Asked again") && _held.Count == 0;
+            (_decisions.TryAdd(job, _random.Next(4) > 0) || _dropped > 0).ShouldBeTrue($"A person has to decide about job {job} twice.");
+            _story.Add($"{question.Text} {_decisions[job]}");
             _forecast.NoteAnswer(question, _decisions[job]);
             await inbox.AnswerAsync(question.Id, _decisions[job] ? "yes" : "no");
             await _network.AdvanceAsync(TimeSpan.FromMinutes(1));
@@ -127,6 +127,7 @@ internal sealed class RandomUpdate(int seed)
         {
             _story.Add($"held: {task.Problem.Message}");
             _mayHold.ShouldBeTrue("A task is held, although the functions of its calls still exist.");
+            _dropped++;
             _held.Add(task.Request.ParentId == "" ? task.Request.Id : task.Request.ParentId);
             await _network.Services.GetRequiredService<RetryClient>().RetryAsync(task.Request.Id, new RetryOptions { Again = true, Confirm = true });
             await _network.AdvanceAsync(TimeSpan.FromMinutes(1));
@@ -153,8 +154,7 @@ internal sealed class RandomUpdate(int seed)
         var effects = _assistant.Effects.ToLookup(effect => effect.Job, effect => effect.IsGuarded);
         effects.Where(job => job.Count() > 1).Select(job => job.Key).ShouldBeEmpty("These jobs were done twice.");
         effects.Where(job => !_decisions.GetValueOrDefault(job.Key, !job.First())).Select(job => job.Key).ShouldBeEmpty("These jobs were not approved.");
-        _askedAgain.ShouldBeFalse("A person had to decide twice.");
-        _decisions.Count(job => job.Value && !effects.Contains(job.Key)).ShouldBeLessThanOrEqualTo(_story.Count(line => line.StartsWith("held")), "An approval is lost.");
+        _decisions.Count(job => job.Value && !effects.Contains(job.Key)).ShouldBeLessThanOrEqualTo(_dropped, "An approval is lost.");
         await CheckTranscriptsAsync();
     }
 

@@ -143,6 +143,20 @@ public sealed class UpdateTests
     }
 
     [Fact]
+    public async Task A_call_under_a_new_name_runs_after_a_rollback()
+    {
+        await using var network = await StartAsync(_ => Cashier(tools: Approved(Refund("pay_back").FormerlyNamed("refund"))));
+        _cashier.CallTool("pay_back", new { amount = 5 }).Reply("Refunded.");
+        var answer = await SubmitAsync(network, "Refund it.");
+
+        _create = _ => Cashier(tools: Approved(Refund()));
+        await network.AnswerAsync("yes");
+
+        (await answer.ResultAsync()).ShouldBe("Refunded.");
+        _done.ShouldBe(["refund 5"]);
+    }
+
+    [Fact]
     public async Task A_call_from_before_the_update_is_undone_if_the_answer_fails_afterwards()
     {
         await using var network = await StartAsync(_ => Cashier(tools: [Book("book"), Approved(Refund())]));

@@ -33,7 +33,7 @@ using AgentNet;
     "ResumeAsync does not throw. Look for a WorkflowErrorEvent among the events of the run, and throw its exception to retry the task.")]
 [assembly: ErrorCode("team-changed", 200, "A node of 0.3 could not continue a conversation that began with a team of other members, ids or edges",
     "Send the message again once all nodes run 0.4 or later, which rebuild the conversation from its messages.")]
-[assembly: ErrorCode("session-rebuilt", 200, "An agent has changed so that it cannot read its earlier sessions, and its conversations go on from their messages",
+[assembly: ErrorCode("session-rebuilt", 200, "A changed agent cannot read its earlier sessions, so its conversations go on from their messages",
     "Nothing, unless providers, executors or functions keep data in the session that must survive. Keep such data in a store of your own.")]
 [assembly: ErrorCode("port-unanswered", 200, "A hosted team has stopped at a RequestPort, where no person is asked",
     "Use a function that needs approval, or run the workflow with RunWorkflowAsync and answer its requests.")]

@@ -96,6 +96,7 @@ internal sealed class StoredFunction(
     private async Task<JsonElement> RunStoredAsync(CancellationToken cancellationToken)
     {
         _step.StartedAt = Now();
+        if (!History.ResumesStep) RenamedFunction.NoteFormerNames(invocation.Function, History);
         var effects = new FunctionEffects(invocation);
         _result = await new ObsoleteCall(models, call, invocation).TryEndAsync() ?? await next.InvokeAsync(cancellationToken);
         if (_result is DataContent file && _context.Exchange is { } exchange

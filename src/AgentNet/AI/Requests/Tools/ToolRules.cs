@@ -12,7 +12,7 @@ internal readonly struct ToolRules(TaskContext context, ModelRun run)
 
         // The loop looks up the functions in these options after the answer.
         var guarded = tools.Select(Guard).ToList();
-        guarded.AddRange(RenamedFunction.CreateAliases(guarded));
+        guarded.AddRange(RenamedFunction.CreateAliases(guarded, context.TaskHistory));
         if (!guarded.SequenceEqual(tools) && run.Owns(options)) options.Tools = guarded;
 
         var sent = options.Clone();
