@@ -7,7 +7,7 @@ namespace AgentNet.Testing.Tests.Updates;
 public sealed class RandomUpdateTests(ITestOutputHelper output)
 {
     // The runner takes a test of over three minutes for one that hangs.
-    private const int UpdatesPerTest = 50;
+    private const int UpdatesPerTest = 25;
 
     public static IEnumerable<object[]> Seeds =>
         Enumerable.Range(Read("AGENTNET_SEED", 0), Read("AGENTNET_UPDATES", 24)).Chunk(UpdatesPerTest).Select(seeds => new object[] { seeds[0], seeds.Length });

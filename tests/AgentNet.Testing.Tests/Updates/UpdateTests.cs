@@ -248,6 +248,22 @@ public sealed class UpdateTests
     }
 
     [Fact]
+    public async Task A_team_can_become_a_single_agent_with_memory()
+    {
+        var team = new Design(Pattern.Handoff, [new("member0", [new("pay", Guard.Role)]), new("member1", [])]);
+        var assistant = new Assistant(team);
+        await using var network = await TestNetwork.StartAsync(net => assistant.AddTo(net, addsAllKeyed: false));
+        TestTask<string> answer;
+        using (CurrentPerson.Use("ada")) answer = await SubmitAsync(network, "word1 pay:1001");
+
+        assistant.Deploy(team with { Pattern = Pattern.Single, HasMemory = true });
+        await network.AnswerAsync("yes");
+
+        (await answer.ResultAsync()).ShouldContain("word1");
+        assistant.Effects.ShouldHaveSingleItem();
+    }
+
+    [Fact]
     public async Task A_handover_survives_a_crash_at_every_point()
     {
         Assistant assistant = null!;

@@ -136,7 +136,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
                 Number - 1);
         }
 
-        var isMember = Run is { Policy: { WritesTranscript: true, AnswersTask: false }, Loop: not null };
+        var isMember = Run is { Policy: { WritesTranscript: true, AnswersTask: false }, Loop: not null, Resumed: null };
         Options = new ToolRules(_context, Run).Apply(options);
         if (isMember) Options = Run.Host!.AddNotes(Options, Run.Loop!);
         _answer = Known = (await _context.Steps.FindAsync(Step))?.Deserialize<ChatResponse>(ChatInput.Json);
