@@ -53,6 +53,9 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
 
     public bool HasLocalMember(string name) => members.HasLocal(name);
 
+    public bool HasLocalTool(string name) =>
+        members.ByName.Values.Any(member => member.GetService<ChatOptions>()?.Tools?.Any(tool => tool.Name == name) == true);
+
     public RequestSender CreateSender(StoredRequest request) => new ModelSender(context, this, _runs.GetOrAdd(request.Run, Begin, request.Client), request);
 
     public ChatOptions? AddNotes(ChatOptions? options, FunctionInvokingChatClient loop) => Notes is null ? options : Notes.AddToMember(options, loop);

@@ -90,7 +90,7 @@ public sealed class UnusualCallTests
         Dictionary<string, string> results = [];
         ReplacedCalls.Add(results, CallOf("""{ "amount": 50, "to": { "city": "Köln", "zip": 1 } }"""), "Paid.", file: null);
 
-        (new ReplacedCalls(results).Recall(CallOf(arguments), "run", 0) is not null).ShouldBe(isSame);
+        (new ReplacedCalls(results).Recall(CallOf(arguments), "run", 0, _ => true) is not null).ShouldBe(isSame);
 
         static FunctionCallContent CallOf(string json) => new("1", "pay", JsonSerializer.Deserialize<Dictionary<string, object?>>(json));
     }

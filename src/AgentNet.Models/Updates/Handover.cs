@@ -139,9 +139,12 @@ internal sealed class Handover(TaskContext context)
             {
                 if (CallResults.StateOf(call.Result) == ToolCallState.Completed)
                     ReplacedCalls.Add(results, content, call.Result, FunctionResult.FindFile(call.Result));
-                ReplacedCalls.AddSimilar(results, content, successors.FindPresentName(content.Name), call.Result);
+                ReplacedCalls.AddSimilar(results, content, successors.FindPresentName(content.Name) ?? content.Name, call.Result);
             }
         }
+
+        // These would tell approvers of an earlier answer, which there is not.
+        foreach (var call in calls) results.Remove(call.Made.Name);
 
         var note = ExchangeNotes.OfBegun(calls.Select(call => (call.Made, call.Result)));
         var active = (work.LastOrDefault(one => one.Calls.Count > 0) ?? work.LastOrDefault())?.Member;

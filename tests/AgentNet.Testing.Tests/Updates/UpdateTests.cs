@@ -247,6 +247,23 @@ public sealed class UpdateTests
         AIAgent Outer(AIAgent inner) => _triage.AsAIAgent(tools: [inner.AsAIFunction(new() { Name = "specialist" })]);
     }
 
+    [Theory]
+    [InlineData("pay_back")]
+    [InlineData("refund")]
+    public async Task Regenerate_repeats_no_call_whose_function_has_another_name_or_more_parameters(string name)
+    {
+        await using var network = await StartAsync(_ => Cashier(tools: Refund()));
+        _cashier.CallTool("refund", new { amount = 5 }).Reply("Refunded.");
+        var first = await (await network.SendAsync("desk", new TextContent("Refund it."))).GetAsync();
+        await network.ExpireTasksAsync();
+
+        _create = _ => Cashier(tools: AIFunctionFactory.Create((int amount, string reason) => Note($"refund {amount} {reason}"), name));
+        _cashier.CallTool(name, new { amount = 5, reason = "asked" }).CallTool(name, new { amount = 6, reason = "asked" }).Reply("Refunded.");
+        await (await network.SendAsync("desk", new TextContent("Refund it."), replaces: first.Number)).ResultAsync();
+
+        _done.ShouldBe(["refund 5", "refund 6 asked"]);
+    }
+
     [Fact]
     public async Task A_team_can_become_a_single_agent_with_memory()
     {

@@ -40,12 +40,15 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
     }
 
     /// <summary>Adds a completed or denied call that an update may have given another name or other parameters. It is recognized by its values.</summary>
-    /// <param name="function">The present name of its function. Null if that is unknown, so that any function counts.</param>
-    public static void AddSimilar(Dictionary<string, string> results, FunctionCallContent call, string? function, object? result)
+    /// <param name="function">The present name of its function, as far as that is known.</param>
+    public static void AddSimilar(Dictionary<string, string> results, FunctionCallContent call, string function, object? result)
     {
         var was = $"It was {call.Name} {JsonSerializer.Serialize(call.Arguments, ChatInput.Json)}";
-        var text = CallResults.StateOf(result) == ToolCallState.Denied ? $"{TextOf(result)} {was}." : $"{was}, with the result: {TextOf(result)}";
-        results.TryAdd($"like {function ?? "*"} {string.Join(',', ValuesOf(call))}", Shorten(text));
+        if (IsRecalled(result)) return;
+        var text = CallResults.StateOf(result) == ToolCallState.Denied
+            ? $"{TextOf(result)} {was}. If you mean another call, make it again."
+            : $"{was}. If you mean another call, make it again. The result was: {TextOf(result)}";
+        results.TryAdd($"like {function} {string.Join(',', ValuesOf(call))}", Shorten(text));
     }
 
     /// <summary>Adds the exchange of a keyed agent that was a part of a replaced answer.</summary>
@@ -75,9 +78,10 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
     /// <summary>Returns the result for a call that must not run, or null. A replay gets the same, in whatever order its calls arrive.</summary>
     /// <param name="run">The prefix of the run, since the members of a team do not see each other's results.</param>
     /// <param name="answer">The number of the model's answer in that run.</param>
-    public string? Recall(FunctionCallContent call, string run, int answer) =>
-        KeyOf(call) is var key && (results.GetValueOrDefault(key) ?? results.GetValueOrDefault(LiteralKeyOf(call)) ?? FindSimilar(call)) is { } result
-        && _firstAnswers.GetOrAdd((run, key), answer) == answer
+    /// <param name="exists">Whether the agent still has a function. Otherwise this one may be it, under a new name.</param>
+    public string? Recall(FunctionCallContent call, string run, int answer, Func<string, bool> exists) =>
+        KeyOf(call) is var key && (results.GetValueOrDefault(key) ?? results.GetValueOrDefault(LiteralKeyOf(call)) ?? FindSimilar(call, exists))
+        is { } result && _firstAnswers.GetOrAdd((run, key), answer) == answer
             ? (CallResults.StateOf(result) == ToolCallState.Denied ? result : NotRepeated + result)
             : null;
 
@@ -90,14 +94,14 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
     ];
 
     /// <summary>Finds a call that has all values of this one, or whose values this one has.</summary>
-    private string? FindSimilar(FunctionCallContent call)
+    private string? FindSimilar(FunctionCallContent call, Func<string, bool> exists)
     {
         var values = ValuesOf(call);
         foreach (var (key, result) in results)
         {
-            if (key.Split(' ') is not ["like", var function, var list] || (function != "*" && function != call.Name)) continue;
+            if (key.Split(' ') is not ["like", var function, var list] || (function != call.Name && exists(function))) continue;
             var earlier = list.Split(',', StringSplitOptions.RemoveEmptyEntries);
-            if (values.Count == 0 || earlier is [] ? function != "*" : values.IsSubsetOf(earlier) || values.IsSupersetOf(earlier)) return result;
+            if (values.Count == 0 || earlier is [] ? function == call.Name : values.IsSubsetOf(earlier) || values.IsSupersetOf(earlier)) return result;
         }
 
         return null;

@@ -21,6 +21,9 @@ internal interface IModelHost
     /// <summary>Whether an agent that runs in this task has this name, or names it as a former one.</summary>
     bool HasLocalMember(string name);
 
+    /// <summary>Whether such an agent has a tool of this name.</summary>
+    bool HasLocalTool(string name);
+
     RequestSender CreateSender(StoredRequest request);
 
     /// <summary>Returns the options of a member with the tools and instructions for the notes about the person.</summary>

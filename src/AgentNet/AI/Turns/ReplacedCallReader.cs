@@ -1,5 +1,6 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Requests;
 using AgentNet.AI.Requests.Tools;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;
@@ -33,14 +34,15 @@ internal sealed class ReplacedCallReader(ExchangeServices exchanges, StoredCalls
                 shown.AddRange(ExchangeCalls.Of(await MemberCalls.ReadAsync(ExchangeAddress.Of(task), hasEnded: false, exchanges.Store, stop)).All.Reverse());
             }
 
-            Add(results, [.. shown, .. ExchangeCalls.Of(entries).All.Reverse()], recorded);
+            Add(results, [.. shown, .. ExchangeCalls.Of(entries).All.Reverse()], recorded, isUpdated: !await stored.IsOfThisBuildAsync(taskId, stop));
             replaced = first.Replaces;
         }
 
         return results;
     }
 
-    private static void Add(Dictionary<string, string> results, List<ExchangeCall> shown, List<StoredCalls.Call> recorded)
+    /// <param name="isUpdated">Whether the functions may have other names or parameters by now.</param>
+    private static void Add(Dictionary<string, string> results, List<ExchangeCall> shown, List<StoredCalls.Call> recorded, bool isUpdated)
     {
         var undone = recorded.Where(call => call.IsUndone).Select(call => call.Content)
             .Concat(shown.Where(call => call.IsUndone).Select(call => call.Proposed)).Select(ReplacedCalls.KeyOf).ToHashSet();
@@ -58,7 +60,9 @@ internal sealed class ReplacedCallReader(ExchangeServices exchanges, StoredCalls
 
         void AddOne(FunctionCallContent call, object? result, HostedFileContent? file)
         {
-            if (!undone.Contains(ReplacedCalls.KeyOf(call))) ReplacedCalls.Add(results, call, result, file);
+            if (undone.Contains(ReplacedCalls.KeyOf(call))) return;
+            ReplacedCalls.Add(results, call, result, file);
+            if (isUpdated && !Handoffs.Is(call.Name)) ReplacedCalls.AddSimilar(results, call, call.Name, result);
         }
     }
 }

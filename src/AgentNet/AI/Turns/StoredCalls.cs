@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -16,7 +17,7 @@ namespace AgentNet.AI.Turns;
 /// Reads the finished function calls of a task from its history. Unlike a transcript, that has the calls of all agents: also of those inside a function,
 /// a method or an executor.
 /// </summary>
-internal sealed partial class StoredCalls(HistoryStore histories, PayloadStore payloads)
+internal sealed partial class StoredCalls(HistoryStore histories, PayloadStore payloads, TaskHistories engine)
 {
     [GeneratedRegex(@"^(?<run>(.*/)?)function (?<answer>\d+)\.(?<index>\d+)$")]
     private static partial Regex StepName { get; }
@@ -51,6 +52,14 @@ internal sealed partial class StoredCalls(HistoryStore histories, PayloadStore p
 
         async Task<JsonElement?> FindAsync(string slot) => stored.Values.TryGetValue(stored.NameOf(slot), out var small)
             && (small ?? await payloads.FindAsync(taskId, stored.NameOf(slot), stop)) is { } content ? JsonElement.Parse(content) : null;
+    }
+
+    /// <summary>Whether this build of the program has begun all calls of a task. False if the task has expired.</summary>
+    public async Task<bool> IsOfThisBuildAsync(string taskId, CancellationToken stop)
+    {
+        var stored = await histories.ReadAsync(Tenant.Current.Enter(taskId), stop);
+        return !stored.IsEmpty && stored.Operations.TrueForAll(
+            operation => operation.Begun.Kind is not (OperationKind.Step or OperationKind.Call) || operation.Begun.Build == engine.Build);
     }
 
     public sealed record Call(FunctionCallContent Content, object? Result, bool IsUndone);

@@ -1,5 +1,6 @@
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;
+using AgentNet.Durable.Replay;
 using AgentNet.Durable.Scheduling;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
@@ -70,7 +71,8 @@ internal sealed class UndoFinder
     {
         { Undo: not null } operation => operation,
         null => throw new AgentNetException(
-            Problem.UndoFailed, $"The replay does not get to it. {(_obstacle ?? "The method takes another way").TrimEnd('.')}. After an update, go back."),
+            Problem.UndoFailed, $"The replay does not get to it. {(_obstacle ?? "The method takes another way").TrimEnd('.')}. After an update, go back."
+                + (FunctionStepNames.FindCall(work.Operation) is null ? "" : " If a tool was renamed, give it FormerlyNamed.")),
         _ => throw new PermanentTaskException(Problem.UndoFailed, "This version of the code names none. Run the version that has done the work."),
     };
 

@@ -121,8 +121,7 @@ public sealed partial class RetryClient
         var isAtUndo = CodeWarnings.IsHeldFor(task.Problem, Problem.UndoFailed) || CodeWarnings.IsHeldFor(task.Problem, Problem.UndoCrashed);
         if (isAtUndo && (options.Again || (options.Reuse && !task.Problem.Message.Contains(UndoRunner.ReuseAdvice, StringComparison.Ordinal))))
             throw new AgentNetException("invalid-request", $"Task '{id}' is held at an undo. Leave out 'reuse' and 'again', or use 'skipUndo'.");
-        if (options.Again && task.Problem.Message.Contains(CodeWarnings.DropAdvice, StringComparison.Ordinal))
-            return new RetryPlan(id, id) { IsHeld = true, Again = [Subject("call", "only if the model makes it anew")] };
+        if (options.Again && task.Problem.Message.Contains(CodeWarnings.DropAdvice, StringComparison.Ordinal)) return new RetryPlan(id, id) { IsHeld = true };
         if ((options.Reuse || options.Again) && CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.MismatchCode))
             throw new AgentNetException("invalid-request", $"Task '{id}' cannot go on with this version of its code. {task.Problem.Message}");
         if (options.Again && !CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.CallChangedCode))

@@ -75,7 +75,10 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
 
     private string? Recall(ReplacedCalls replaced) => RenamedFunction.FormerNamesOf(invocation.Function)
         .Select(name => new FunctionCallContent(call.Content.CallId, name, call.Content.Arguments)).Prepend(call.Content)
-        .Select(content => replaced.Recall(content, call.Run.Prefix, call.Answer)).FirstOrDefault(result => result is not null);
+        .Select(content => replaced.Recall(content, call.Run.Prefix, call.Answer, Exists)).FirstOrDefault(result => result is not null);
+
+    private bool Exists(string function) =>
+        invocation.Options?.Tools?.Any(tool => tool.Name == function) == true || models.Host?.HasLocalTool(function) == true;
 
     /// <summary>Whether an earlier attempt has begun the call, or a person has approved it.</summary>
     private bool HasBegun() => call.IsApproved || (invocation.Function.GetService<NetworkFunction>() is { Capability: var capability }
