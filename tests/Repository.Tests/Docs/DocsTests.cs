@@ -82,12 +82,13 @@ public sealed partial class DocsTests
         wrong.ShouldBeEmpty();
     }
 
-    /// <summary>Arguments may be missing where a command is only named.</summary>
+    /// <summary>Arguments may be missing where a command is only named. What follows "--" is another program.</summary>
     private static bool IsKnown(string command)
     {
         var typed = CommandLine.Root.Parse(CommandLineParser.SplitCommandLine(command).ToList());
         return typed.UnmatchedTokens.Count == 0 && typed.CommandResult != typed.RootCommandResult
-            && typed.Tokens.All(token => !token.Value.StartsWith("--", StringComparison.Ordinal) || token.Type == TokenType.Option);
+            && typed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash)
+                .All(token => !token.Value.StartsWith("--", StringComparison.Ordinal) || token.Type == TokenType.Option);
     }
 
     // A command ends where code ends in Markdown, C# or HTML.
