@@ -34,7 +34,7 @@ internal sealed class RetiredMember(TaskInfo member, Successors successors, Task
         var open = calls.All.Where(call => calls.IsRunning(call) && !Handoffs.Is(call.Content.Name)).ToList();
         if (open is not [{ AwaitsApproval: true } waiting])
         {
-            foreach (var call in open) await HoldAsync(call.Content.Name);
+            foreach (var call in open) await HoldAsync(call.Content.Name, $"{prefix}{call.Content.CallId}");
             return open.ConvertAll(call => End(call, Uncertain));
         }
 
@@ -60,9 +60,9 @@ internal sealed class RetiredMember(TaskInfo member, Successors successors, Task
     private static TranscriptEntry End(ExchangeCall call, object? result) =>
         new([new ChatMessage(ChatRole.Tool, [new FunctionResultContent(call.Content.CallId, result)]) { MessageId = call.Key }]);
 
-    private async Task HoldAsync(string function)
+    private async Task HoldAsync(string function, string place)
     {
-        var warning = CodeWarnings.CallObsolete(function, $"it was running in '{member.Request.Capability}', which no longer exists");
+        var warning = CodeWarnings.CallObsolete(function, place, $"it was running in '{member.Request.Capability}', which no longer exists");
         context.Turn.Update.Obstacles.Enqueue(warning);
         if (!History.HoldUntilDecided(warning)) await History.HaltIfEndedAsync();
     }

@@ -143,6 +143,23 @@ public sealed class UpdateTests
     }
 
     [Fact]
+    public async Task An_operator_drops_one_call_and_not_all_of_its_function()
+    {
+        await using var network = await StartAsync(_ => Cashier(tools: Approved(Refund())));
+        _cashier.CallTool("refund", new { amount = 5 }).CallTool("refund", new { cents = 500 });
+        var answer = await SubmitAsync(network, "Refund it.");
+        _create = _ => Cashier(tools: Approved(AIFunctionFactory.Create((int cents) => Note("cents"), "refund")));
+        await network.AnswerAsync("yes");
+        await network.Services.GetRequiredService<RetryClient>().RetryAsync(answer.Id, new RetryOptions { Again = true });
+        await network.AdvanceAsync(Networks.Day);
+
+        _create = _ => Cashier(tools: Approved(Refund()));
+        await network.AnswerAsync("yes");
+
+        (await answer.GetAsync()).IsHeld.ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task A_call_under_a_new_name_runs_after_a_rollback()
     {
         await using var network = await StartAsync(_ => Cashier(tools: Approved(Refund("pay_back").FormerlyNamed("refund"))));

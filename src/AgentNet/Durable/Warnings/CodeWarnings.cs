@@ -45,8 +45,9 @@ internal static class CodeWarnings
         StoredDataMismatch(function, $"call of the function '{function}'", problem);
 
     /// <summary>Says that a begun call cannot run any more, and how an operator drops it.</summary>
-    public static CodeWarning CallObsolete(string function, string problem) =>
-        new(MismatchCode, function, $"{FunctionChanged(function, problem).Message} {DropAdvice}");
+    /// <param name="place">Tells the call from others of its function, since an operator decides about each.</param>
+    public static CodeWarning CallObsolete(string function, string place, string problem) =>
+        new(MismatchCode, $"{function} ({place})", $"{FunctionChanged(function, problem).Message} {DropAdvice}");
 
     public static CodeWarning NotDurable(string part, string reason) => new("not-durable", part, $"'{part}' runs again after a crash or a sleep: {reason}");
 

@@ -62,7 +62,7 @@ internal sealed class Forecaster(
 
         var lastId = task.Attempts.LastOrDefault()?.AgentId ?? "";
         var able = catalog.Agents.Where(agent => IsAddressed(request, agent.Name) && Takes(agent, request)).ToList();
-        if ((able.Find(agent => agent.Name == AgentId.PoolOf(lastId)) ?? able.FirstOrDefault()) is not { } chosen) return CheckOrphan(verdict, request);
+        if ((able.Find(agent => agent.Name == AgentId.PoolOf(lastId)) ?? able.FirstOrDefault()) is not { } chosen) return CheckOrphan(verdict, task);
         if (chosen.Find(request.Capability) is not { } capability) return verdict;
 
         var agentId = AgentId.IsConversation(request.Agent) ? chosen.Name + request.Agent[request.Agent.IndexOf('@')..]
@@ -115,8 +115,9 @@ internal sealed class Forecaster(
 
     private bool HasLost(Func<RegisteredAgent, bool> fits) => _earlier.Exists(agent => fits(agent)) && !registry.View.Agents.Any(fits);
 
-    private Verdict? CheckOrphan(Verdict verdict, TaskRequest request)
+    private Verdict? CheckOrphan(Verdict verdict, TaskInfo task)
     {
+        var request = task.Request;
         if (DurableMessage.IsForHandler(request))
         {
             return _earlier.Exists(agent => IsAddressed(request, agent.Name))
@@ -124,10 +125,14 @@ internal sealed class Forecaster(
                 : null;
         }
 
-        return HasLost(agent => IsAddressed(request, agent.Name) && agent.Capabilities.Contains(request.Capability))
+        if (!HasLost(agent => IsAddressed(request, agent.Name) && agent.Capabilities.Contains(request.Capability))) return null;
+
+        var isMember = request.ParentId != "" && ChatInput.Is(request.Input) && AgentId.IsConversation(request.Agent);
+        return isMember && task.Undo is null or { Pool: "" }
             ? verdict.As(
-                Forecast.Stranded, $"No agent of this build would take it. Keep '{request.Capability}' until its tasks have ended.", "unknown-capability")
-            : null;
+                Forecast.Unknown, "This keyed member has no agent any more. Its team finishes its call if a member has the tool, and is held otherwise.")
+            : verdict.As(
+                Forecast.Stranded, $"No agent of this build would take it. Keep '{request.Capability}' until its tasks have ended.", "unknown-capability");
     }
 
     /// <summary>The library runs a workflow, so only the capabilities of its stages can change.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using AgentNet.Messages;
+using AgentNet.Node.Updates;
 using AgentNet.People;
 using AgentNet.Retries;
 using AgentNet.Tasks;
@@ -54,6 +55,17 @@ public sealed class ChatUpdateTests : NodeFixture
         await Services.GetRequiredService<RetryClient>().RetryAsync(held.Single().Request.Id, new RetryOptions { Again = true, Confirm = true });
         StatesOf(await WaitForAsync(one => $"{one["state"]}" == "completed"), "pay").ShouldBe(["failed"]);
         _assistant.Effects.Select(effect => effect.Job).ShouldBe([1001]);
+    }
+
+    [Fact]
+    public async Task The_check_does_not_call_a_member_that_becomes_local_stranded()
+    {
+        await Chat.SayAsync("word1 find:1001 pay:1002");
+
+        var build = new Assistant(Team(Cashier));
+        var report = await UpdateCheck.RunAsync(Services, program => program.AddAgentNet(net => build.AddTo(net, addsAllKeyed: false)));
+
+        report.Verdicts.Single(verdict => verdict.Name == Cashier.Id).Forecast.ShouldBe(Forecast.Unknown);
     }
 
     protected override IHost Build()

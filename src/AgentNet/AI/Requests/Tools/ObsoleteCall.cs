@@ -21,7 +21,7 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
     public async ValueTask<string?> TryEndAsync()
     {
         if (FindProblem() is not { } problem) return null;
-        var warning = CodeWarnings.CallObsolete(call.Content.Name, problem);
+        var warning = CodeWarnings.CallObsolete(call.Content.Name, call.Step, problem);
         models.Context.Turn.Update.Obstacles.Enqueue(warning);
 
         // The replay in a test ends at the open question.
