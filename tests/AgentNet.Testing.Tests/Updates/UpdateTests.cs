@@ -281,6 +281,25 @@ public sealed class UpdateTests
         _done.ShouldBe(["refund 5", "refund 6 asked"]);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_middleware_that_drops_the_options_can_come_and_go(bool isAdded)
+    {
+        await using var network = await StartAsync(_ => Create(dropsOptions: !isAdded));
+        _cashier.CallTool("refund", new { amount = 5 }).Reply("Refunded.");
+        var answer = await SubmitAsync(network, "Refund it.");
+
+        _create = _ => Create(dropsOptions: isAdded);
+        await network.AnswerAsync("yes");
+
+        (await answer.ResultAsync()).ShouldBe("Refunded.");
+        _done.ShouldBe(["refund 5"]);
+
+        AIAgent Create(bool dropsOptions) => Cashier(tools: new ApprovalRequiredAIFunction(Refund())).AsBuilder()
+            .Use((messages, session, options, next, stop) => next(messages, session, dropsOptions ? null : options, stop)).Build();
+    }
+
     [Fact]
     public async Task A_team_can_become_a_single_agent_with_memory()
     {

@@ -43,6 +43,9 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     /// <summary>The name for timelines and costs. Empty for the hosted agent itself.</summary>
     public string MemberName => Policy.AnswersTask ? "" : Member?.Name ?? Agent?.Agent.Name ?? "";
 
+    /// <summary>The name that its member had in the first attempt, if known. A question for approval is recognized by that text.</summary>
+    public string? AskingName { get; init; }
+
     public IModelHost? Host => Policy.IsHosted ? models.Host : null;
 
     private LoopGuard Guard => field ?? Interlocked.CompareExchange(ref field, new LoopGuard(), null) ?? field;

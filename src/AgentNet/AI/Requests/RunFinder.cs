@@ -36,7 +36,7 @@ internal sealed class RunFinder(TaskModels models)
         var name = scope == "" ? models.Names.FindEarlier("", member is { IsAlone: true } ? [member.Name] : []) : $"{scope}run";
         var prefix = models.Names.Open(name, input, input, followsOrder: scope == "");
         var policy = scope == "" ? RunPolicy.Own : RunPolicy.Of(isInAddedAgent: true, hasAgent: true, isInFunction: ModelCall.Current is not null);
-        var run = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop, Policy = policy };
+        var run = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop, Policy = policy, AskingName = scope == "" ? name : null };
         lock (_lock) return _runs[(IdentityOf(agent), scope)] = run;
     }
 
@@ -54,10 +54,11 @@ internal sealed class RunFinder(TaskModels models)
             if (scope == "" && ResumedRun.Current is { } resumed) return _runs[(IdentityOf(agent), scope)] = resumed.Bind(models, agent, loop);
 
             var member = models.Host?.FindMember(agent.Agent);
-            var prefix = member is null
+            var earlier = member is null ? null : NameOf(member);
+            var prefix = earlier is null
                 ? Open(agent.Agent.Name ?? "agent", InputOf(agent))
-                : Open(NameOf(member), RequestHash.Of(agent.RequestMessages), member.Name);
-            return _runs[(IdentityOf(agent), scope)] = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop };
+                : Open(earlier, RequestHash.Of(agent.RequestMessages), member!.Name);
+            return _runs[(IdentityOf(agent), scope)] = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop, AskingName = earlier };
         }
 
         // A context provider may ask the same client before its agent does.

@@ -22,7 +22,7 @@ internal static class Approval
         {
             var addressed = function.GetService<AddressedFunction>();
             if (addressed is null && call?.Verdict is not { Asks: true })
-                return await AskAsync(context, call?.FormerName ?? function.Name, arguments, call?.Run.MemberName ?? "");
+                return await AskAsync(context, call?.FormerName ?? function.Name, arguments, call?.Run.AskingName ?? call?.Run.MemberName ?? "");
 
             // A rule that asks too shares this question.
             var question = ApprovalQuestion.Write(addressed?.Question, function, arguments);
