@@ -18,7 +18,7 @@ internal sealed class DeskTraffic(DeskHistory history, string folder, Random ran
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan TimeToRead = TimeSpan.FromSeconds(2);
 
-    /// <summary>For each customer, the number of replaced instances after which the manager answers a question. Two make a release.</summary>
+    /// <summary>The manager's delay for each customer, counted in replaced instances. Each release replaces two.</summary>
     private static readonly int[] Delays = [0, 0, 0, 1, 1, 1, 2, 2, 2, 3, 3, 5];
 
     private readonly CancellationTokenSource _closing = new();
