@@ -12,10 +12,17 @@ namespace AgentNet.Durable;
 internal sealed partial class TaskHistory
 {
     /// <summary>Returns the operations directly inside the step on this thread, or in the method, oldest first.</summary>
-    public List<RecordedOperation> ListOperationsHere()
+    public List<RecordedOperation> ListOperationsHere() => ListOperationsIn(CurrentStep?.Record);
+
+    public List<RecordedOperation> ListOperationsIn(RecordedOperation? step)
     {
-        var step = CurrentStep?.Record;
         lock (Lock) return _stored.Operations.FindAll(record => record.Parent == step && !record.IsDropped);
+    }
+
+    /// <summary>Whether earlier attempts have done work with an undo directly inside a step of this name.</summary>
+    public bool HasUndoIn(string step)
+    {
+        lock (Lock) return _stored.UndoLog.All.Any(work => work.Operation.Parent?.Begun.Name == step);
     }
 
     /// <summary>Returns the calls among these that this attempt has not made.</summary>

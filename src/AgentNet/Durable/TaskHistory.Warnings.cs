@@ -64,6 +64,8 @@ internal sealed partial class TaskHistory
         }
     }
 
+    public bool WasHeldFor(CodeWarning warning) => _stored.WasHeldFor(warning.Code, warning.Subject);
+
     /// <summary>Holds the task, whatever the settings say.</summary>
     public void HoldFor(CodeWarning warning)
     {

@@ -1,3 +1,4 @@
+using AgentNet.Node.Updates;
 using AgentNet.People;
 using AgentNet.ReadyAgents.Tests.Models;
 using AgentNet.Retries;
@@ -188,6 +189,28 @@ public sealed class UpdateTests
         _done.ShouldBe(["book", "refund 5", "cancel"]);
 
         AIFunction Book(string name) => AIFunctionFactory.Create(() => Note("book"), name).WithUndo((string _) => Task.FromResult(Note("cancel")));
+    }
+
+    [Theory]
+    [InlineData("reserve", true)]
+    [InlineData("book", false)]
+    [InlineData("book", true)]
+    public async Task The_check_warns_of_an_undo_that_the_update_removes(string name, bool hasUndo)
+    {
+        await using var network = await StartAsync(_ => Create("book", hasUndo: true));
+        _cashier.CallTool("book").CallTool("refund", new { amount = 5 });
+        await SubmitAsync(network, "Book it.");
+
+        var report = await UpdateCheck.RunAsync(
+            network.Services, program => program.AddAgentNet(net => net.AddAgent("desk", _ => Create(name, hasUndo))));
+
+        report.Verdicts.Select(verdict => verdict.Code).OfType<string>().ShouldBe(name == "book" && hasUndo ? [] : ["undo-lost"]);
+
+        AIAgent Create(string name, bool hasUndo)
+        {
+            var book = AIFunctionFactory.Create(() => Note("book"), name);
+            return Cashier(tools: [hasUndo ? book.WithUndo((string _) => Task.CompletedTask) : book, Approved(Refund())]);
+        }
     }
 
     [Fact]

@@ -119,10 +119,26 @@ internal sealed class RunNames
             if (!series.Added.Remove(run.Prefix) || FindLeftOver(series) is not { } earlier) return true;
             if (!_history.WarnOfChangedReplay(CodeWarnings.PromptChanged(series.Name))) return false;
 
-            _replaced.Add(earlier.Prefix);
-            _history.AddNote(ReplacementNote, earlier.Prefix);
+            Replace(earlier.Prefix);
             return true;
         }
+    }
+
+    /// <summary>Notes that the work of a run is done anew, and that this was reported.</summary>
+    public void Replace(string prefix)
+    {
+        lock (_lock)
+            if (_replaced.Add(prefix)) _history.AddNote(ReplacementNote, prefix);
+    }
+
+    public bool IsReplaced(string prefix)
+    {
+        lock (_lock) return _replaced.Contains(prefix);
+    }
+
+    public bool AreOfOneAgent(string prefix, string other)
+    {
+        lock (_lock) return _byPrefix.GetValueOrDefault(prefix) == _byPrefix.GetValueOrDefault(other);
     }
 
     public bool HasOverlapped(string prefix)

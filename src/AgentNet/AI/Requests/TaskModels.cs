@@ -80,6 +80,7 @@ internal sealed class TaskModels
             if (context.Find<TaskModels>() is not { } models) return result;
 
             models.ThrowIfFailed();
+            if (!models.IsHosting) await new LeftOutCalls(models).CheckApprovedAsync();
             models.MethodEnded?.Invoke(null);
             return result;
         }

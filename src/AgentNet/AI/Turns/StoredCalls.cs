@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
 using AgentNet.Durable;
@@ -17,11 +15,8 @@ namespace AgentNet.AI.Turns;
 /// Reads the finished function calls of a task from its history. Unlike a transcript, that has the calls of all agents: also of those inside a function,
 /// a method or an executor.
 /// </summary>
-internal sealed partial class StoredCalls(HistoryStore histories, PayloadStore payloads, TaskHistories engine)
+internal sealed class StoredCalls(HistoryStore histories, PayloadStore payloads, TaskHistories engine)
 {
-    [GeneratedRegex(@"^(?<run>(.*/)?)function (?<answer>\d+)\.(?<index>\d+)$")]
-    private static partial Regex StepName { get; }
-
     /// <summary>Returns the newest first. A call whose arguments a person has edited comes in both forms.</summary>
     public async Task<List<Call>> ReadAsync(string taskId, CancellationToken stop)
     {
@@ -34,11 +29,8 @@ internal sealed partial class StoredCalls(HistoryStore histories, PayloadStore p
         List<Call> calls = [];
         foreach (var step in Enumerable.Reverse(stored.Operations).Where(step => !step.IsDropped && (step.IsCompleted || undone.Contains(step))))
         {
-            if (step.Begun.Kind != OperationKind.Step || StepName.Match(step.Begun.Name) is not { Success: true, Groups: var name }) continue;
-
-            var answer = await FindAsync(Slots.OfStep(RunNames.StepOf(name["run"].Value, NumberOf(name["answer"]) + 1)));
-            if (answer?.Deserialize<ChatResponse>(ChatInput.Json) is not { } response) continue;
-            if (ModelCall.FindAll(response).ElementAtOrDefault(NumberOf(name["index"])) is not { } content) continue;
+            if (step.Begun.Kind != OperationKind.Step || CallPlace.Parse(step.Begun.Name) is not { } place) continue;
+            if (await FindAsync(Slots.OfStep(place.AnswerStep)) is not { } answer || place.FindIn(answer) is not { } content) continue;
 
             var outcome = await FindAsync(step.Begun.Slot) is { } json ? FunctionOutcome.Read(json) : null;
             calls.Add(new Call(content, outcome?.Result, undone.Contains(step)));
@@ -47,8 +39,6 @@ internal sealed partial class StoredCalls(HistoryStore histories, PayloadStore p
         }
 
         return calls;
-
-        static int NumberOf(Capture digits) => int.Parse(digits.Value, CultureInfo.InvariantCulture);
 
         async Task<JsonElement?> FindAsync(string slot) => stored.Values.TryGetValue(stored.NameOf(slot), out var small)
             && (small ?? await payloads.FindAsync(taskId, stored.NameOf(slot), stop)) is { } content ? JsonElement.Parse(content) : null;

@@ -8,6 +8,8 @@ using AgentNet;
     "Check whether it has had its effect. Give each effect a step of its own, and pass no cancellation token to a request that must be undone.")]
 [assembly: ErrorCode("undo-missing", 200, "A step or call without an undo has finished while its saga was being stopped, and stays done",
     "Take it back by hand, or complete the task with `agentnet retry ID`, which keeps this work. Give it an undo if it can have one.")]
+[assembly: ErrorCode("undo-lost", 200, "An update has removed a tool or its undo, and an open task has used that tool",
+    "Keep the tool with its undo until such tasks have ended, or give its successor FormerlyNamed. Otherwise they are held if they fail.")]
 [assembly: ErrorCode("undo-dropped", 200, "A task has started over before the losers of its races were undone, so their work stays done",
     "Run a FirstAsync whose branches have undos in a sub-task, which undoes the losers before it ends.")]
 [assembly: ErrorCode("undo-unfinished", 409, "A task that is to be forgotten is held while it undoes its work",

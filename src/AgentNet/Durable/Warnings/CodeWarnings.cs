@@ -35,6 +35,19 @@ internal static class CodeWarnings
         $"A model was asked before in '{run}', and is now asked something else, so its answer may differ and its functions run again. "
         + "Take times and ids in the prompt from context.GetUtcNow() and context.NewGuid(), and read other changing data in a step.");
 
+    /// <param name="earlier">The prefix of the run that has made the call.</param>
+    public static CodeWarning CallRepeated(string function, string earlier, string now) => new(
+        CallChangedCode,
+        earlier,
+        $"'{earlier.TrimEnd('/')}' has called '{function}' before, and '{now.TrimEnd('/')}' now calls it with the same arguments. "
+        + "Add a team with AddAgent before you change it, and use it as a keyed agent.");
+
+    public static CodeWarning UndoLost(string function) => new(
+        "undo-lost",
+        function,
+        $"'{function}' has run with an undo, which this version lacks, so the task is held if it fails or is stopped. "
+        + "Keep the tool with its undo until the task has ended, or give its successor FormerlyNamed.");
+
     public static CodeWarning RunsAmbiguous(string run) => new(
         "runs-ambiguous",
         run,

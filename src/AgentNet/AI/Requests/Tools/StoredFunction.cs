@@ -75,6 +75,9 @@ internal sealed class StoredFunction(
     private async Task<object?> RecallAsync(FunctionOutcome outcome, CancellationToken cancellationToken)
     {
         call.Amendment = outcome.Amendment;
+        if (!MayRunAgain(invocation.Function) && History.Finder is null && History.HasUndoIn(call.Step))
+            History.Advise(CodeWarnings.UndoLost(call.Content.Name));
+
         if (outcome.AddsTools)
         {
             History.Advise(CodeWarnings.NotDurable(_step.What, "it adds tools, which cannot be stored. Move its other effects into a function of their own."));
@@ -97,8 +100,16 @@ internal sealed class StoredFunction(
     {
         _step.StartedAt = Now();
         if (!History.ResumesStep) RenamedFunction.NoteFormerNames(invocation.Function, History);
+        var leftOut = new LeftOutCalls(models);
+        if (await leftOut.FindOutcomeAsync(call) is { } earlier)
+        {
+            _result = FunctionResult.Read(FunctionOutcome.Read(earlier), call);
+            return earlier;
+        }
+
         var effects = new FunctionEffects(invocation);
         _result = await new ObsoleteCall(models, call, invocation).TryEndAsync() ?? await next.InvokeAsync(cancellationToken);
+        if (History.ResumesStep && !next.IsCancelled(cancellationToken)) await leftOut.CheckApprovedAsync();
         if (_result is DataContent file && _context.Exchange is { } exchange
             && call.Policy.GivesFilesSince is { } since && _context.Options.HasDefaultsOf(since))
             _result = FunctionResult.TryWrite(await exchange.StoreFileAsync(file), _step.What);
