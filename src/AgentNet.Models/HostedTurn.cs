@@ -64,7 +64,7 @@ internal sealed class HostedTurn(
         var fit = agent.GetService<IChatClient>() is { } client ? new ContextFit(ContextWindow.Of(client), context) : null;
         var collector = new AnswerCollector(agent, _members, context, _files);
         var view = new ConversationView(context, input, unfinished.Paused, later, notes?.Index);
-        var host = new ModelHost(context, _members, view, collector) { OwnFit = fit, Notes = notes, Services = services };
+        var host = new ModelHost(context, _members, view, collector) { OwnFit = fit, Notes = notes, Services = services, Shapes = shapes };
         context.Models.Host = host;
         var successors = new Successors(_members, host, _tools, input, context);
         if (await successors.HasMovedToolAsync(shapes.Generation)) shapes.NoteMovedTool();
@@ -94,6 +94,7 @@ internal sealed class HostedTurn(
         var options = new ChatClientAgentRunOptions(chat) { ResponseFormat = chat.ResponseFormat, ChatClientFactory = host.BeginRun };
         var updates = new AgentStream(agent, host, context).RunAsync(messages, session.Session, options);
         var answer = await collector.CollectAsync(declared.Watch(updates), isJson: chat.ResponseFormat is ChatResponseFormatJson);
+        shapes.CheckWay();
         if (answer == "" && !collector.HasFile && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
         if (savesSession) await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
         return answer;

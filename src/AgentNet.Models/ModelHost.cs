@@ -8,6 +8,7 @@ using AgentNet.Models.Notes;
 using AgentNet.Models.Requests;
 using AgentNet.Models.Servers;
 using AgentNet.Models.Teams;
+using AgentNet.Models.Updates;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
@@ -29,6 +30,8 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     public ICallObserver Calls => calls;
 
     public required IServiceProvider Services { get; init; }
+
+    public required AnswerShapes Shapes { get; init; }
 
     public ConversationView View => view;
 

@@ -10,6 +10,7 @@ using System.Runtime.CompilerServices;
 using AgentNet;
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using Microsoft.Agents.AI.Workflows;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
@@ -19,9 +20,13 @@ var data = Directory.CreateTempSubdirectory().FullName;
 var builder = Host.CreateApplicationBuilder(
     [$"--AgentNet:DataFolder={data}", "--AgentNet:Name=earlier", "--AgentNet:Service=shop", "--AgentNet:Defaults=0.3"]);
 var lookUp = AIFunctionFactory.Create(() => "In stock", "look_up");
+var refund = new ApprovalRequiredAIFunction(AIFunctionFactory.Create(() => "Refunded", "refund"));
+var triage = new Model("handoff_to_1").AsAIAgent(name: "triage");
+var cashier = new Model("look_up", "refund").AsAIAgent(name: "cashier", description: "Refunds.", tools: [lookUp, refund]);
 builder.AddAgentNet(net => net
-    .AddAgent(new Model().AsAIAgent(name: "support", tools: [lookUp]))
-    .AddAgent(new Model().AsAIAgent(name: "guarded", tools: [new ApprovalRequiredAIFunction(lookUp)]))
+    .AddAgent("desk", _ => AgentWorkflowBuilder.CreateHandoffBuilderWith(triage).WithHandoff(triage, cashier).Build().AsAIAgent())
+    .AddAgent(new Model("look_up").AsAIAgent(name: "support", tools: [lookUp]))
+    .AddAgent(new Model("look_up").AsAIAgent(name: "guarded", tools: [new ApprovalRequiredAIFunction(lookUp)]))
     .AddAgent("charge", "charge", (string order) => $"charged {order} earlier")
     .AddAgent("checkout", "checkout", (string order, TaskContext task) => task.CallAsync<string>("order", order))
     .AddAgent("order", "order", async (string order, TaskContext task) =>
@@ -57,6 +62,11 @@ using (var host = builder.Build())
         while ((await tasks.GetAsync(id)).AsleepSince == 0) await Task.Delay(100, limit.Token);
     }
 
+    // A thread of a team has a finished turn, and one that waits for an approval.
+    await tasks.RunAsync(new TaskRequest { Capability = "desk", Agent = "desk@ada", Input = Payload.FromObject("Hello") });
+    await tasks.SubmitAsync(new TaskRequest { Id = "team", Capability = "desk", Agent = "desk@ada", Input = Payload.FromObject("refund") });
+    while ((await tasks.GetAsync("team")).AsleepSince == 0) await Task.Delay(100, limit.Token);
+
     await host.StopAsync();
 }
 
@@ -69,8 +79,8 @@ using (var store = new SqliteConnection($"Data Source={data}/agentnet.db"))
 using var packed = new GZipStream(File.Create(Path.Combine(args[0], "store.db.gz")), CompressionLevel.SmallestSize);
 packed.Write(File.ReadAllBytes($"{data}/copy.db"));
 
-/// <summary>Calls the function, and then answers with the number of questions.</summary>
-internal sealed class Model : IChatClient
+/// <summary>Calls its first function, and another one if the question names it. Then it answers with the number of questions.</summary>
+internal sealed class Model(params string[] functions) : IChatClient
 {
     public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) =>
         GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken);
@@ -80,8 +90,11 @@ internal sealed class Model : IChatClient
     {
         await Task.Yield();
         var turn = messages.Count(message => message.Role == ChatRole.User);
-        AIContent content = messages.Last().Role == ChatRole.User
-            ? new FunctionCallContent($"earlier-{turn}", "look_up", new Dictionary<string, object?>())
+        var question = messages.Last(message => message.Role == ChatRole.User && message.Text != "");
+        var made = messages.SkipWhile(message => message != question).SelectMany(message => message.Contents).OfType<FunctionCallContent>();
+        var wanted = functions.Where((name, index) => index == 0 || question.Text == name);
+        AIContent content = wanted.Except(made.Select(call => call.Name)).FirstOrDefault() is { } next
+            ? new FunctionCallContent($"{next}-{turn}", next, new Dictionary<string, object?>())
             : new TextContent($"Answer {turn}");
         yield return new ChatResponseUpdate(ChatRole.Assistant, [content]);
     }

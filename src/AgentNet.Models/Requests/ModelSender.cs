@@ -41,6 +41,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
 
     public override async ValueTask<ModelMeter> PrepareAsync(CancellationToken cancellationToken)
     {
+        if (Policy.WritesTranscript && request.Number == 1) host.Shapes.CheckWay();
         _memory = run.Files.Hold(cancellationToken);
         return request.CreateMeter(_fitted = await run.Fit.FitAsync(_conversation, request.Options, run.Files));
     }

@@ -20,13 +20,17 @@ internal sealed class AnswerShapes
     private readonly TaskHistory _history;
     private readonly string _present;
     private readonly List<string> _shapes;
+    private readonly TaskModels _models;
+    private bool _isAssumed;
 
     public AnswerShapes(TeamMembers members, TaskContext context)
     {
         _history = context.TaskHistory;
+        _models = context.Models;
         _present = members.Shape;
         _shapes = _history.FindNotes(Note);
         if (_shapes is [] && HasChangedWithoutNote(members, context)) Add(Unknown);
+        _isAssumed = _shapes is [] && _present != "" && _history.MayHaveRunBefore;
         if (_shapes is [.., var last] ? last != _present && last != _present + Refused : _present != "") Add(_present);
     }
 
@@ -41,6 +45,19 @@ internal sealed class AnswerShapes
 
     /// <summary>Begins a new generation, since the present one cannot be replayed.</summary>
     public void NoteMovedTool() => Add(_shapes[^1]);
+
+    /// <summary>
+    /// Ends the attempt if a team whose earlier shape is unknown has left out stored work, so that the next one hands the
+    /// answer over. Called before a new request, and at the end of the answer.
+    /// </summary>
+    public void CheckWay()
+    {
+        if (!_isAssumed || !_models.Names.HasLeftOutDirect || !Interlocked.Exchange(ref _isAssumed, false)) return;
+
+        Add(_present);
+        _models.Fail(new TaskPostponedException(TimeSpan.Zero, "An update has changed the team, which now takes the answer over."));
+        _models.ThrowIfFailed();
+    }
 
     /// <summary>Judges by the stored work whether it is that of another shape. Single agents and earlier releases note none.</summary>
     private static bool HasChangedWithoutNote(TeamMembers members, TaskContext context)

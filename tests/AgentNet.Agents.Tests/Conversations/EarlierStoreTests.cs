@@ -4,6 +4,8 @@ using AgentNet.People;
 using AgentNet.Signals;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using Microsoft.Agents.AI;
+using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -72,7 +74,7 @@ public sealed class EarlierStoreTests : IAsyncLifetime
             await signals.SendAsync("packed", "signalled", "yes");
             await signals.SendAsync("packed", "parent", "yes");
             await signals.SendAsync("packed", "undone", "no");
-            var questions = await inbox.GetAsync();
+            var questions = (await inbox.GetAsync()).Where(question => question.TaskId != "team").ToList();
             questions.Select(question => question.TaskId).ShouldBe(["asked", "approved"], ignoreOrder: true);
             foreach (var question in questions) await inbox.AnswerAsync(question.Id, "yes");
 
@@ -82,6 +84,32 @@ public sealed class EarlierStoreTests : IAsyncLifetime
             (await shop.WaitAsync("approved")).ShouldBe("Approved");
             shop.Model.LastRequest.ShouldBe(["user: approved", "assistant: call look_up", "tool: look_up now"]);
             shop.Effects.ShouldBe(["look_up", "release what was reserved earlier"], ignoreOrder: true);
+        }
+        finally
+        {
+            await shop.DisposeAsync();
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(ReleasesWithSleepingTasks))]
+    public async Task A_team_gets_a_member_while_its_thread_waits_for_an_approval(string release)
+    {
+        var shop = new ShopNode();
+        try
+        {
+            await UnpackAsync(release, shop);
+            await shop.InitializeAsync();
+            var inbox = shop.Services.GetRequiredService<InboxClient>();
+            shop.Model.Answer("It is refunded.");
+
+            await inbox.AnswerAsync((await inbox.GetAsync()).Single(question => question.TaskId == "team").Id, "yes");
+
+            (await shop.WaitAsync("team")).ShouldBe("It is refunded.");
+            shop.Effects.ShouldBe(["refund"]);
+            shop.Model.LastRequest.ShouldContain("user: Hello");
+            shop.Model.LastRequest.ShouldContain(message => message.EndsWith("Answer 1"));
+            shop.Model.LastRequest.ShouldContain(message => message.Contains("In stock") && message.Contains("refund now"));
         }
         finally
         {
@@ -128,7 +156,15 @@ public sealed class EarlierStoreTests : IAsyncLifetime
         {
             var builder = TestHost.CreateBuilder(DataFolder, ("AgentNet:Service", "shop"), ("AgentNet:Defaults", "0.3"));
             var lookUp = AIFunctionFactory.Create(() => Do("look_up"), "look_up");
+            var refund = new ApprovalRequiredAIFunction(AIFunctionFactory.Create(() => Do("refund"), "refund"));
+            var triage = Model.AsAIAgent(name: "triage");
+            AIAgent[] members =
+            [
+                Model.AsAIAgent(name: "lawyer", description: "Is new."),
+                Model.AsAIAgent(name: "cashier", description: "Refunds.", tools: [lookUp, refund]),
+            ];
             builder.AddAgentNet(net => net
+                .AddAgent("desk", _ => AgentWorkflowBuilder.CreateHandoffBuilderWith(triage).WithHandoffs(triage, members).Build().AsAIAgent())
                 .AddAgent(Model.AsAIAgent(name: "guarded", tools: [new ApprovalRequiredAIFunction(lookUp)]))
                 .AddAgent("charge", "charge", (string order) => Do($"charge {order}"))
                 .AddAgent("checkout", "checkout", (string order, TaskContext task) => task.CallAsync<string>("order", order))

@@ -31,7 +31,8 @@ public sealed class InnerTeamUpdateTests
         (await answer.GetAsync()).Problem.Message.ShouldContain("has called 'book' before");
         _done.ShouldBe(["book"]);
 
-        await network.Services.GetRequiredService<RetryClient>().RetryAsync(answer.Id, new RetryOptions { Reuse = reuses, Again = !reuses });
+        var decision = new RetryOptions { Reuse = reuses, Again = !reuses, Confirm = true };
+        await network.Services.GetRequiredService<RetryClient>().RetryAsync(answer.Id, decision);
 
         await answer.ResultAsync();
         _done.ShouldBe(reuses ? ["book"] : ["book", "book"]);

@@ -43,6 +43,15 @@ internal sealed class RunNames
 
     public bool HasEarlierRuns => _history.FindNotes(RunNote).Count > 0;
 
+    /// <summary>Whether a member has answered in an earlier attempt, and not yet in this one.</summary>
+    public bool HasLeftOutDirect
+    {
+        get
+        {
+            lock (_lock) return _series.Values.Any(series => FindLeftOver(series) is { IsDirect: true, Member: not null });
+        }
+    }
+
     public static string StepOf(string prefix, int number) => $"{prefix}model {number}";
 
     /// <summary>Returns the prefix for the steps of a run.</summary>
