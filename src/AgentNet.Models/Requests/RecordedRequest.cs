@@ -43,7 +43,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
     /// <summary>These layers adapt a request to its provider. The recorded prompt is the same for all providers.</summary>
     private static IChatClient Adapt(IChatClient model, StoredRequest request, TaskContext context)
     {
-        model = new CallIds(AnswerReader.Over(model));
+        model = new CallIds(AnswerReader.Over(new PacedTokens(model, TokenPace.OfProcess, TimeProvider.System)));
         var settings = model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>();
 
         // Anthropic charges more for marked text, so the bill of a program for 0.2 would rise if its requests are rare.

@@ -40,6 +40,9 @@ internal sealed class AnswerRepair
             : Wrap(part);
     }
 
+    /// <summary>Notes the text of an event that needs no correction.</summary>
+    public void AddText(string text) => _attached.AddText(text);
+
     /// <summary>The last event of a streamed answer; null when the connection broke before the end.</summary>
     /// <param name="isDone">Whether the server has marked the end of the answer. Otherwise the connection was closed.</param>
     public JsonObject? End(bool isDone)

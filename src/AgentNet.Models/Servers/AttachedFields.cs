@@ -51,6 +51,8 @@ internal sealed class AttachedFields
             (_lists.GetValueOrDefault(name) ?? (_lists[name] = [])).AddRange(message[name]!.AsArray().OfType<JsonObject>());
     }
 
+    public void AddText(string text) => _content.Append(text);
+
     /// <summary>Adds a call, or a part of one.</summary>
     public void AddCall(int index, JsonObject call)
     {

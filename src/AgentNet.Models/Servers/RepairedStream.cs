@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -13,6 +14,7 @@ internal sealed class RepairedStream(Stream answer) : Stream
     private readonly StreamReader _lines = new(answer, Encoding.UTF8);
     private readonly AnswerRepair _repair = new();
     private readonly SplitCharacters _split = new();
+    private readonly ArrayBufferWriter<byte> _passed = new();
     private ReadOnlyMemory<byte> _repaired;
     private bool _hasData;
     private bool _hasEnded;
@@ -34,7 +36,12 @@ internal sealed class RepairedStream(Stream answer) : Stream
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         // Each line is returned at once, so that a comment also shows that the server is still working.
-        while (_repaired.IsEmpty && !_hasEnded) _repaired = Encoding.UTF8.GetBytes(Repair(await _lines.ReadLineAsync(cancellationToken)));
+        while (_repaired.IsEmpty && !_hasEnded)
+        {
+            var line = await _lines.ReadLineAsync(cancellationToken);
+            _repaired = TryPass(line) ?? Encoding.UTF8.GetBytes(Repair(line));
+        }
+
 
         var count = Math.Min(buffer.Length, _repaired.Length);
         _repaired[..count].CopyTo(buffer);
@@ -61,6 +68,22 @@ internal sealed class RepairedStream(Stream answer) : Stream
     {
         if (disposing) _lines.Dispose();
         base.Dispose(disposing);
+    }
+
+    /// <summary>Returns an event that has only text as it is, so that it is not parsed into a tree and written again.</summary>
+    private ReadOnlyMemory<byte>? TryPass(string? line)
+    {
+        if (line is not [.., '}'] || !line.StartsWith(Data, StringComparison.Ordinal)) return null;
+        if (line.Contains(@"\ud", StringComparison.OrdinalIgnoreCase)) return null;
+
+        _passed.ResetWrittenCount();
+        Encoding.UTF8.GetBytes(line, _passed);
+        if (TextEvent.Read(_passed.WrittenSpan[Data.Length..]) is not { } text) return null;
+
+        _hasData = true;
+        _repair.AddText(text);
+        _passed.Write("\n\n"u8);
+        return _passed.WrittenMemory;
     }
 
     private string Repair(string? line)
