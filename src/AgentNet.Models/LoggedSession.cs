@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Requests;
 using AgentNet.Models.Requests;
+using AgentNet.Models.Teams;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 
@@ -33,7 +34,8 @@ internal static class LoggedSession
         log.Begin(objects);
         return session;
 
-        ValueTask<AgentSession> DeserializeAsync(JsonElement content) => agent.DeserializeSessionAsync(content, cancellationToken: cancellationToken);
+        ValueTask<AgentSession> DeserializeAsync(JsonElement content) => TeamSerializer.Of(agent)?.ReadAsync(agent, content, cancellationToken)
+            ?? agent.DeserializeSessionAsync(content, cancellationToken: cancellationToken);
     }
 
     public static async ValueTask<JsonElement> WriteAsync(AIAgent agent, AgentSession session, SessionMessages? log, CancellationToken cancellationToken)

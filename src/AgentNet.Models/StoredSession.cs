@@ -92,9 +92,14 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
         }
 
         var stop = context.CancellationToken;
-        context.Session = team is null
-            ? await LoggedSession.WriteAsync(agent, session, context.Log, stop)
-            : LoggedSession.Pack(TeamSession.Pack(await agent.SerializeSessionAsync(session, cancellationToken: stop), team), context.Log);
+        if (team is null)
+        {
+            context.Session = await LoggedSession.WriteAsync(agent, session, context.Log, stop);
+            return;
+        }
+
+        var written = TeamSerializer.Of(agent)?.Write(session) ?? await agent.SerializeSessionAsync(session, cancellationToken: stop);
+        context.Session = LoggedSession.Pack(TeamSession.Pack(written, team), context.Log);
     }
 
     /// <summary>A class of the program may use the session of a team inside it as its own.</summary>
