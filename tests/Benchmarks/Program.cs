@@ -13,6 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks -- cost
 //   dotnet run -c Release --project tests/Benchmarks -- durable|rounds [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- turns [SECONDS] [--postgres CONNECTION]
+//   dotnet run -c Release --project tests/Benchmarks -- chats PEOPLE [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- streams ANSWERS TOKENS_PER_SECOND
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
 //   dotnet run -c Release --project tests/Benchmarks -- orders NUMBER --awake
@@ -34,6 +35,9 @@ return args switch
     ["orders", var count, "--awake"] => await GrowAsync((folder, orders) => WaitingOrders.MeasureAsync(folder, orders, sleeps: false), count),
     ["shop", var folder] => await WaitingOrders.HostAsync(folder),
     ["reports", var count] => await GrowAsync(CostReports.MeasureAsync, count),
+    ["chats", var count] => await GrowAsync((folder, people) => StreamedTurns.MeasureAsync(folder, people, postgres: null), count),
+    ["chats", var count, "--postgres", var connection] => await GrowAsync((folder, people) => StreamedTurns.MeasureAsync(folder, people, connection), count),
+    ["chat-host", var model, var store, ..] => await ChatHost.RunAsync(model, store, args.ElementAtOrDefault(3)),
     ["streams", var count, var rate] =>
         await GrowAsync((folder, answers) => TokenStreams.MeasureAsync(folder, answers, int.Parse(rate, CultureInfo.InvariantCulture)), count),
     ["nodes", var count] => await GrowAsync(ManyNodes.MeasureAsync, count),
@@ -199,6 +203,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | turns [SECONDS] [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | orders NUMBER --awake | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports|orders NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | turns [SECONDS] [--postgres CONNECTION] | chats PEOPLE [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | orders NUMBER --awake | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports|orders NUMBER");
     return 2;
 }

@@ -59,7 +59,7 @@ internal static class TokenStreams
             {
                 try
                 {
-                    await foreach (var made in ReadTokensAsync(http, $"user-{client}", SecondsPerAnswer * tokensPerSecond))
+                    await foreach (var made in ReadTokensAsync(http, $"user-{client}", $"{Guid.NewGuid():N}", SecondsPerAnswer * tokensPerSecond))
                         if (made >= from && made < until) delays.Enqueue(Stopwatch.GetElapsedTime(made).TotalMilliseconds);
                 }
                 catch (HttpRequestException)
@@ -84,9 +84,9 @@ internal static class TokenStreams
 
     private static long Ticks(TimeSpan time) => (long)(time.TotalSeconds * Stopwatch.Frequency);
 
-    private static async IAsyncEnumerable<long> ReadTokensAsync(HttpClient http, string user, int expected)
+    public static async IAsyncEnumerable<long> ReadTokensAsync(HttpClient http, string user, string threadId, int? expected)
     {
-        var body = new { threadId = $"{Guid.NewGuid():N}", runId = "run", messages = new[] { new { id = "m1", role = "user", content = "Hello" } } };
+        var body = new { threadId, runId = "run", messages = new[] { new { id = $"{Guid.NewGuid():N}", role = "user", content = "Hello" } } };
         using var request = new HttpRequestMessage(HttpMethod.Post, "/chat/ag-ui") { Content = JsonContent.Create(body), Headers = { { "X-User", user } } };
         using var response = (await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead)).EnsureSuccessStatusCode();
         var count = 0;
@@ -99,7 +99,7 @@ internal static class TokenStreams
             }
         }
 
-        if (count != expected) throw new InvalidOperationException($"An answer had {count} tokens instead of {expected}.");
+        if (count != (expected ?? count)) throw new InvalidOperationException($"An answer had {count} tokens instead of {expected}.");
     }
 
     private static string ReadDelta(ReadOnlySpan<byte> json)
