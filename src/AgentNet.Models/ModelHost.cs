@@ -59,6 +59,10 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     public bool HasLocalTool(string name) =>
         members.ByName.Values.Any(member => member.GetService<ChatOptions>()?.Tools?.Any(tool => tool.Name == name) == true);
 
+    public bool PassesAnswerOn(bool isLast) =>
+        members.Direct is [{ Agent: ChatClientAgent { ChatHistoryProvider: null or InMemoryChatHistoryProvider } agent, Layered: var layered }]
+        && (!isLast || (layered == agent && members.ByName.Values.First() == agent && agent.AIContextProviders is null or []));
+
     public RequestSender CreateSender(StoredRequest request) => new ModelSender(context, this, _runs.GetOrAdd(request.Run, Begin, request.Client), request);
 
     public ChatOptions? AddNotes(ChatOptions? options, FunctionInvokingChatClient loop) => Notes is null ? options : Notes.AddToMember(options, loop);

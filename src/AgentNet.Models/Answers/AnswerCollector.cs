@@ -72,7 +72,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
     {
         using var awake = context.TaskHistory.KeepAwake(endsByItself: true);
         await (call.Policy.WritesTranscript
-            ? write(context.Transcript, new(call.Content, call.MessageId, call.Step, IsInOrder: call.Policy.LeadsCalls))
+            ? write(context.Transcript, call.Invocation)
             : context.Transcript.HaltIfEndedAsync());
     }
 

@@ -8,7 +8,7 @@ public sealed partial class CoordinatorLoop
     // While a turn is being written, the tasks that end or fall asleep wait for the next one.
     private IEnumerable<TaskInfo> Leaving => tasks.JustEnded.Concat(tasks.JustSlept.Reverse());
 
-    private TasksFound Find(FindTasks query)
+    internal TasksFound Find(FindTasks query)
     {
         var found = query.Ids.Count > 0 ? FindByIds(query.Ids)
             : query.ParentId != "" && query.BelowIds.Count == 0 ? FindSubTasks([query.ParentId], atAnyDepth: false)

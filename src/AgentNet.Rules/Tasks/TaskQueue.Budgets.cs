@@ -32,9 +32,14 @@ public sealed partial class TaskQueue
         var isLimited = !request.AnyLength || allowances.Any(allowance => LimitsLength(allowance, request))
             || FindBudgeted(task).Any(limited => limited.Budget!.Tokens > 0 || (limited.Budget.Cost > 0 && request.OutputPrice > 0));
 
-        // The request is a repetition, because its answer was lost.
+        // The request is a repetition, because its answer was lost. Or the attempt was sent again, and its first node has died.
         if ((FindStep(task, step) ?? Costs.FindReservation(task.Id, step)) is { } reserved)
-            return new BudgetReserved { OutputTokens = isLimited ? reserved.Usage.OutputTokens : int.MaxValue };
+        {
+            return new BudgetReserved
+            {
+                OutputTokens = isLimited ? reserved.Usage.OutputTokens : int.MaxValue, IsTaken = reserved.StartedAt != step.StartedAt,
+            };
+        }
 
         if (step.IsUnpriced && allowances.FirstOrDefault(allowance => allowance.Cap.Options.Cost is not null) is { } inMoney)
             return RefuseUnpriced($"The cap '{inMoney.Cap.Name}' is in money", step.What);

@@ -10,6 +10,7 @@ namespace AgentNet.Durable;
 /// <summary>Runs the method of the task, and ends the attempt: with its result, or because the task sleeps, is held or starts over.</summary>
 internal sealed partial class TaskHistory
 {
+    private const string Overtaken = "Another attempt has written the history, or the database has lost its end. The task continues from there.";
     private const string NodeStops = "Its node is stopping. The task continues on another node.";
 
     /// <inheritdoc cref="AttemptEnd.Pause"/>
@@ -75,7 +76,7 @@ internal sealed partial class TaskHistory
     /// <summary>Ends the attempt without storing anything more. The next one continues from what is in the store.</summary>
     public void Abandon()
     {
-        lock (Lock) End.Abandon(Postpone("Another attempt has written the history, or the database has lost its end. The task continues from there."));
+        lock (Lock) End.Abandon(Postpone(Overtaken));
     }
 
     /// <inheritdoc cref="AttemptEnd.Break"/>
@@ -111,7 +112,7 @@ internal sealed partial class TaskHistory
         ReportPassedFailures();
 
         // Nothing needs the last entries, but people who read the history would take these calls for open ones.
-        if (Recorder.HasRows) _ = WriteAsync();
+        if (Recorder.HasRows && !HasDeferred) _ = WriteAsync();
         End.CloseAfterMethod();
         return false;
     }

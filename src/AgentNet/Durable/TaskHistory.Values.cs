@@ -76,13 +76,19 @@ internal sealed partial class TaskHistory
             if (End.IsUnwinding) throw new TaskSleepsException();
 
             (isNew, isLate) = (!HasValue(slot), !End.StoresOutcomes);
-            var begun = new OperationBegun { Kind = OperationKind.Saved, Name = step, Slot = slot, Parent = CurrentScope.StepNumber, IsUnordered = true };
-            if (isNew && !isLate) Recorder.Record(begun, CurrentScope, Recorder.KeepValue(slot, content, mustBeNew: true));
+            if (isNew && !isLate) RecordValue(step, content);
         }
 
         if (isLate) return await Services.Payloads.AddAsync(TaskId, NameOf(slot), content, CancellationToken);
         if (!await WriteAsync()) throw new OperationCanceledException(CancellationToken);
         return isNew ? content : await ReadValueAsync(slot);
+    }
+
+    private void RecordValue(string step, byte[] content)
+    {
+        var slot = Slots.OfStep(step);
+        var begun = new OperationBegun { Kind = OperationKind.Saved, Name = step, Slot = slot, Parent = CurrentScope.StepNumber, IsUnordered = true };
+        Recorder.Record(begun, CurrentScope, Recorder.KeepValue(slot, content, mustBeNew: true));
     }
 
     private string NameWork(RecordedOperation step)

@@ -14,6 +14,11 @@ internal sealed class PayloadGroupWriter(Database database)
     /// <returns>False if the group has failed. The rows may be stored nevertheless, if only the answer was lost.</returns>
     public Task<bool> TryAddAsync(Row[] rows, CancellationToken cancellationToken) => _writes.SendAsync(rows, cancellationToken);
 
+    /// <summary>Returns the statements for a row, for a caller that writes on its own.</summary>
+    public Statement[] Insert(Row row) => Insert(database, [row]);
+
+    private static Statement[] Insert(Database database, Row[] alike) => database.IsPostgres ? InsertInPostgres(alike) : [InsertInSqlite(alike)];
+
     private static async Task<bool[]> TryWriteAsync(Database database, List<Row[]> group)
     {
         Row[] rows = [.. group.SelectMany(some => some)];
@@ -23,7 +28,7 @@ internal sealed class PayloadGroupWriter(Database database)
         string[] owners = [.. rows.Where(row => row.Follows is null).Select(row => row.Owner).Distinct().Order(StringComparer.Ordinal)];
         List<Statement> statements = owners.Length == 0 ? [] : [database.IsPostgres ? NoteInPostgres(owners, now) : NoteInSqlite(owners, now)];
         foreach (var alike in rows.GroupBy(row => (IsFollowing: row.Follows is not null, row.MustBeNew)).OrderBy(alike => alike.Key))
-            statements.AddRange(database.IsPostgres ? InsertInPostgres([.. alike]) : [InsertInSqlite([.. alike])]);
+            statements.AddRange(Insert(database, [.. alike]));
 
         // Each caller meets a failure again, unless it concerned another one.
         Task write = database.WriteHereAsync(statements, CancellationToken.None);

@@ -11,8 +11,8 @@ public sealed class TurnCostTests(ConversationNode node) : IClassFixture<Convers
     private readonly Database _database = node.Services.GetRequiredService<Database>();
 
     [Theory]
-    [InlineData(0, 9, 17)]
-    [InlineData(2, 21, 33)]
+    [InlineData(0, 7, 17)]
+    [InlineData(2, 13, 30)]
     public async Task A_turn_stays_within_its_commits_and_statements(int calls, int maxCommits, int maxStatements)
     {
         // On PostgreSQL, a setting of the planner comes before each entry of the answer.

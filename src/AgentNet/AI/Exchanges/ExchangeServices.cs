@@ -27,6 +27,9 @@ internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files
 
     public LiveAnswers Live => live;
 
+    /// <summary>The last turn of the coordinator, if this node knows it without asking.</summary>
+    public long? KnownTurn => turns.Results?.LastTurn is > 0 and { } known ? known : null;
+
     /// <summary>Returns what the entries and files of an exchange are stored with: its conversation, or else its task.</summary>
     public static string OwnerOf(TaskRequest task) =>
         AgentId.IsConversation(task.Agent) ? Tenant.Current.EnterReceiver(task.Agent) : Tenant.Current.Enter(task.Id);
@@ -45,7 +48,7 @@ internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files
 
     /// <summary>Returns a turn of the coordinator that lies before all future events. It need not be the very last one.</summary>
     public async Task<long> GetLastTurnAsync(CancellationToken cancellationToken) =>
-        turns.Results?.LastTurn is > 0 and { } known ? known : (await turns.GetLastEventIdAsync(cancellationToken)).Turn;
+        KnownTurn ?? (await turns.GetLastEventIdAsync(cancellationToken)).Turn;
 
     /// <summary>Adds the input of a task to the transcript, unless it is there. Both the sender and the agent do this, since either may die first.</summary>
     public async Task<TranscriptEntry> BeginAsync(TaskInfo task, ChatInput input, long afterTurn, CancellationToken cancellationToken)

@@ -24,6 +24,7 @@ internal sealed partial class ExchangeWriter
     public async Task BeginCallAsync(Invocation invocation)
     {
         await WriteAsync(() => NoteAsync(invocation, awaitsApproval: null));
+        await WriteAnswerAsync();
         await HaltIfEndedAsync();
     }
 
@@ -77,6 +78,9 @@ internal sealed partial class ExchangeWriter
         foreach (var entry in new MemberCopy(_entries, ofMember).FindMissing().ToList()) await AppendAsync(entry, _stop);
     });
 
+    private static ChatMessage ToMessage(ExchangeCall call, object? result) =>
+        new(ChatRole.Tool, [new FunctionResultContent(call.Content.CallId, result)]) { MessageId = call.Key };
+
     private async Task LinkAsync()
     {
         if (!_isLinked) await Retry.WhileUnavailableAsync(() => MemberCalls.LinkAsync(Info, Services, _stop), _stop);
@@ -124,7 +128,7 @@ internal sealed partial class ExchangeWriter
     {
         if (call.Result is not null) return Task.CompletedTask;
 
-        var message = new ChatMessage(ChatRole.Tool, [new FunctionResultContent(call.Content.CallId, result)]) { MessageId = call.Key };
+        var message = ToMessage(call, result);
         if (file is not null) message.Contents.Add(file);
         return call.Entry is not null && _updates.Count == 0
             ? AppendAsync(new([message]), stop, inBackground)

@@ -138,7 +138,12 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
     /// <summary>Completes the exchange. The result of an agent that has written no messages becomes its answer.</summary>
     public Task FinishAsync(ReadOnlyMemory<byte> result) => WriteAsync(async () =>
     {
-        if (_entries[^1].IsLast) return;
+        if (_entries[^1].IsLast)
+        {
+            await WriteAnswerAsync();
+            return;
+        }
+
         if (_updates.Count == 0 && _entries.Count == 1) _updates.Add(new ChatResponseUpdate(ChatRole.Assistant, ChatInput.TextOf(result)));
 
         // The person gets the file of a function, even if the agent has hidden its call.
@@ -249,38 +254,6 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
         _isPublished = false;
         _updates.Clear();
         _draft.Clear();
-    }
-
-    /// <param name="inBackground">Whether this returns before the entry is <see cref="Stored"/>. No message may be unfinished then.</param>
-    private async Task AppendAsync(TranscriptEntry entry, CancellationToken stop, bool inBackground = false)
-    {
-        await Stored;
-        var index = _entries.Count;
-        entry = entry with { AfterTurn = await Retry.WhileUnavailableAsync(() => Services.GetLastTurnAsync(stop), stop) };
-        if (entry.IsLast && IsCutOff) entry = entry with { IsCutOff = true };
-
-        // The team may read this entry after the task and its mark have expired.
-        if (Input.SharesCalls == true) entry = entry with { Untrusted = [.. _mark?.All?.Names ?? []] };
-
-        // Nothing would repeat a write that a stop has interrupted in the background.
-        var interrupt = inBackground ? CancellationToken.None : stop;
-        var writing = Retry.WhileUnavailableAsync(() => Services.Store.AddAsync(Owner, Info.Number, index, entry, interrupt), stop);
-        if (!inBackground) await writing;
-        _entries.Add(entry);
-        _calls.Add(entry);
-        if (inBackground) Stored = AnnounceAsync();
-        else await AnnounceAsync();
-
-        async Task AnnounceAsync()
-        {
-            await writing;
-            if (_drafts is null || entry.IsLast || _stop.IsCancellationRequested) return;
-
-            await _drafts.AnnounceAsync(index + 1);
-
-            // A note has taken the place of the unfinished message.
-            if (_isPublished) await PublishDraftAsync();
-        }
     }
 
     /// <summary>Throws after the end of the attempt, since members of a team may outlive it.</summary>

@@ -97,9 +97,9 @@ internal sealed partial class ModelMeter
             if (_choice is not null) Use(await _choice.NextAsync(IsStored, cancellationToken));
             _step.StartedAt = Now();
             var reserved = await ReserveAtCoordinatorAsync(wanted, longest, cancellationToken);
-            if (reserved?.Delay is null) return reserved;
-
-            _choice!.Skip(reserved.Delay);
+            if (reserved is { IsTaken: true }) _step.Name = TaskStep.NameTry(_step.Name, ++_tries);
+            else if (reserved?.Delay is { } delay) _choice!.Skip(delay);
+            else return reserved;
         }
     }
 

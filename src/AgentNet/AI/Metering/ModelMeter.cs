@@ -96,6 +96,9 @@ internal sealed partial class ModelMeter : IAsyncDisposable
         if (_isOpen) await ReportAsync();
     }
 
+    /// <summary>Reports the usage of a whole answer, which the caller is about to store if it <see cref="IsStored"/>.</summary>
+    public Task ReportAnswerAsync() => _isOpen ? ReportAsync(IsStored) : Task.CompletedTask;
+
     private static UsageDetails? Sum(UsageDetails? one, UsageDetails? other)
     {
         if (one is null || other is null) return one ?? other;
@@ -123,7 +126,7 @@ internal sealed partial class ModelMeter : IAsyncDisposable
         return isOther ? null : entry;
     }
 
-    private async Task<ModelDelay?> ReportAsync()
+    private async Task<ModelDelay?> ReportAsync(bool isAnswerStored = false)
     {
         _isOpen = false;
         var step = Finish();
@@ -135,7 +138,7 @@ internal sealed partial class ModelMeter : IAsyncDisposable
 
         if (step.Name == "") step.Name = _context.Budget.NameRequest();
         if (step.What == "") step.What = UnknownModel;
-        return await _context.Budget.ReportAsync(step, _isReserved, DescribeOutcome());
+        return await _context.Budget.ReportAsync(step, _isReserved, DescribeOutcome(), isAnswerStored);
     }
 
     /// <summary>Forgets a try that has failed and is reported.</summary>

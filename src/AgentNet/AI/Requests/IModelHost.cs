@@ -26,6 +26,9 @@ internal interface IModelHost
 
     RequestSender CreateSender(StoredRequest request);
 
+    /// <summary>Whether no provider or layer of the hosted agent gets a finished answer of its model before the transcript does.</summary>
+    bool PassesAnswerOn(bool isLast);
+
     /// <summary>Returns the options of a member with the tools and instructions for the notes about the person.</summary>
     ChatOptions? AddNotes(ChatOptions? options, FunctionInvokingChatClient loop);
 }

@@ -1,3 +1,4 @@
+using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests.Tools;
 using AgentNet.Durable;
 using AgentNet.People;
@@ -39,6 +40,9 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
 
     /// <summary>The name by which the model has called a function that has another one now, or null.</summary>
     public string? FormerName => (function as RenamedFunction.Alias)?.Name;
+
+    /// <summary>The call as its transcript gets it.</summary>
+    public ExchangeWriter.Invocation Invocation => new(content, MessageId, Step, IsInOrder: Policy.LeadsCalls);
 
     public bool IsApproved { get; set; }
 

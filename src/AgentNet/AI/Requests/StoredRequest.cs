@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests.Tools;
@@ -107,7 +108,8 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
 
         try
         {
-            await _context.Steps.SaveAsync(Step, JsonSerializer.SerializeToElement(answer, ChatInput.Json));
+            if (!SharesCommit(answer) || !_context.TaskHistory.TryDeferValue(Step, JsonSerializer.SerializeToUtf8Bytes(answer, ChatInput.Json)))
+                await _context.Steps.SaveAsync(Step, JsonSerializer.SerializeToElement(answer, ChatInput.Json));
         }
         catch (Exception wrong) when (wrong is JsonException or NotSupportedException)
         {
@@ -115,8 +117,19 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
         }
     }
 
+    /// <summary>Whether the transcript gets an answer next, before any code of the program can depend on it.</summary>
+    private bool SharesCommit(ChatResponse answer)
+    {
+        if (!Run.Policy.LeadsCalls || _context.Exchange is null) return false;
+
+        var calls = ModelCall.FindAll(answer);
+        return Run.Host!.PassesAnswerOn(isLast: calls.Count == 0)
+            && calls.TrueForAll(call => FindTool(call.Name) is AIFunction tool && tool.GetService<ApprovalRequiredAIFunction>() is null);
+    }
+
     private async Task BeginAsync()
     {
+        await _context.TaskHistory.WriteDeferredAsync();
         if (models.Runs.FindUnstoredCall() is { } unstored)
         {
             _context.TaskHistory.Advise(CodeWarnings.NotDurable(
@@ -216,7 +229,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
     /// <summary>An answer that is rejected or lost costs the same, so its usage does not wait for it. Both are stored before anything else happens.</summary>
     private async Task KeepAsync(ChatResponse answer, RequestSender sender, ModelMeter meter)
     {
-        var reporting = meter.DisposeAsync();
+        var reporting = meter.ReportAnswerAsync();
         try
         {
             sender.Check(answer, meter);

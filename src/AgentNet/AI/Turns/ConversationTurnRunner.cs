@@ -102,6 +102,7 @@ internal sealed class ConversationTurnRunner(
 
         var (input, publish) = sent is null ? (ChatInput.Of(ChatInput.TextOf(invocation.Input)), null) : (sent, invocation.Reports.Part);
         turn.Exchange = await ExchangeWriter.OpenAsync(exchanges, context.TaskId, run.Attempt.Token, input, publish, stop);
+        turn.Exchange.History = context.TaskHistory;
         if (sent?.Opening is { IsInstruction: true }) turn.Exchange.Instruction = opening;
         else if (opening is not null) invocation.Method = _ => Task.FromResult(JsonSerializer.SerializeToUtf8Bytes(opening, AgentJson.Options));
         return turn.Exchange;

@@ -3,4 +3,8 @@ using AgentNet.Messages;
 namespace AgentNet.Agents.Contexts;
 
 /// <summary>Where a running attempt reports its progress and the parts of its result.</summary>
-internal sealed record AttemptReports(Action<Progress> Progress, Action<Payload> Part);
+internal sealed record AttemptReports(Action<Progress> Progress, Action<Payload> Part)
+{
+    /// <summary>The reports of usage that the coordinator has not confirmed, which the result repeats. Used under its own lock.</summary>
+    public List<RecordStep> Usage { get; } = [];
+}

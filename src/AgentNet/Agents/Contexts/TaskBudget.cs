@@ -24,10 +24,15 @@ public sealed partial class TaskBudget
     private readonly Lock _lock = new();
     private readonly HashSet<string> _reservedByAgent = [];
     private readonly List<(long Input, long Output)> _counted = [];
+    private readonly List<RecordStep> _unconfirmed;
     private Task _timeline = Task.CompletedTask;
     private int _requests;
 
-    internal TaskBudget(RunAttempt run, TaskClient tasks, TaskContext context) => (_run, _tasks, _context) = (run, tasks, context);
+    internal TaskBudget(RunAttempt run, TaskClient tasks, TaskContext context, List<RecordStep> unconfirmed)
+    {
+        (_run, _tasks, _context) = (run, tasks, context);
+        _unconfirmed = unconfirmed;
+    }
 
     /// <summary>Whether the agent's own code has reserved a step, and so counts its requests itself.</summary>
     internal bool IsReservedByAgent
@@ -69,11 +74,8 @@ public sealed partial class TaskBudget
     }
 
     /// <summary>Records a step that has used nothing. It shares the commit of the next reservation, or is written within half a second.</summary>
-    internal void AddToTimeline(TaskStep step)
-    {
-        var recording = _tasks.RecordAsync(_run.Attempt, step, _context.CancellationToken, canWait: true);
-        lock (_lock) _timeline = _timeline.IsCompletedSuccessfully ? recording : Task.WhenAll(_timeline, recording);
-    }
+    internal void AddToTimeline(TaskStep step) =>
+        AwaitBeforeNextRequest(_tasks.RecordAsync(_run.Attempt, step, _context.CancellationToken, canWait: true));
 
     /// <summary>Returns a name for a request to a model that is not a step of its own.</summary>
     internal string NameRequest() => $"request {Interlocked.Increment(ref _requests)}";
@@ -102,11 +104,15 @@ public sealed partial class TaskBudget
 
     /// <summary>Reports a request to a model. If the attempt is cancelled, this returns at once, and the report is still sent.</summary>
     /// <returns>A delay if the request has failed, and the task may wait for its model.</returns>
-    internal async Task<ModelDelay?> ReportAsync(TaskStep step, bool isReserved, ModelOutcome? outcome)
+    internal async Task<ModelDelay?> ReportAsync(TaskStep step, bool isReserved, ModelOutcome? outcome, bool isAnswerStored)
     {
         lock (_lock) _counted.Add((step.Usage.InputTokens, step.Usage.OutputTokens));
         step.Version = _context.Version;
-        var sending = SendAsync(new RecordStep { Attempt = _run.Attempt, Step = step, IsReserved = isReserved, Outcome = outcome });
+        var record = new RecordStep { Attempt = _run.Attempt, Step = step, IsReserved = isReserved };
+        if (isAnswerStored && TryReportLater(record, outcome)) return null;
+
+        record.Outcome = outcome;
+        var sending = SendAsync(record);
         await ((Task)sending).WaitAsync(_context.CancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         return sending.IsCompletedSuccessfully ? (await sending).Delay : null;
@@ -117,6 +123,11 @@ public sealed partial class TaskBudget
     {
         Task asking = _tasks.AskAsync<BudgetReserved>(new ReserveBudget(reservation) { IsAnswering = true }, _context.CancellationToken);
         await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private void AwaitBeforeNextRequest(Task recording)
+    {
+        lock (_lock) _timeline = _timeline.IsCompletedSuccessfully ? recording : Task.WhenAll(_timeline, recording);
     }
 
     private async Task<StepRecorded> SendAsync(RecordStep record)

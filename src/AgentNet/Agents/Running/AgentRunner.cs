@@ -78,6 +78,7 @@ public sealed partial class AgentRunner(
         var timeout = TimeSpan.FromMilliseconds(TaskRequestRules.TimeoutOf(run.Task, options.Tasks, result.IsOfUndo));
         using var time = new AttemptTimeout(run.Task.Id, timeout, tasks, clock, cancellationToken);
         TaskHistory? taskHistory = null;
+        var reports = ReportsTo(attempts, run);
         var serverChanged = Histories.Store.ServerChanged;
         var span = Tracing.StartAttempt(run.Task, run.AgentId, options.Name, run.Number);
         using var scope = BeginScope(logger, run.Task.Id, run.AgentId);
@@ -91,9 +92,9 @@ public sealed partial class AgentRunner(
             taskHistory = await OpenHistoryAsync(run, capability, time);
 
             // An agent that ignores the token goes on, but its attempt ends in time.
-            var output = capability is null ? HandleAsync(run, attempts, time.End)
+            var output = capability is null ? HandleAsync(run, reports, time.End)
                 : run.Task.TakesBack && !result.IsOfUndo ? BeginTakingBack(result)
-                : InvokeAsync(run, capability, history, attempts, taskHistory, time.End);
+                : InvokeAsync(run, capability, history, reports, taskHistory, time.End);
             result.Output = output.IsCompleted ? await output : await output.AsTask().WaitAsync(time.End);
             result.Outcome = TaskState.Completed;
         }
@@ -136,6 +137,7 @@ public sealed partial class AgentRunner(
         }
 
         if (taskHistory is not null) await FinishUndosAsync(taskHistory, result, cancellationToken);
+        lock (reports.Usage) result.Usage.Add(reports.Usage);
         result.EndedAt = Now();
         var outcome = result.Sleeps ? result.Problem?.Code ?? "sleeps"
             : result.Declined || result.RetryAfter > 0 ? result.Problem.Code
@@ -149,10 +151,10 @@ public sealed partial class AgentRunner(
     internal void BeginLeaving() => Histories.BeginLeaving();
 
     /// <summary>The code of the handler belongs to this task, so rules, budgets and caps apply to it.</summary>
-    private async ValueTask<Payload> HandleAsync(RunAttempt run, IActorRef attempts, CancellationToken cancellationToken)
+    private async ValueTask<Payload> HandleAsync(RunAttempt run, AttemptReports reports, CancellationToken cancellationToken)
     {
         await Marks.BeginAsync(run, cancellationToken);
-        var context = CreateContext(run, [], ReportsTo(attempts, run), capability: null, taskHistory: null, cancellationToken);
+        var context = CreateContext(run, [], reports, capability: null, taskHistory: null, cancellationToken);
         AgentContext.Ambient = context;
         try
         {
@@ -168,7 +170,7 @@ public sealed partial class AgentRunner(
         RunAttempt run,
         CapabilityMethod capability,
         IReadOnlyList<ConversationTurn> history,
-        IActorRef attempts,
+        AttemptReports reports,
         TaskHistory? taskHistory,
         CancellationToken cancellationToken)
     {
@@ -176,10 +178,10 @@ public sealed partial class AgentRunner(
         var undos = taskHistory?.Undoer;
         if (undos is not null) taskHistory = undos.Finder.History;
 
-        var reports = ReportsTo(attempts, run);
         var context = CreateContext(run, history, reports, capability, taskHistory, cancellationToken);
         AgentContext.Ambient = context;
         StrayExceptions.Catch();
+        if (taskHistory is { MayHaveRunBefore: true, DryRun: null }) context.Budget.RepeatReports();
 
         await using var scope = scopes.CreateAsyncScope();
         var invocation = new MethodInvocation(run, capability, context, reports)

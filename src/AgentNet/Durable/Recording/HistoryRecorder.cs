@@ -35,6 +35,9 @@ internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
     /// <inheritdoc cref="HistoryWriter.WriteAsync"/>
     public Task<bool> WriteAsync() => _writer.WriteAsync();
 
+    /// <inheritdoc cref="HistoryWriter.Join"/>
+    public Task Join(NamedValue value) => _writer.Join(value);
+
     /// <inheritdoc cref="HistoryWriter.Stop"/>
     public void Stop() => _writer.Stop();
 

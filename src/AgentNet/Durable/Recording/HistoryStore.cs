@@ -59,6 +59,12 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
         var owner = taskId;
         foreach (var value in values)
         {
+            if (value.Follows is not null)
+            {
+                statements.AddRange(_groups.Insert(ToRow(value)));
+                continue;
+            }
+
             if (value.Owner is { } other && other != owner) statements.Add(_payloads.NoteWrite(owner = other));
             var insert = _payloads.Insert(value.Owner ?? taskId, value.Name, value.Content);
             statements.Add(value.MustBeNew ? Statement.MustChange(insert) : insert);
@@ -76,7 +82,7 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
         ValueTask<bool> MayAppendAsync() => check?.MayAppendAsync(number, cancellationToken) ?? ValueTask.FromResult(true);
 
         PayloadGroupWriter.Row ToRow(NamedValue value) =>
-            new(value.Owner ?? taskId, value.Name, _payloads.ToStored(value.Owner ?? taskId, value.Content), value.MustBeNew);
+            new(value.Owner ?? taskId, value.Name, _payloads.ToStored(value.Owner ?? taskId, value.Content), value.MustBeNew) { Follows = value.Follows };
     }
 
     public Task ReportLossAsync(CancellationToken cancellationToken) =>

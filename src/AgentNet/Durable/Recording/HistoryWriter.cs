@@ -15,6 +15,7 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
 
     private readonly Lock _lock = new();
     private readonly Queue<Item> _unwritten = [];
+    private List<(NamedValue Value, TaskCompletionSource Stored)>? _joining;
     private Task<bool> _last = Task.FromResult(true);
     private bool _isQueued;
     private bool _isStopped;
@@ -43,6 +44,14 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
         }
     }
 
+    /// <summary>Adds a value to the commit of the next entries. The task ends only if that commit succeeds.</summary>
+    public Task Join(NamedValue value)
+    {
+        var stored = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock) (_joining ??= []).Add((value, stored));
+        return stored.Task;
+    }
+
     /// <summary>Stores all entries that were added so far. Returns false if another attempt is ahead of this one, which must end then.</summary>
     public Task<bool> WriteAsync()
     {
@@ -67,20 +76,25 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
         if (!await before.ConfigureAwait(ConfigureAwaitOptions.ForceYielding)) return false;
 
         Queue<Item> items;
+        List<(NamedValue Value, TaskCompletionSource Stored)>? joining;
         lock (_lock)
         {
             items = new(_unwritten);
             _unwritten.Clear();
+            joining = _joining;
+            _joining = null;
             _isQueued = false;
         }
 
         while (items.Count > 0)
         {
             var (row, values) = TakeRow(items);
+            if (items.Count == 0 && joining is not null) values.AddRange(joining.Select(one => one.Value));
             if (_isStopped || !(Discards || await AppendAsync(row, values))) return false;
             Written += row.Entries.Count;
         }
 
+        joining?.ForEach(one => one.Stored.SetResult());
         return true;
     }
 

@@ -6,4 +6,7 @@ internal readonly record struct NamedValue(string Name, byte[] Content, bool Mus
 {
     /// <summary>The conversation that keeps the value; null for the task itself.</summary>
     public string? Owner { get; init; }
+
+    /// <summary>Another value of that conversation. If it is missing, this one is left out.</summary>
+    public string? Follows { get; init; }
 }

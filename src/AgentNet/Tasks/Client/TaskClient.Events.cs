@@ -46,10 +46,12 @@ public sealed partial class TaskClient
     }
 
     /// <summary>Returns the events of a task and its sub-tasks as they are stored, so they must not be passed on to a tenant or a person.</summary>
-    internal async Task<IAsyncEnumerable<TaskEvent>> FollowTreeAsync(string storedId, EventId after, CancellationToken cancellationToken)
+    /// <param name="hasSubTasks">False if it is known to have had none at that event.</param>
+    internal async Task<IAsyncEnumerable<TaskEvent>> FollowTreeAsync(
+        string storedId, EventId after, CancellationToken cancellationToken, bool hasSubTasks = true)
     {
         after = await GetPositionAsync(after, cancellationToken);
-        return turns.ReadEventsAsync(after, new TaskTree(await FindTreeAsync(storedId, cancellationToken)), cancellationToken);
+        return turns.ReadEventsAsync(after, new TaskTree(hasSubTasks ? await FindTreeAsync(storedId, cancellationToken) : [storedId]), cancellationToken);
     }
 
     private async IAsyncEnumerable<TaskEvent> FollowToEndAsync(

@@ -192,16 +192,20 @@ public sealed partial class TaskClient(
     /// <summary>Returns an open or ended task with all its details.</summary>
     public async Task<TaskInfo> GetAsync(string taskId, CancellationToken cancellationToken = default)
     {
-        var (tenant, id) = (Tenant.Current, await ResolveAsync(taskId, cancellationToken));
+        // Most tasks of a person have an id of their own, which needs no search.
+        var tenant = Tenant.Current;
+        if (tenant.IsRestricted && taskId != "" && await FindOpenAsync(tenant.EnterNew(taskId)) is { } own && tenant.Sees(own.Request, own.Origin))
+            return tenant.Leave(own);
 
         // A sleeping task can wake between both questions.
-        return (await FindOpenAsync() ?? await store.FindAsync(id, cancellationToken) ?? await FindOpenAsync()) is { } found
+        var id = await ResolveAsync(taskId, cancellationToken);
+        return (await FindOpenAsync(id) ?? await store.FindAsync(id, cancellationToken) ?? await FindOpenAsync(id)) is { } found
             && tenant.Sees(found.Request, found.Origin)
             ? tenant.Leave(found)
             : throw new AgentNetException("unknown-task", $"There is no task '{taskId}'. Ended tasks are deleted after a while. `agentnet tasks` lists those that exist.");
 
-        async Task<TaskInfo?> FindOpenAsync() =>
-            (await AskAsync<TasksFound>(new FindTasks { Ids = { id }, Limit = 1 }, cancellationToken)).Tasks.FirstOrDefault();
+        async Task<TaskInfo?> FindOpenAsync(string storedId) =>
+            (await AskAsync<TasksFound>(new FindTasks { Ids = { storedId }, Limit = 1 }, cancellationToken)).Tasks.FirstOrDefault();
     }
 
     /// <summary>Finds open and ended tasks, newest first unless the query says otherwise.</summary>

@@ -123,6 +123,9 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
             KeepJournal();
             Write();
         });
+
+        // Between two writes, only steps and progress are unwritten, and a query need not pay for their commit.
+        Command<FindTasks>(_ => !Loop.IsWriting, query => Sender.Tell(Loop.Find(query)));
         Command<IMessage>(command =>
         {
             var client = Sender;

@@ -10,18 +10,19 @@ internal sealed class AnswerSender : ReceiveActor, IWithTimers
     public const string Name = "answer-sender";
 
     // Longer pieces might not fit a frame. Readers get them from the stored parts.
-    private const int MaxPieceLength = 256 << 10;
+    public const int MaxPieceLength = 256 << 10;
 
     private static readonly TimeSpan FollowTime = 3 * AnswerReceiver.FollowInterval;
 
     private readonly Dictionary<long, LatestDraft> _drafts = [];
     private readonly Dictionary<long, Dictionary<IActorRef, long>> _followers = [];
     private readonly Dictionary<IActorRef, List<AnswerPiece>> _unsent = [];
-    private readonly ChannelReader<Change> _changes;
+    private readonly LiveAnswers _live;
 
     public AnswerSender(LiveAnswers live)
     {
-        _changes = live.Changes;
+        _live = live;
+        live.Followed.Clear();
         Receive<ReadChanges>(_ =>
         {
             ApplyChanges();
@@ -50,11 +51,11 @@ internal sealed class AnswerSender : ReceiveActor, IWithTimers
 
     private static bool Fits(AnswerPiece piece) => piece.Reasoning.Length + piece.Text.Length <= MaxPieceLength;
 
-    private void WaitForChanges() => _changes.WaitToReadAsync().AsTask().PipeTo(Self, success: _ => new ReadChanges());
+    private void WaitForChanges() => _live.Changes.WaitToReadAsync().AsTask().PipeTo(Self, success: _ => new ReadChanges());
 
     private void ApplyChanges()
     {
-        for (var left = _changes.Count; left > 0 && _changes.TryRead(out var change); left--)
+        for (var left = _live.Changes.Count; left > 0 && _live.Changes.TryRead(out var change); left--)
         {
             if (change.Part is { } part) Write(change.TaskNumber, part);
             else if (_drafts.GetValueOrDefault(change.TaskNumber)?.Writer <= change.Writer) _drafts.Remove(change.TaskNumber);
@@ -77,6 +78,7 @@ internal sealed class AnswerSender : ReceiveActor, IWithTimers
     private void Follow(long task, IActorRef follower)
     {
         if (!_followers.TryGetValue(task, out var followers)) _followers[task] = followers = [];
+        _live.Followed[task] = true;
         followers[follower] = Environment.TickCount64 + (long)FollowTime.TotalMilliseconds;
         if (FindDraft(task) is { } draft) Send(draft, follower);
     }
@@ -103,7 +105,7 @@ internal sealed class AnswerSender : ReceiveActor, IWithTimers
         {
             foreach (var (follower, until) in followers)
                 if (until < Environment.TickCount64) followers.Remove(follower);
-            if (followers.Count == 0) _followers.Remove(task);
+            if (followers.Count == 0 && _followers.Remove(task)) _live.Followed.TryRemove(task, out _);
         }
     }
 

@@ -7,13 +7,17 @@ namespace AgentNet.AI.Exchanges.Streaming;
 /// <param name="ended">Cancelled when the attempt has ended.</param>
 internal sealed class DraftPublisher(LiveAnswers live, long taskNumber, long writer, Func<AnswerPart, Task> store, CancellationToken ended)
 {
-    // Readers depend on the stored parts only if pieces are lost, or in a test network.
+    // While a reader gets the pieces, it needs the stored parts only if some are lost, so only every tenth is stored.
+    private const int IntervalsWhileFollowed = 10;
+
     private readonly TimeSpan _storeInterval = TimeSpan.FromMilliseconds(live.IsAvailable ? 1000 : 100);
     private readonly Draft _unstored = new();
 
     // Where the text that is not stored begins.
     private AnswerPart _start = new(writer, Index: 0);
     private Task? _delayedStore;
+
+    private bool IsFollowed => live.Followed.ContainsKey(taskNumber) && _unstored.Length <= AnswerSender.MaxPieceLength;
 
     /// <param name="index">The entry of the transcript that the message will become.</param>
     public Task AddAsync(int index, string? member, string reasoning, string text)
@@ -26,7 +30,7 @@ internal sealed class DraftPublisher(LiveAnswers live, long taskNumber, long wri
             if (member is not null) _start = _start with { Member = member };
             Send(Skip(_start, _unstored) with { Reasoning = reasoning, Text = text });
             _unstored.Append(reasoning, text);
-            if (_start is { ReasoningOffset: 0, TextOffset: 0 }) return StoreDraftAsync();
+            if (_start is { ReasoningOffset: 0, TextOffset: 0 } && !IsFollowed) return StoreDraftAsync();
 
             _delayedStore ??= StoreLaterAsync();
             return Task.CompletedTask;
@@ -43,7 +47,7 @@ internal sealed class DraftPublisher(LiveAnswers live, long taskNumber, long wri
             Send(part);
         }
 
-        return store(part);
+        return IsFollowed ? Task.CompletedTask : store(part);
     }
 
     /// <summary>Called after the attempt has ended.</summary>
@@ -69,7 +73,12 @@ internal sealed class DraftPublisher(LiveAnswers live, long taskNumber, long wri
 
     private async Task StoreLaterAsync()
     {
-        await Task.Delay(_storeInterval, ended).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        for (var waited = 0; waited == 0 || (waited < IntervalsWhileFollowed && IsFollowed); waited++)
+        {
+            await Task.Delay(_storeInterval, ended).ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
+            if (ended.IsCancellationRequested) return;
+        }
+
         lock (_unstored) _delayedStore = null;
         await StoreDraftAsync();
     }

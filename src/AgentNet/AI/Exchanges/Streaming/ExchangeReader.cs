@@ -16,10 +16,14 @@ namespace AgentNet.AI.Exchanges.Streaming;
 /// <summary>Follows one answer. Finished messages come from the transcript, and the one that is being written from its writer and the task's events.</summary>
 internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestions asked, string taskId)
 {
+    // An exchange counts as new for so many turns of the coordinator.
+    private const int MaxTurnsOfNew = 100;
+
     private readonly TaskClient _tasks = exchanges.Tasks;
     private readonly AnswerProgress _answer = new(taskId);
     private TaskInfo _task = null!;
     private long _afterTurn;
+    private string? _storedId;
     private string? _pause;
 
     public async IAsyncEnumerable<ExchangeUpdate> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
@@ -41,9 +45,14 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
         if (_task.EndedAt == 0)
         {
             var newest = _task.Attempts.LastOrDefault()?.Token;
-            var storedId = await _tasks.ResolveAsync(taskId, cancellationToken);
-            var events = await FollowAsync(storedId, now, cancellationToken);
-            foreach (var update in await LookForPauseAsync(cancellationToken)) yield return update;
+            var storedId = _storedId ?? await _tasks.ResolveAsync(taskId, cancellationToken);
+            var events = await TryFollowNewAsync(storedId, now, cancellationToken);
+            if (events is null)
+            {
+                events = await FollowAsync(storedId, now, cancellationToken);
+                foreach (var update in await LookForPauseAsync(cancellationToken)) yield return update;
+            }
+
             if (_task.ModelWait is not null) yield return new Delayed(true);
             await foreach (var arrival in ChatInput.Is(_task.Request.Input) ? exchanges.Live.AddTo(events, _task.Number, cancellationToken) : events)
             {
@@ -81,6 +90,21 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
     private async Task RefreshAsync(CancellationToken cancellationToken) =>
         _task = await Retry.WhileUnavailableAsync(() => _tasks.GetAsync(taskId, cancellationToken), cancellationToken);
 
+    /// <summary>Follows a new exchange from before its method began, so no sub-task or pause needs a search. Null for any other.</summary>
+    private async Task<IAsyncEnumerable<TaskEvent>?> TryFollowNewAsync(string storedId, long now, CancellationToken cancellationToken)
+    {
+        if (_task is not { PausedSince: 0, AttemptCount: <= 1, Request.RetryOf.Count: 0 }) return null;
+        if (_answer.Next > 1 || _afterTurn == 0 || now - _afterTurn > MaxTurnsOfNew) return null;
+        try
+        {
+            return await _tasks.FollowTreeAsync(storedId, EventId.EndOf(Math.Min(now, _afterTurn)), cancellationToken, hasSubTasks: false);
+        }
+        catch (AgentNetException expired) when (expired.Code == "events-expired")
+        {
+            return null;
+        }
+    }
+
     /// <summary>Follows the events from the beginning of the message that is being written, if they are still kept.</summary>
     private async Task<IAsyncEnumerable<TaskEvent>> FollowAsync(string storedId, long now, CancellationToken cancellationToken)
     {
@@ -99,6 +123,7 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
     {
         var entries = await Retry.WhileUnavailableAsync(
             () => exchanges.Store.ReadAsync(ExchangeServices.OwnerOf(_task.Request), _task.Number, from, cancellationToken), cancellationToken);
+        if (entries is [{ TaskId: { } storedId }, ..]) _storedId = storedId;
         if (entries.Count > 0) _afterTurn = entries[^1].AfterTurn;
         return [.. entries.Skip(from == 0 ? 1 : 0).SelectMany(_answer.Add)];
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using AgentNet.Common;
@@ -19,6 +20,9 @@ internal sealed class LiveAnswers(ActorSystem system)
     public bool IsAvailable => Receiver is not null;
 
     public ChannelReader<AnswerSender.Change> Changes => _changes.Reader;
+
+    /// <summary>The numbers of the tasks whose pieces some node has asked for.</summary>
+    public ConcurrentDictionary<long, bool> Followed { get; } = [];
 
     private IActorRef? Receiver => field ??= ActorRegistry.For(system).TryGet<AnswerReceiver>(out var actor) ? actor : null;
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Exchanges.Sessions;
+using AgentNet.Durable.Recording;
 using AgentNet.Sealing;
 using AgentNet.Storage;
 using AgentNet.Tasks;
@@ -61,6 +62,10 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
     /// <summary>Does nothing if the conversation was forgotten meanwhile.</summary>
     public Task AddAsync(string owner, long position, int index, TranscriptEntry entry, CancellationToken cancellationToken) =>
         AddAsync(ToRow(owner, position, index, entry) with { Follows = NameOf(position, 0) }, cancellationToken);
+
+    /// <summary>Returns an entry as a value that a history can store with its own commit.</summary>
+    public NamedValue ToValue(string owner, long position, int index, TranscriptEntry entry) =>
+        new(NameOf(position, index), Write(entry), MustBeNew: false) { Owner = owner, Follows = NameOf(position, 0) };
 
     /// <summary>Stores where a member of a team has undone a call. Does nothing if the team has no such exchange.</summary>
     public Task AddMemberAsync(ExchangeAddress team, ExchangeAddress member, CancellationToken cancellationToken)
@@ -202,11 +207,13 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
         if (!await TryAddAsync([row], cancellationToken)) await database.WriteAsync([Require(row), Insert(row)], cancellationToken);
     }
 
-    private PayloadGroupWriter.Row ToRow(string owner, long position, int index, TranscriptEntry entry)
+    private PayloadGroupWriter.Row ToRow(string owner, long position, int index, TranscriptEntry entry) =>
+        new(owner, NameOf(position, index), payloads.ToStored(owner, Write(entry)), MustBeNew: false);
+
+    private byte[] Write(TranscriptEntry entry)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(entry, ChatInput.Json);
-        var content = database.Format >= Feature.ConversationLog ? EntryPacking.Pack(json) : json;
-        return new(owner, NameOf(position, index), payloads.ToStored(owner, content), MustBeNew: false);
+        return database.Format >= Feature.ConversationLog ? EntryPacking.Pack(json) : json;
     }
 
     /// <summary>Waits for a write that has begun, since an exchange that is stopped must know the index of its next entry.</summary>

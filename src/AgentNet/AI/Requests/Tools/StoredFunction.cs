@@ -1,4 +1,5 @@
 using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
@@ -120,8 +121,17 @@ internal sealed class StoredFunction(
 
         // The step of a cancelled attempt never returns.
         if (next.IsCancelled(cancellationToken)) await keep(FunctionResult.Read(outcome, call));
-        else _outcome = outcome;
+        else JoinResult(_outcome = outcome);
         return outcome.Write();
+    }
+
+    /// <summary>Lets the transcript get a result with the commit of the step, unless its files must be stored first.</summary>
+    private void JoinResult(FunctionOutcome outcome)
+    {
+        if (!call.Policy.LeadsCalls || _context.Exchange is not { } exchange) return;
+
+        var result = FunctionResult.Read(outcome, call);
+        if (FunctionResult.FindFile(result) is null && ToolResult.PartsOf(result) is null) exchange.JoinResult(call.Invocation, result);
     }
 
     private long Now() => _context.Clock.GetUtcNow().ToUnixTimeMilliseconds();
