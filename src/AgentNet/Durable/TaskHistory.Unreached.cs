@@ -2,6 +2,7 @@ using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -28,6 +29,19 @@ internal sealed partial class TaskHistory
     /// <summary>Returns the calls among these that this attempt has not made.</summary>
     public List<RecordedOperation> ListUnreachedCalls() =>
         ListOperationsHere().FindAll(record => record is { Begun.Kind: OperationKind.Call, Live: null });
+
+    /// <summary>Keeps a later question with the same words from getting the answer to one inside the step on this thread.</summary>
+    public void DropUnreachedQuestions()
+    {
+        var step = CurrentStep!.Record;
+        lock (Lock)
+        {
+            foreach (var record in _stored.Operations.Where(record => record is { Live: null, Begun.Name: Question.Capability } && IsInside(record)))
+                DeadQuestions.Drop(record);
+        }
+
+        bool IsInside(RecordedOperation record) => record.Parent is { } outer && (outer == step || IsInside(outer));
+    }
 
     /// <summary>Lets a call of this capability with another input stand for an unreached one.</summary>
     public void ReuseCallsOf(string capability)

@@ -288,6 +288,33 @@ public sealed class UpdateTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_successor_of_a_dropped_agent_repeats_none_of_its_calls_and_needs_a_new_approval(bool isKeyed)
+    {
+        AITool[] tools = [AIFunctionFactory.Create(() => Note("first"), "first"), Approved(Refund())];
+        await using var network = await StartAsync(
+            services => Outer(isKeyed ? services.GetRequiredKeyedService<AIAgent>("cashier") : Cashier(tools: tools)),
+            net => net.AddAgent("cashier", _ => Cashier(tools: tools)));
+        _triage.CallTool("cashier", new { query = "Refund it." }).CallTool("teller", new { query = "Refund it." }).Reply("Done.");
+        _cashier.CallTool("first").CallTool("refund", new { amount = 5 });
+        var answer = await SubmitAsync(network, "Refund it.");
+        _create = _ => Outer(Cashier("teller", tools));
+        if (isKeyed) _cashier.Reply("Refunded.");
+        await network.AnswerAsync("yes");
+
+        _cashier.CallTool("first").CallTool("refund", new { amount = 5 }).Reply("Refunded.");
+        await network.Services.GetRequiredService<RetryClient>().RetryAsync(answer.Id, new RetryOptions { Again = true });
+        if (!isKeyed) await network.AnswerAsync("no");
+
+        (await answer.ResultAsync()).ShouldBe("Done.");
+        _done.ShouldBe(isKeyed ? ["first", "refund 5"] : ["first"]);
+        _triage.Requests[1][^1].Contents.OfType<FunctionResultContent>().Single().Result!.ToString()!.ShouldContain("stay in effect: first");
+
+        AIAgent Outer(AIAgent inner) => _triage.AsAIAgent(tools: [inner.AsAIFunction()]);
+    }
+
+    [Theory]
     [InlineData("pay_back")]
     [InlineData("refund")]
     public async Task Regenerate_repeats_no_call_whose_function_has_another_name_or_more_parameters(string name)

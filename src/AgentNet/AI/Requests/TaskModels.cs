@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
@@ -80,6 +81,7 @@ internal sealed class TaskModels
             if (context.Find<TaskModels>() is not { } models) return result;
 
             models.ThrowIfFailed();
+            if (!models.IsHosting) models.CheckSwallowedFailures();
             if (!models.IsHosting) await new LeftOutCalls(models).CheckApprovedAsync();
             models.MethodEnded?.Invoke(null);
             return result;
@@ -138,6 +140,20 @@ internal sealed class TaskModels
         }
 
         return true;
+    }
+
+    /// <summary>A workflow turns the failure of a member into an event, so the method would return as if its team had answered.</summary>
+    private void CheckSwallowedFailures()
+    {
+        if (Context.TaskHistory.Finder is not null || _failures.Keys.FirstOrDefault(IsCaughtByWorkflow) is not { } failure) return;
+
+        if (Context.Options.HasDefaultsOf("0.4")) ExceptionDispatchInfo.Throw(failure);
+        Context.TaskHistory.Advise(CodeWarnings.FailureSwallowed(Context.Capability));
+
+        // The stack of an exception ends where it was caught last.
+        static bool IsCaughtByWorkflow(Exception error) => error is not OperationCanceledException
+            && new StackTrace(error).GetFrames() is [.., var last]
+            && last.GetMethod()?.DeclaringType?.Namespace?.StartsWith("Microsoft.Agents.AI.Workflows", StringComparison.Ordinal) == true;
     }
 
     /// <summary>Code that throws because it cannot use an answer needs a new one. Answers on which a call, step or wait may depend always stay.</summary>

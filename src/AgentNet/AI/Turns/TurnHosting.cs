@@ -1,5 +1,6 @@
 using AgentNet.Agents.Contexts;
 using AgentNet.Agents.Running;
+using AgentNet.AI.Requests;
 using AgentNet.Orchestration.Resuming;
 
 namespace AgentNet.AI.Turns;

@@ -135,7 +135,7 @@ internal sealed class DeadQuestions(TaskHistory history, StoredHistory stored)
         return found;
     }
 
-    private void Drop(RecordedOperation record)
+    public void Drop(RecordedOperation record)
     {
         if (record.IsDropped) return;
 

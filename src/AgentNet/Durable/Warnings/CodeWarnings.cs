@@ -40,7 +40,13 @@ internal static class CodeWarnings
         CallChangedCode,
         earlier,
         $"'{earlier.TrimEnd('/')}' has called '{function}' before, and '{now.TrimEnd('/')}' now calls it with the same arguments. "
-        + "Add a team with AddAgent before you change it, and use it as a keyed agent.");
+        + "Give a renamed agent its old name back. Before you change a team, add it with AddAgent, and use it as a keyed agent.");
+
+    public static CodeWarning FailureSwallowed(string capability) => new(
+        "failure-swallowed",
+        capability,
+        $"A member of a team in '{capability}' has failed, and the method has returned all the same, so nothing is retried or undone. "
+        + "With the defaults of 0.4, the task fails instead.");
 
     public static CodeWarning UndoLost(string function) => new(
         "undo-lost",

@@ -11,9 +11,6 @@ namespace AgentNet.AI.Requests.Tools;
 internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, FunctionInvocationContext invocation)
 {
     private const string UnfitNote = "unfit arguments";
-    private const string Dropped =
-        "Error: an update has changed this function, so the call was not completed, even if a person has approved it. "
-        + "If it is still needed, make a new call. Otherwise tell the user.";
 
     private TaskHistory History => models.Context.TaskHistory;
 
@@ -31,7 +28,7 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
 
         History.WithdrawVerdict(call.Verdict);
         call.Amendment = null;
-        return Dropped;
+        return await new DroppedCall(models.Context, call).EndAsync();
     }
 
     private string? FindProblem()

@@ -76,6 +76,7 @@ internal sealed class StoredFunction(
     private async Task<object?> RecallAsync(FunctionOutcome outcome, CancellationToken cancellationToken)
     {
         call.Amendment = outcome.Amendment;
+        await new DroppedCall(_context, call).RecallAsync();
         if (!MayRunAgain(invocation.Function) && History.Finder is null && History.HasUndoIn(call.Step))
             History.Advise(CodeWarnings.UndoLost(call.Content.Name));
 
@@ -109,8 +110,9 @@ internal sealed class StoredFunction(
         }
 
         var effects = new FunctionEffects(invocation);
-        _result = await new ObsoleteCall(models, call, invocation).TryEndAsync() ?? await next.InvokeAsync(cancellationToken);
-        if (History.ResumesStep && !next.IsCancelled(cancellationToken)) await leftOut.CheckApprovedAsync();
+        var obsolete = await new ObsoleteCall(models, call, invocation).TryEndAsync();
+        _result = obsolete ?? await next.InvokeAsync(cancellationToken);
+        if (obsolete is null && History.ResumesStep && !next.IsCancelled(cancellationToken)) await leftOut.CheckApprovedAsync();
         if (_result is DataContent file && _context.Exchange is { } exchange
             && call.Policy.GivesFilesSince is { } since && _context.Options.HasDefaultsOf(since))
             _result = FunctionResult.TryWrite(await exchange.StoreFileAsync(file), _step.What);

@@ -1,5 +1,4 @@
 using AgentNet.AI.Inspection;
-using AgentNet.AI.Requests;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
@@ -9,7 +8,7 @@ using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
-namespace AgentNet.AI.Turns;
+namespace AgentNet.AI.Requests;
 
 /// <summary>
 /// Reads the finished function calls of a task from its history. Unlike a transcript, that has the calls of all agents: also of those inside a function,
@@ -18,7 +17,8 @@ namespace AgentNet.AI.Turns;
 internal sealed class StoredCalls(HistoryStore histories, PayloadStore payloads, TaskHistories engine)
 {
     /// <summary>Returns the newest first. A call whose arguments a person has edited comes in both forms.</summary>
-    public async Task<List<Call>> ReadAsync(string taskId, CancellationToken stop)
+    /// <param name="prefix">The beginning of the names of their steps.</param>
+    public async Task<List<Call>> ReadAsync(string taskId, CancellationToken stop, string prefix = "")
     {
         taskId = Tenant.Current.Enter(taskId);
         var stored = await histories.ReadAsync(taskId, stop);
@@ -30,6 +30,7 @@ internal sealed class StoredCalls(HistoryStore histories, PayloadStore payloads,
         foreach (var step in Enumerable.Reverse(stored.Operations).Where(step => !step.IsDropped && (step.IsCompleted || undone.Contains(step))))
         {
             if (step.Begun.Kind != OperationKind.Step || CallPlace.Parse(step.Begun.Name) is not { } place) continue;
+            if (!place.Run.StartsWith(prefix, StringComparison.Ordinal)) continue;
             if (await FindAsync(Slots.OfStep(place.AnswerStep)) is not { } answer || place.FindIn(answer) is not { } content) continue;
 
             var outcome = await FindAsync(step.Begun.Slot) is { } json ? FunctionOutcome.Read(json) : null;
