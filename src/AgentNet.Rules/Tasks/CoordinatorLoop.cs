@@ -208,11 +208,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     private LeasesRenewed Renew(RenewLeases renewal) =>
         new() { Unwanted = { tasks.Renew(renewal) }, Stopping = { tasks.FindStopping(renewal) }, RenewedAt = tasks.Uptime, ClockEpoch = tasks.Epoch };
 
-    private ResultRecorded Complete(AttemptResult result)
-    {
-        foreach (var record in result.Usage) tasks.Record(record);
-        return new ResultRecorded { Attempt = result.Attempt, Late = !tasks.Complete(result) };
-    }
+    private ResultRecorded Complete(AttemptResult result) => new() { Attempt = result.Attempt, Late = !tasks.Complete(result) };
 
     private IMessage Submit(SubmitTasks submission)
     {

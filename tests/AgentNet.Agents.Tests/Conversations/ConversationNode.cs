@@ -126,6 +126,7 @@ public sealed class ConversationNode : NodeFixture
         AIFunctionFactory.Create((string input, int days = 3) => input, "lend").ApprovedBy(Addressee.Person, $"{Verb} the {{input}} for {{days}} days?"),
         AIFunctionFactory.Create((int input) => input, "renew").ApprovedBy(Addressee.Person),
         AIFunctionFactory.Create(string () => throw new PermanentTaskException("sold-out", "It is sold out."), "buy"),
+        AIFunctionFactory.Create(() => "booked", "book").WithUndo((string _) => Task.CompletedTask),
         AIFunctionFactory.Create(WaitAsync, "wait"),
         AIFunctionFactory.Create(WaitAsync, "approved-wait").ApprovedBy(Addressee.Person),
         AIFunctionFactory.Create(() => new DataContent("%PDF"u8.ToArray(), "application/pdf") { Name = "label.pdf" }, "label"),

@@ -71,6 +71,21 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
         ]);
     }
 
+    [Theory]
+    [InlineData("support")]
+    [InlineData("front")]
+    public async Task A_stopped_turn_keeps_its_text_although_its_calls_are_undone(string agent)
+    {
+        _model.Answer(_model.Call("book")).Answer("It is", StagedModel.Never);
+        var id = await _node.SendAsync($"{agent}@undone", "Book.");
+        await _node.ReadAsync(id, until: "It is");
+
+        await _node.Tasks.CancelAsync(new CancelTasks { TaskId = id });
+        await _node.Tasks.WaitAsync(id);
+
+        await Wait.UntilAsync(() => AnswersAsync($"{agent}@undone"), all => all is [var answer] && answer.Contains("assistant: It is"));
+    }
+
     [Fact]
     public async Task A_message_right_after_a_stop_sees_the_unfinished_text()
     {

@@ -1,3 +1,4 @@
+using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -29,6 +30,24 @@ public sealed class TurnCostTests(ConversationNode node) : IClassFixture<Convers
 
         commits.ShouldBeInRange(1, maxCommits);
         statements.ShouldBeInRange(1, maxStatements);
+    }
+
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 0)]
+    public async Task Text_that_a_reader_gets_live_does_not_go_to_the_coordinator_at_once(bool isFollowed, int storedParts)
+    {
+        var (live, number) = (node.Services.GetRequiredService<LiveAnswers>(), long.MaxValue - storedParts);
+        if (isFollowed) live.Followed[number] = true;
+        using var end = new CancellationTokenSource();
+        List<AnswerPart> stored = [];
+        var drafts = new DraftPublisher(live, number, writer: 1, part => Task.Run(() => stored.Add(part)), end.Token);
+
+        await drafts.AddAsync(index: 1, member: null, reasoning: "", text: "Hello");
+        await drafts.AnnounceAsync(index: 2);
+        await end.CancelAsync();
+
+        stored.Count.ShouldBe(storedParts);
     }
 
     private async Task<(long Commits, long Statements)> MeasureSecondTurnAsync(int calls)

@@ -60,6 +60,21 @@ public sealed class CostLedgerTests
         rig.Loop.Tasks.FindOpen("months")!.Info.Usage.Tokens.ShouldBe((149 * 20) + 100);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(5, true)]
+    public void Only_a_later_request_learns_that_the_name_of_its_step_is_taken(long startedAt, bool isTaken)
+    {
+        var rig = new CoordinatorRig();
+        rig.Submit("resent");
+        rig.Reserve("resent", input: 10, output: 90);
+
+        var step = new TaskStep { Name = "model 1", StartedAt = startedAt, Usage = new Usage { InputTokens = 10 } };
+        var answer = rig.Ask(new ReserveBudget { Attempt = rig.Started["resent"], Step = step });
+
+        answer.ShouldBeOfType<BudgetReserved>().IsTaken.ShouldBe(isTaken);
+    }
+
     [Fact]
     public void A_report_that_comes_after_its_person_was_forgotten_has_no_id_and_no_labels()
     {

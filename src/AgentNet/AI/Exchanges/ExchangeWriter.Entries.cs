@@ -10,6 +10,8 @@ internal sealed partial class ExchangeWriter
     /// <summary>Null for a task without one.</summary>
     public TaskHistory? History { get; set; }
 
+    private long KnownTurn => Services.KnownTurn ?? _entries[^1].AfterTurn;
+
     /// <summary>Adds the result of a call to the commit with which its step ends. If that is not possible at once, it does nothing.</summary>
     public void JoinResult(Invocation invocation, object? result)
     {
@@ -19,7 +21,7 @@ internal sealed partial class ExchangeWriter
         {
             if (!Stored.IsCompletedSuccessfully || _updates.Count > 0 || Find(invocation) is not { Entry: not null, Result: null } call) return;
 
-            var entry = Complete(new([ToMessage(call, result)]), Services.KnownTurn ?? _entries[^1].AfterTurn);
+            var entry = Complete(new([ToMessage(call, result)]), KnownTurn);
             Stored = AddAsync(entry, WriteWithStepAsync(history, _entries.Count, entry));
         }
         finally
@@ -32,7 +34,10 @@ internal sealed partial class ExchangeWriter
     private async Task AppendAsync(TranscriptEntry entry, CancellationToken stop, bool inBackground = false)
     {
         await Stored;
-        entry = Complete(entry, await Retry.WhileUnavailableAsync(() => Services.GetLastTurnAsync(stop), stop));
+
+        // An answer that is not stored yet must not wait for the coordinator.
+        var turn = History is { HasDeferred: true } ? KnownTurn : await Retry.WhileUnavailableAsync(() => Services.GetLastTurnAsync(stop), stop);
+        entry = Complete(entry, turn);
         if (inBackground)
         {
             // Nothing would repeat a write that a stop has interrupted in the background.

@@ -178,7 +178,8 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
             await _writing.WaitAsync();
             _writing.Release();
             await Stored.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (_stop.IsCancellationRequested && _draft.TextLength > 0) await WriteAfterStopAsync(StoreStoppedDraftAsync);
+            var isStopped = _stop.IsCancellationRequested || History is { Undos.IsStopped: true };
+            if (isStopped && _draft.TextLength > 0) await WriteAfterStopAsync(StoreStoppedDraftAsync);
         }
         finally
         {
@@ -234,7 +235,13 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
     private async Task StoreStoppedDraftAsync(CancellationToken time)
     {
         var message = new ChatMessage(ChatRole.Assistant, _draft.Text) { MessageId = _messageId, AuthorName = _member };
-        if (_earlier.Take(message, HasStableId) is null) await AppendAsync(new([message]), time);
+        for (var isMissing = _earlier.Take(message, HasStableId) is null; isMissing;)
+        {
+            // A reader may have taken the index for its note about the undo of a keyed member.
+            await AppendAsync(new([message]), time);
+            isMissing = await Services.Store.ReadAsync(Owner, Info.Number, _entries.Count - 1, time) is [{ Call: not null }, ..];
+        }
+
         ClearDraft();
         await ShowNotedResultsAsync(time);
     }

@@ -8,6 +8,8 @@ namespace AgentNet.Agents;
 /// <summary>Attempts at tasks that have an undo.</summary>
 public sealed partial class AgentRunner
 {
+    private static readonly TimeSpan MiddlewareTimeout = TimeSpan.FromSeconds(5);
+
     /// <summary>Stops the work of a task whose end is decided. Its attempt reports when its steps have ended.</summary>
     internal void Stop(string taskId) => Histories.Stoppable.GetValueOrDefault(taskId)?.Stop();
 
@@ -41,12 +43,17 @@ public sealed partial class AgentRunner
         return new(Payload.FromObject(UndoResult.Undone));
     }
 
-    private static async Task FinishUndosAsync(TaskHistory history, AttemptResult result, CancellationToken unwanted)
+    private static async Task FinishUndosAsync(TaskHistory history, AttemptResult result, Task? running, CancellationToken unwanted)
     {
         result.HasUndone = history.Undoer?.HasUndone == true;
-        if (history.Undos is not { } undos) return;
+        if (history.Undos is { } undos)
+        {
+            await undos.FinishAsync(unwanted);
+            result.HasLosers = undos.HasLosers;
+        }
 
-        await undos.FinishAsync(unwanted);
-        result.HasLosers = undos.HasLosers;
+        // The middleware may still store the text of a stopped answer, which it cannot do once the undos have begun.
+        if (running is not null && history is { Undos.IsStopped: true } or { HasTaskEnded: true })
+            await running.WaitAsync(MiddlewareTimeout, TimeProvider.System, unwanted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

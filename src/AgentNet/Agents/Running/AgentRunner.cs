@@ -78,6 +78,7 @@ public sealed partial class AgentRunner(
         var timeout = TimeSpan.FromMilliseconds(TaskRequestRules.TimeoutOf(run.Task, options.Tasks, result.IsOfUndo));
         using var time = new AttemptTimeout(run.Task.Id, timeout, tasks, clock, cancellationToken);
         TaskHistory? taskHistory = null;
+        Task<Payload>? running = null;
         var reports = ReportsTo(attempts, run);
         var serverChanged = Histories.Store.ServerChanged;
         var span = Tracing.StartAttempt(run.Task, run.AgentId, options.Name, run.Number);
@@ -95,7 +96,7 @@ public sealed partial class AgentRunner(
             var output = capability is null ? HandleAsync(run, reports, time.End)
                 : run.Task.TakesBack && !result.IsOfUndo ? BeginTakingBack(result)
                 : InvokeAsync(run, capability, history, reports, taskHistory, time.End);
-            result.Output = output.IsCompleted ? await output : await output.AsTask().WaitAsync(time.End);
+            result.Output = output.IsCompleted ? await output : await (running = output.AsTask()).WaitAsync(time.End);
             result.Outcome = TaskState.Completed;
         }
         catch (Exception) when (taskHistory?.Pause is { } pause)
@@ -136,8 +137,9 @@ public sealed partial class AgentRunner(
             }
         }
 
-        if (taskHistory is not null) await FinishUndosAsync(taskHistory, result, cancellationToken);
-        lock (reports.Usage) result.Usage.Add(reports.Usage);
+        if (taskHistory is not null) await FinishUndosAsync(taskHistory, result, running, cancellationToken);
+        lock (reports.Usage)
+            if (reports.Usage.Count > 0) attempts.Tell(new Attempts.UsageLeft(run.Attempt.TaskId, [.. reports.Usage]));
         result.EndedAt = Now();
         var outcome = result.Sleeps ? result.Problem?.Code ?? "sleeps"
             : result.Declined || result.RetryAfter > 0 ? result.Problem.Code

@@ -52,6 +52,8 @@ public sealed class Attempts : ReceiveActor, IWithTimers
             Note(progressed.TaskId, attempt => attempt.Progress = progressed.Progress);
         });
         Receive<PartMade>(made => Note(made.TaskId, attempt => attempt.Parts.Add(made.Part)));
+        Receive<UsageLeft>(left => _attempts.GetValueOrDefault(left.TaskId)?.Usage = left.Records);
+        Receive<StepRecorded>(_ => { });
         Receive<ReportAll>(_ =>
         {
             foreach (var attempt in _attempts.Values) ReportProgress(attempt);
@@ -245,6 +247,9 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         if (attempt.Cancellation.IsCancellationRequested) return;
 
         ReportProgress(attempt, hasEnded: true);
+
+        // The coordinator that has got these may have died. A task must not end without them.
+        foreach (var record in attempt.Usage) _coordinator.Tell(new RecordStep(record) { CanWait = true });
         result.Attempt = attempt.Id;
         result.Node = _node;
         attempt.Result = result;
@@ -345,6 +350,8 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     public sealed record Start(RunAttempt Run, IReadOnlyList<ConversationTurn> History);
     public sealed record Progressed(string TaskId, Progress Progress);
     public sealed record PartMade(string TaskId, Payload Part);
+    internal sealed record UsageLeft(string TaskId, IReadOnlyList<RecordStep> Records);
+
     private sealed record ReportAll;
     private sealed record Renew;
     private sealed record Confirmation(LeaseClock.Request Request, IReadOnlyList<AttemptId> Attempts, LeasesRenewed Answer);
@@ -369,6 +376,9 @@ public sealed class Attempts : ReceiveActor, IWithTimers
 
         /// <summary>Parts of the result that the coordinator has not stored yet.</summary>
         public List<Payload> Parts { get; } = [];
+
+        /// <summary>The reports of usage that the coordinator had not confirmed when the attempt ended.</summary>
+        public IReadOnlyList<RecordStep> Usage { get; set; } = [];
 
         /// <summary>The number of parts that the coordinator has stored.</summary>
         public int RecordedParts { get; set; }

@@ -7,9 +7,10 @@ namespace AgentNet.AI.Exchanges.Streaming;
 /// <param name="ended">Cancelled when the attempt has ended.</param>
 internal sealed class DraftPublisher(LiveAnswers live, long taskNumber, long writer, Func<AnswerPart, Task> store, CancellationToken ended)
 {
-    // While a reader gets the pieces, it needs the stored parts only if some are lost, so only every tenth is stored.
+    // A reader that gets the pieces needs the stored parts only if some are lost, so its text can wait longer.
     private const int IntervalsWhileFollowed = 10;
 
+    // In a test network, readers have only the stored parts.
     private readonly TimeSpan _storeInterval = TimeSpan.FromMilliseconds(live.IsAvailable ? 1000 : 100);
     private readonly Draft _unstored = new();
 
