@@ -107,6 +107,7 @@ internal static class TokenStreams
         // A snapshot replaces the text of an attempt that has ended.
         if (json.IndexOf("RUN_ERROR"u8) >= 0 || json.IndexOf("MESSAGES_SNAPSHOT"u8) >= 0) throw new HttpRequestException("The answer was interrupted.");
 
+        if (json.IndexOf("TEXT_MESSAGE_CONTENT"u8) < 0) return "";
         for (var reader = new Utf8JsonReader(json); reader.Read();)
             if (reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals("delta"u8) && reader.Read()) return reader.GetString()!;
         return "";
