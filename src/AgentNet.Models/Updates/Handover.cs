@@ -55,9 +55,7 @@ internal sealed class Handover(TaskContext context)
             context.Models.Names.BeginGeneration(_finished + 1);
             ActiveMember = result.ActiveMember ?? ActiveMember;
             if (result.Note is { } note) _notes.Add(ExchangeNotes.ToMessage(note));
-            if (result.Calls.Count == 0) continue;
-            foreach (var (key, value) in context.Turn.ReplacedCalls?.Results.AsEnumerable() ?? []) result.Calls.TryAdd(key, value);
-            context.Turn.ReplacedCalls = new ReplacedCalls(result.Calls);
+            context.Turn.AddReplacedCalls(result.Calls);
         }
     }
 

@@ -27,6 +27,15 @@ internal sealed class TurnState(TaskContext context)
     /// <summary>Whether the history of the context lacks the newest turn, since its exchange was replaced.</summary>
     public bool IsRewound { get; private set; }
 
+    /// <summary>Adds finished calls to the <see cref="ReplacedCalls"/>. They win over equal ones that are there.</summary>
+    public void AddReplacedCalls(Dictionary<string, string> results)
+    {
+        if (results.Count == 0) return;
+
+        foreach (var (key, value) in ReplacedCalls?.Results.AsEnumerable() ?? []) results.TryAdd(key, value);
+        ReplacedCalls = new ReplacedCalls(results);
+    }
+
     /// <summary>Does not return if the task of the exchange has ended.</summary>
     public Task HaltIfEndedAsync() => Exchange?.HaltIfEndedAsync() ?? Task.CompletedTask;
 

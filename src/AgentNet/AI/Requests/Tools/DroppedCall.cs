@@ -4,7 +4,6 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Common;
 using AgentNet.Durable;
-using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
@@ -32,7 +31,7 @@ internal readonly struct DroppedCall(TaskContext context, ModelCall call)
     {
         var finished = await context.Steps.FindOrRunAsync(Step, ReadFinishedAsync);
         History.DropUnreachedQuestions();
-        Remember(finished);
+        context.Turn.AddReplacedCalls(finished.Results);
         return finished.Names.Count == 0
             ? Dropped
             : $"{Dropped} These calls inside it have run, and stay in effect: {string.Join("; ", finished.Names)}";
@@ -41,15 +40,7 @@ internal readonly struct DroppedCall(TaskContext context, ModelCall call)
     /// <summary>Called when a replay passes the step of any call.</summary>
     public async ValueTask RecallAsync()
     {
-        if (History.HasValue(Slots.OfStep(Step))) Remember((await context.Steps.FindAsync(Step))!.Value.Deserialize<Finished>(AgentJson.Options)!);
-    }
-
-    private void Remember(Finished finished)
-    {
-        if (finished.Results.Count == 0) return;
-
-        foreach (var (key, value) in context.Turn.ReplacedCalls?.Results.AsEnumerable() ?? []) finished.Results.TryAdd(key, value);
-        context.Turn.ReplacedCalls = new ReplacedCalls(finished.Results);
+        if (await context.Steps.FindAsync(Step) is { } stored) context.Turn.AddReplacedCalls(stored.Deserialize<Finished>(AgentJson.Options)!.Results);
     }
 
     private async Task<Finished> ReadFinishedAsync()
