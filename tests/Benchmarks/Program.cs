@@ -18,7 +18,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
 //   dotnet run -c Release --project tests/Benchmarks -- orders NUMBER --awake
 //   dotnet run -c Release --project tests/Benchmarks -- nodes NUMBER --load
-//   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants|reports|orders NUMBER
+//   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants|reports|orders|check NUMBER
 //   dotnet run -c Release --project tests/Benchmarks -- start PROGRAM... | idle PROGRAM
 // The program also starts itself again, as an HTTP client, as a node whose restart is measured, and for more nodes than fit into a process.
 return args switch
@@ -34,6 +34,8 @@ return args switch
     ["orders", var count] => await GrowAsync((folder, orders) => WaitingOrders.MeasureAsync(folder, orders, sleeps: true), count),
     ["orders", var count, "--awake"] => await GrowAsync((folder, orders) => WaitingOrders.MeasureAsync(folder, orders, sleeps: false), count),
     ["shop", var folder] => await WaitingOrders.HostAsync(folder),
+    ["check", var count] => await GrowAsync(CheckedOrders.MeasureAsync, count),
+    ["checked-shop", var folder] => await CheckedOrders.HostAsync(folder),
     ["reports", var count] => await GrowAsync(CostReports.MeasureAsync, count),
     ["chats", var count] => await GrowAsync((folder, people) => StreamedTurns.MeasureAsync(folder, people, postgres: null), count),
     ["chats", var count, "--postgres", var connection] => await GrowAsync((folder, people) => StreamedTurns.MeasureAsync(folder, people, connection), count),
@@ -203,6 +205,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | turns [SECONDS] [--postgres CONNECTION] | chats PEOPLE [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | orders NUMBER --awake | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports|orders NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | turns [SECONDS] [--postgres CONNECTION] | chats PEOPLE [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | orders NUMBER --awake | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports|orders|check NUMBER");
     return 2;
 }

@@ -113,7 +113,7 @@ internal static class WaitingOrders
         await UntilAsync(tasks, statistics => statistics.Totals.Completed - before == 2 * count);
     }
 
-    private static async Task UntilAsync(TaskClient tasks, Func<Statistics, bool> holds)
+    public static async Task UntilAsync(TaskClient tasks, Func<Statistics, bool> holds)
     {
         for (var clock = Stopwatch.StartNew(); await tasks.GetStatisticsAsync() is var statistics && !holds(statistics); await Task.Delay(100))
             if (clock.Elapsed > TimeSpan.FromMinutes(5)) throw new TimeoutException($"The orders do not go on: {statistics}");

@@ -25,6 +25,8 @@ public sealed partial class TaskQueue
 
         if (request.IsAnswering) return NoteAnswering(request.Model);
 
+        if (request.Node != "" && Find(request.Attempt) is not null) Confirm(task, request.Node, request.Version);
+
         var step = new TaskStep(request.Step) { Token = request.Attempt.Token };
         var (usage, nearlyUsed) = (step.Usage, false);
         var usualLength = usage.OutputTokens;

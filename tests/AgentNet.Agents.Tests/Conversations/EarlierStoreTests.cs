@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.IO.Compression;
+using AgentNet.Node.Updates;
 using AgentNet.People;
 using AgentNet.Signals;
 using AgentNet.Storage;
@@ -7,6 +8,7 @@ using AgentNet.Tasks;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -22,6 +24,9 @@ public sealed class EarlierStoreTests : IAsyncLifetime
     public static TheoryData<string> ReleaseCommits { get; } = [.. Formats.Releases.Select(release => release.Commit)];
 
     public static TheoryData<string> ReleasesWithSleepingTasks { get; } = [.. SleepingCommits];
+
+    // The first release has kept its registry only in memory.
+    public static TheoryData<string> ReleasesWithRegistry { get; } = [.. Formats.Releases.Skip(1).Select(release => release.Commit)];
 
     // WriteStore.cs stores sleeping tasks since 0.3.
     private static IEnumerable<string> SleepingCommits =>
@@ -117,6 +122,31 @@ public sealed class EarlierStoreTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [MemberData(nameof(ReleasesWithRegistry))]
+    public async Task The_check_reads_a_store_that_this_release_has_never_opened(string release)
+    {
+        var shop = new ShopNode();
+        try
+        {
+            await UnpackAsync(release, shop);
+            var stored = await File.ReadAllBytesAsync(Path.Combine(shop.DataFolder, "agentnet.db"));
+
+            var report = await shop.CheckAsync();
+
+            var threads = report.Verdicts.Where(verdict => verdict is { IsThread: true, Name: "support" });
+            threads.Select(verdict => verdict.Forecast).ShouldBe([Forecast.GoesOn, Forecast.GoesOn]);
+            report.Verdicts.Where(verdict => verdict.Forecast is not (Forecast.GoesOn or Forecast.Rebuilt)).ShouldBeEmpty();
+            if (SleepingCommits.Contains(release)) report.Verdicts.Single(verdict => verdict.Id == "team").Forecast.ShouldBe(Forecast.Rebuilt);
+            shop.Effects.ShouldBeEmpty();
+            (await File.ReadAllBytesAsync(Path.Combine(shop.DataFolder, "agentnet.db"))).ShouldBe(stored);
+        }
+        finally
+        {
+            await shop.DisposeAsync();
+        }
+    }
+
     private static async Task UnpackAsync(string release, NodeFixture node)
     {
         var stored = File.OpenRead(RepositoryRoot.Find($"tests/Compatibility/{release}/store.db.gz"));
@@ -152,9 +182,24 @@ public sealed class EarlierStoreTests : IAsyncLifetime
             return ended.Problem?.Code ?? await tasks.ReadAsync<string>(ended.Result);
         }
 
+        public async Task<CheckReport> CheckAsync()
+        {
+            var builder = CreateBuilder();
+            await using var settings = new ServiceCollection().AddSingleton<IConfiguration>(builder.Configuration).BuildServiceProvider();
+            return await UpdateCheck.RunAsync(settings, build => build.AddAgentNet(net => AddAgents(net.AddAgent(Model.AsAIAgent(name: "support")))));
+        }
+
         protected override IHost Build()
         {
-            var builder = TestHost.CreateBuilder(DataFolder, ("AgentNet:Service", "shop"), ("AgentNet:Defaults", "0.3"));
+            var builder = CreateBuilder();
+            builder.AddAgentNet(AddAgents);
+            return builder.Build();
+        }
+
+        private HostApplicationBuilder CreateBuilder() => TestHost.CreateBuilder(DataFolder, ("AgentNet:Service", "shop"), ("AgentNet:Defaults", "0.3"));
+
+        private void AddAgents(AgentNetBuilder net)
+        {
             var lookUp = AIFunctionFactory.Create(() => Do("look_up"), "look_up");
             var refund = new ApprovalRequiredAIFunction(AIFunctionFactory.Create(() => Do("refund"), "refund"));
             var triage = Model.AsAIAgent(name: "triage");
@@ -163,13 +208,12 @@ public sealed class EarlierStoreTests : IAsyncLifetime
                 Model.AsAIAgent(name: "lawyer", description: "Is new."),
                 Model.AsAIAgent(name: "cashier", description: "Refunds.", tools: [lookUp, refund]),
             ];
-            builder.AddAgentNet(net => net
+            net
                 .AddAgent("desk", _ => AgentWorkflowBuilder.CreateHandoffBuilderWith(triage).WithHandoffs(triage, members).Build().AsAIAgent())
                 .AddAgent(Model.AsAIAgent(name: "guarded", tools: [new ApprovalRequiredAIFunction(lookUp)]))
                 .AddAgent("charge", "charge", (string order) => Do($"charge {order}"))
                 .AddAgent("checkout", "checkout", (string order, TaskContext task) => task.CallAsync<string>("order", order))
-                .AddAgent("order", "order", (string order, TaskContext task) => OrderAsync(order, task)));
-            return builder.Build();
+                .AddAgent("order", "order", (string order, TaskContext task) => OrderAsync(order, task));
         }
 
         private async Task<string> OrderAsync(string order, TaskContext task)

@@ -29,6 +29,18 @@ public sealed class BudgetTests : TaskQueueTest
     }
 
     [Fact]
+    public void The_first_reservation_tells_readers_where_the_attempt_runs()
+    {
+        Submit("1");
+        var attempt = TakeAttempt();
+
+        foreach (var step in (string[])["model 1", "model 2"])
+            Queue.Reserve(new ReserveBudget { Attempt = attempt, Node = "node-b", Step = new TaskStep { Name = step, Usage = new Usage() } });
+
+        Journal.Single(happened => happened.Started is not null).Started.Node.ShouldBe("node-b");
+    }
+
+    [Fact]
     public void A_repeated_request_counts_once()
     {
         Submit("1", configure: task => task.Budget = new Budget { Tokens = 1000 });

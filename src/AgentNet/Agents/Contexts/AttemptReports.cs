@@ -5,6 +5,9 @@ namespace AgentNet.Agents.Contexts;
 /// <summary>Where a running attempt reports its progress and the parts of its result.</summary>
 internal sealed record AttemptReports(Action<Progress> Progress, Action<Payload> Part)
 {
+    /// <summary>The node of the attempt and the version of its program. Empty in a test network.</summary>
+    public (string Id, string Version) Node { get; init; } = ("", "");
+
     /// <summary>The reports of usage that the coordinator has not confirmed, which are repeated before the result. Used under its own lock.</summary>
     public List<RecordStep> Usage { get; } = [];
 }

@@ -25,8 +25,8 @@ public sealed partial class TaskBudget
 
     private async Task ReportLaterAsync(RecordStep record, ModelOutcome? outcome)
     {
-        lock (_unconfirmed) _unconfirmed.Add(record);
+        lock (_reports.Usage) _reports.Usage.Add(record);
         await SendAsync(new RecordStep(record) { Outcome = outcome, CanWait = true });
-        lock (_unconfirmed) _unconfirmed.Remove(record);
+        lock (_reports.Usage) _reports.Usage.Remove(record);
     }
 }

@@ -1,3 +1,4 @@
+using AgentNet.Agents.Contexts;
 using AgentNet.Common;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
@@ -24,14 +25,14 @@ public sealed partial class TaskBudget
     private readonly Lock _lock = new();
     private readonly HashSet<string> _reservedByAgent = [];
     private readonly List<(long Input, long Output)> _counted = [];
-    private readonly List<RecordStep> _unconfirmed;
+    private readonly AttemptReports _reports;
     private Task _timeline = Task.CompletedTask;
     private int _requests;
 
-    internal TaskBudget(RunAttempt run, TaskClient tasks, TaskContext context, List<RecordStep> unconfirmed)
+    internal TaskBudget(RunAttempt run, TaskClient tasks, TaskContext context, AttemptReports reports)
     {
         (_run, _tasks, _context) = (run, tasks, context);
-        _unconfirmed = unconfirmed;
+        _reports = reports;
     }
 
     /// <summary>Whether the agent's own code has reserved a step, and so counts its requests itself.</summary>
@@ -84,6 +85,7 @@ public sealed partial class TaskBudget
     internal async Task<BudgetReserved> ReserveAsync(ReserveBudget request, CancellationToken cancellationToken)
     {
         request.Attempt = _run.Attempt;
+        (request.Node, request.Version) = _reports.Node;
         request.AnyLength = request.Step.Usage.OutputTokens == 0;
         request.Step = new TaskStep(request.Step) { Version = _context.Version };
         if (request.AnyLength && _run.HasBudget) request.Step.Usage.OutputTokens = UsualAnswer;

@@ -68,7 +68,7 @@ public sealed partial class TaskContext : AgentContext
     public TaskSteps Steps => field ??= new TaskSteps(TaskId, _payloads, CancellationToken) { History = TaskHistory?.Undoer?.Finder.History ?? TaskHistory };
 
     /// <summary>The budget of the task, for agents that call language models directly.</summary>
-    public TaskBudget Budget => field ?? Interlocked.CompareExchange(ref field, new TaskBudget(_run, _tasks, this, _reports.Usage), null) ?? field;
+    public TaskBudget Budget => field ?? Interlocked.CompareExchange(ref field, new TaskBudget(_run, _tasks, this, _reports), null) ?? field;
 
     internal override TaskRequest Request => _run.Task;
 

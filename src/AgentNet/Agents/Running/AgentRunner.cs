@@ -63,6 +63,9 @@ public sealed partial class AgentRunner(
     /// <summary>The version of the program, which each attempt records.</summary>
     internal string Version => options.Version;
 
+    /// <summary>Set by <see cref="Attempts"/>, which a test network does not have.</summary>
+    internal string Node { get; set; } = "";
+
     internal bool Offers(RunAttempt run) =>
         catalog.Find(run.AgentId) is { } agent && (agent.Find(run.Task.Capability) is not null || DurableMessage.IsForHandler(run.Task));
 
@@ -223,9 +226,12 @@ public sealed partial class AgentRunner(
         Task<byte[]> CallAsync() => invocation.Method(invocation.Input);
     }
 
-    private static AttemptReports ReportsTo(IActorRef attempts, RunAttempt run) => new(
+    private AttemptReports ReportsTo(IActorRef attempts, RunAttempt run) => new(
         progress => attempts.Tell(new Attempts.Progressed(run.Attempt.TaskId, progress)),
-        part => attempts.Tell(new Attempts.PartMade(run.Attempt.TaskId, part)));
+        part => attempts.Tell(new Attempts.PartMade(run.Attempt.TaskId, part)))
+    {
+        Node = (Node, Version),
+    };
 
     private TaskContext CreateContext(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, AttemptReports reports, CapabilityMethod? capability, TaskHistory? taskHistory,

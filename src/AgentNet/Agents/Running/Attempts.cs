@@ -37,6 +37,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     public Attempts(AgentRunner runner, PayloadStore payloads, IRequiredActor<Coordinator> coordinator, StoreFormat format)
     {
         _runner = runner;
+        _runner.Node = _node;
         _coordinator = coordinator.ActorRef;
         _payloads = payloads;
         var self = Self;

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.Common.Text;
 using AgentNet.Messages;
 using AgentNet.Tasks;
@@ -29,9 +30,7 @@ public sealed class LiveAnswerTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _writer = await GatewayNode.StartAsync(_folder.Path, net => net.AddAgent(new ChatClientAgent(_model, name: "talker")));
-        var seed = Akka.Cluster.Cluster.Get(_writer.Services.GetRequiredService<ActorSystem>()).SelfAddress;
-        _reader = await GatewayNode.StartAsync(
-            _folder.Path, _ => { }, ("AgentNet:Name", "n2"), ("AgentNet:Service", "chat"), ("AgentNet:Seeds:0", $"{seed.Host}:{seed.Port}"));
+        _reader = await JoinAsync("n2");
         await Wait.UntilAsync(async () => await _reader.Services.GetRequiredService<AgentNet.Agents.AgentClient>().DescribeAsync("talker") is not null);
     }
 
@@ -74,6 +73,32 @@ public sealed class LiveAnswerTests : IAsyncLifetime
 
         (await Wait.UntilAsync(() => _model.LastRequest, request => request.Contains("Go on."))).ShouldContain(text => text.StartsWith($"{written}stop"));
         (await CountPartsAsync(events, id)).ShouldBeLessThan(Tokens / 2);
+    }
+
+    [Fact]
+    public async Task A_node_that_neither_writes_nor_reads_an_answer_is_not_asked_for_it()
+    {
+        await using var other = await JoinAsync("n3");
+        await Wait.UntilAsync(() => ClusterOf(_reader).State.Members.Count, count => count == 3);
+        var id = await SendAsync("Count.");
+        await using var texts = FollowAsync(id).GetAsyncEnumerator();
+
+        _model.Words.Writer.TryWrite("one");
+        (await texts.MoveNextAsync()).ShouldBeTrue();
+
+        await Wait.UntilAsync(() => _writer.Services.GetRequiredService<LiveAnswers>().Followed.Count, count => count == 1);
+        other.Services.GetRequiredService<LiveAnswers>().Followed.ShouldBeEmpty();
+        _model.Words.Writer.Complete();
+        await other.StopAsync();
+    }
+
+    private static Akka.Cluster.Cluster ClusterOf(WebApplication node) => Akka.Cluster.Cluster.Get(node.Services.GetRequiredService<ActorSystem>());
+
+    private Task<WebApplication> JoinAsync(string name)
+    {
+        var seed = ClusterOf(_writer).SelfAddress;
+        return GatewayNode.StartAsync(
+            _folder.Path, _ => { }, ("AgentNet:Name", name), ("AgentNet:Service", "chat"), ("AgentNet:Seeds:0", $"{seed.Host}:{seed.Port}"));
     }
 
     private static async Task<int> CountPartsAsync(IAsyncEnumerable<TaskEvent> events, string id)

@@ -74,7 +74,7 @@ internal sealed class AnswerSender : ReceiveActor, IWithTimers
         foreach (var follower in followers.Keys) Send(piece, follower);
     }
 
-    /// <summary>The answer may begin later, or on another node.</summary>
+    /// <summary>The answer may begin later. If the follower is this node, it may also begin on another one.</summary>
     private void Follow(long task, IActorRef follower)
     {
         if (!_followers.TryGetValue(task, out var followers)) _followers[task] = followers = [];

@@ -54,9 +54,11 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
             }
 
             if (_task.ModelWait is not null) yield return new Delayed(true);
-            await foreach (var arrival in ChatInput.Is(_task.Request.Input) ? exchanges.Live.AddTo(events, _task.Number, cancellationToken) : events)
+            await foreach (var arrival in ChatInput.Is(_task.Request.Input) ? exchanges.Live.AddTo(events, _task, cancellationToken) : events)
             {
                 if (arrival is TaskEvent { Ended: not null } end && end.TaskId == storedId) break;
+
+                if (arrival is TaskEvent { Started.Node: [_, ..] node } start && start.TaskId == storedId) exchanges.Live.Locate(_task.Number, node);
 
                 var updates = arrival switch
                 {

@@ -31,25 +31,30 @@ internal sealed class LiveAnswers(ActorSystem system)
     public void Close(long taskNumber, long writer) => Add(new(taskNumber, writer, Part: null));
 
     /// <summary>Returns each <see cref="TaskEvent"/>, and between them each <see cref="AnswerPart"/> of a task as it arrives.</summary>
-    public IAsyncEnumerable<object> AddTo(IAsyncEnumerable<TaskEvent> events, long taskNumber, CancellationToken cancellationToken) =>
-        Receiver is { } receiver ? MergeAsync(receiver, events, taskNumber, cancellationToken) : events;
+    public IAsyncEnumerable<object> AddTo(IAsyncEnumerable<TaskEvent> events, TaskInfo task, CancellationToken cancellationToken) =>
+        Receiver is { } receiver ? MergeAsync(receiver, events, task, cancellationToken) : events;
+
+    /// <summary>Asks a node for its pieces of a task that is being read, since an attempt has begun there.</summary>
+    public void Locate(long taskNumber, string node) => Receiver?.Tell(new AnswerReceiver.Located(taskNumber, node), ActorRefs.NoSender);
 
     /// <summary>Returns the unfinished messages of the attempts that still write an answer.</summary>
     public async Task<IEnumerable<AnswerPart>> FindDraftsAsync(long taskNumber, CancellationToken cancellationToken)
     {
         if (!IsAvailable) return [];
 
-        var answers = await Task.WhenAll(AnswerReceiver.FindSenders(system).Select(sender =>
-            sender.AskOrNullAsync<AnswerPieces>(new GetAnswerDraft { TaskNumber = taskNumber }, NodeTimeout, cancellationToken)));
+        // Only a stopped answer needs this, and its attempt may have been stopped before the coordinator knew its node.
+        var cluster = Cluster.Get(system).State;
+        var answers = await Task.WhenAll(cluster.Members.Except(cluster.Unreachable).Select(member => system.ActorOn(member, AnswerSender.Name)
+            .AskOrNullAsync<AnswerPieces>(new GetAnswerDraft { TaskNumber = taskNumber }, NodeTimeout, cancellationToken)));
         return answers.SelectMany(answer => answer?.Pieces ?? []).Select(AnswerPart.Of);
     }
 
     private static async IAsyncEnumerable<object> MergeAsync(
-        IActorRef receiver, IAsyncEnumerable<TaskEvent> events, long taskNumber, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IActorRef receiver, IAsyncEnumerable<TaskEvent> events, TaskInfo task, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var arrivals = Channel.CreateUnbounded<object>();
-        receiver.Tell(new AnswerReceiver.Join(taskNumber, arrivals), ActorRefs.NoSender);
+        receiver.Tell(new AnswerReceiver.Join(task.Number, task.Attempts.LastOrDefault()?.Node, arrivals), ActorRefs.NoSender);
         var copying = CopyAsync(events, arrivals.Writer, end.Token);
         try
         {
@@ -58,7 +63,7 @@ internal sealed class LiveAnswers(ActorSystem system)
         }
         finally
         {
-            receiver.Tell(new AnswerReceiver.Leave(taskNumber, arrivals), ActorRefs.NoSender);
+            receiver.Tell(new AnswerReceiver.Leave(task.Number, arrivals), ActorRefs.NoSender);
             await end.CancelAsync();
             await copying;
         }
