@@ -100,6 +100,19 @@ internal sealed class ContextFit(ContextWindow window, TaskContext context)
         if (_isLimitOfConversation && Conversation is { } conversation) window.SetLimitOf(conversation, _limitAfterRefusal!.Value);
     }
 
+    /// <summary>The question need not be the last message of the user: context providers, steering and the members of a team add others.</summary>
+    public int FindQuestion(IReadOnlyList<ChatMessage> messages)
+    {
+        var asked = context.Exchange?.Input.Messages.Reverse().TakeWhile(message => message.Role == ChatRole.User).LastOrDefault()?.Text;
+        var ofUser = Enumerable.Range(0, messages.Count).Where(index => messages[index].Role == ChatRole.User && !HistoryFit.IsRetrieved(messages[index]));
+
+        // Without an exchange there are no earlier turns.
+        if (context.Exchange is null) return ofUser.FirstOrDefault();
+
+        var noted = HistoryFit.LeftOut + asked;
+        return ofUser.Reverse().FirstOrDefault(index => messages[index].Text is var text && (text == asked || text == noted), ofUser.LastOrDefault());
+    }
+
     private static bool IsDocument(AIContent content) => content is DataContent file && !file.HasTopLevelMediaType("image");
 
     private static bool HasDocument(ChatMessage message) => message.Contents.Any(IsDocument);
@@ -111,19 +124,6 @@ internal sealed class ContextFit(ContextWindow window, TaskContext context)
         var plain = message.Clone();
         plain.Contents = [.. message.Contents.Select(content => IsDocument(content) ? HistoryFit.LeaveOut((DataContent)content) : content)];
         return plain;
-    }
-
-    /// <summary>The question need not be the last message of the user: context providers, steering and the members of a team add others.</summary>
-    private int FindQuestion(IReadOnlyList<ChatMessage> messages)
-    {
-        var asked = context.Exchange?.Input.Messages.Reverse().TakeWhile(message => message.Role == ChatRole.User).LastOrDefault()?.Text;
-        var ofUser = Enumerable.Range(0, messages.Count).Where(index => messages[index].Role == ChatRole.User && !HistoryFit.IsRetrieved(messages[index]));
-
-        // Without an exchange there are no earlier turns.
-        if (context.Exchange is null) return ofUser.FirstOrDefault();
-
-        var noted = HistoryFit.LeftOut + asked;
-        return ofUser.Reverse().FirstOrDefault(index => messages[index].Text is var text && (text == asked || text == noted), ofUser.LastOrDefault());
     }
 
     private void Note(int leftOut)

@@ -71,6 +71,16 @@ internal sealed class HistoryFit
     public static TextContent LeaveOut(DataContent file) =>
         MessageFiles.Describe(new HostedFileContent(file.MediaType) { MediaType = file.MediaType, Name = file.Name }, "is left out here");
 
+    // The note is no message of its own, since the templates of some models require that roles alternate.
+    public static ChatMessage AddNote(ChatMessage message)
+    {
+        var noted = message.Clone();
+        noted.Contents = message.Contents is [TextContent first, ..]
+            ? [new TextContent(LeftOut + first.Text), .. message.Contents.Skip(1)]
+            : [new TextContent(LeftOut), .. message.Contents];
+        return noted;
+    }
+
     private static AIContent Cut(AIContent content, long tokens) => content switch
     {
         FunctionResultContent result =>
@@ -106,16 +116,6 @@ internal sealed class HistoryFit
     {
         Utf8.FromUtf16(text, new byte[(tokens - Note) * TokenEstimate.BytesPerToken], out var length, out _);
         return length == text.Length ? text : $"{text.AsSpan(0, length)}\n[Cut off here: the {what} has {text.Length} characters, which is too long for you.]";
-    }
-
-    // The note is no message of its own, since the templates of some models require that roles alternate.
-    private static ChatMessage AddNote(ChatMessage message)
-    {
-        var noted = message.Clone();
-        noted.Contents = message.Contents is [TextContent first, ..]
-            ? [new TextContent(LeftOut + first.Text), .. message.Contents.Skip(1)]
-            : [new TextContent(LeftOut), .. message.Contents];
-        return noted;
     }
 
     private List<ChatMessage> Shorten()

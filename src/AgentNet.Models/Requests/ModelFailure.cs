@@ -23,6 +23,7 @@ internal static class ModelFailure
             "context-exceeded", $"The text is too long for the language model{DetailsOf(refusal)}. Send a shorter one, or use a model with a larger context."),
         { Kind: RefusalKind.NoCredit } => Refused(error, "Add credit, or raise the spending limit of the account."),
         { Kind: RefusalKind.Filtered } => Refused(error, "Ask in other words."),
+        { IsAboutModel: true } => Refused(error, $"Correct its Name and Endpoint in the section {ModelOptions.Section} of the configuration."),
         { Kind: RefusalKind.Invalid } => Refused(error, $"Correct its settings in the section {ModelOptions.Section} of the configuration."),
         { Wait: { } wait } refusal =>
             new TaskPostponedException(wait, $"The language model allows no more requests for {wait.TotalSeconds:0} s{DetailsOf(refusal)}."),
@@ -83,8 +84,8 @@ internal static class ModelFailure
         (RefusalKind.TooLong, _) => "the text is too long for it",
         (RefusalKind.NoCredit, _) => "the account has no credit left",
         (RefusalKind.Filtered, _) => $"{Problem.FilterWords} the text",
-        (_, 401 or 403) => "it does not accept the key",
-        (_, 404) => "its endpoint does not have this model, or is the wrong address",
+        _ when refusal.IsAboutKey => "it does not accept the key",
+        _ when refusal.IsAboutModel => "its endpoint does not have this model (it may be retired), or is the wrong address",
         (_, 429 or 529) => "it is overloaded, or your rate limit is reached",
         (_, var status) => $"it answered with HTTP {status}",
     };

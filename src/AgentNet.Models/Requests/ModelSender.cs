@@ -178,7 +178,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
             }
 
             // What only a fallback refuses must stay in the conversation.
-            if (fit == run.Fit && run.Refused.TryNext(messages, refusal)) return true;
+            if (fit == run.Fit && run.Refused.TryNext(messages, fit.FindQuestion(messages), refusal)) return true;
             if (refusal.Kind != RefusalKind.TooLong) return false;
             if (await fit.ShortenRefusedAsync(conversation, messages, options, run.Files, hasEarlierFiles, refusal) is not { } shortened) return false;
 

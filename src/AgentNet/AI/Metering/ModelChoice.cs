@@ -24,6 +24,9 @@ internal sealed class ModelChoice(IEnumerable<ModelCandidate> candidates, long i
     /// <summary>Whether a model may still answer, now or later.</summary>
     public bool HasAny => _untried.Count > 0 || IsDelayed;
 
+    /// <summary>Whether another model follows the current one.</summary>
+    public bool HasNext => _untried.Count > 1;
+
     public bool IsDelayed => _delayed.Count > 0;
 
     private string Reason => string.Join(' ', _delayed.Select(delayed => delayed.Delay.Reason));

@@ -6,7 +6,7 @@ using static AgentNet.Messages.ModelOutcome.Types;
 
 namespace AgentNet.AI.Metering;
 
-/// <summary>What a request does when its model is down or at its limit: it goes to the fallback, or waits. See docs/ai/outages.md.</summary>
+/// <summary>What a request does when its model is down, at its limit, without credit or retired: it goes to the fallback, or waits. See docs/ai/outages.md.</summary>
 internal sealed partial class ModelMeter
 {
     private readonly ModelPrice? _entry;
@@ -51,9 +51,11 @@ internal sealed partial class ModelMeter
         // A fallback with a wrong key or a smaller context must not fail work that the first model will do later.
         var isOfFallback = Fallback is not null && _choice.IsDelayed
             && (refusal is { Kind: not RefusalKind.Filtered } || error is PermanentTaskException { Code: "context-exceeded" });
-        if (_failure.Result < ModelResult.Failed && !isOfFallback) return false;
+        var needsFallback = refusal is { IsLasting: true } && Fallback is null && _choice.HasNext;
+        if (_failure.Result < ModelResult.Failed && !isOfFallback && !needsFallback) return false;
 
-        if (_failure.Result == ModelResult.Refused)
+        if (needsFallback) PassOver(refusal!);
+        else if (_failure.Result == ModelResult.Refused)
             _context.Logger?.LogWarning("The fallback '{Model}' has refused a request ({Cause}). Check its settings.", _candidate!.Route.Name, _failure.Cause);
         _choice.Skip(await ReportAsync());
         if (hasOutput && _choice.IsDelayed) throw _choice.Postpone();
@@ -84,6 +86,17 @@ internal sealed partial class ModelMeter
             { Status: 502 or 503 or 529 } => ModelResult.Unavailable,
             _ => refusal.Mentions("overloaded") ? ModelResult.Unavailable : ModelResult.Failed,
         };
+    }
+
+    /// <summary>The breaker stays closed, since tasks without a fallback must fail instead of waiting.</summary>
+    private void PassOver(Refusal refusal)
+    {
+        _context.Services.GetRequiredService<ModelRoutes>().PassOver(_candidate!.Route, _context.Clock);
+        var (state, remedy) = refusal.IsAboutModel
+            ? ("is retired or unknown", "Check its Name and Endpoint.")
+            : ("has no credit left", "Add credit, or raise the spending limit of the account.");
+        _context.Logger?.LogWarning(
+            "The language model '{Model}' {State} (HTTP {Status}), so its fallback answers. {Remedy}", _candidate.Route.Name, state, refusal.Status, remedy);
     }
 
     /// <summary>Reserves the request for the first of its models that takes it.</summary>

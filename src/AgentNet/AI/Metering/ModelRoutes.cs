@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using AgentNet.AI.Inspection;
 using AgentNet.Messages;
@@ -8,6 +9,10 @@ namespace AgentNet.AI.Metering;
 /// <summary>Finds the models that may answer a request, by the settings Fallback, Region and TokensPerMinute in the section "Models".</summary>
 internal sealed class ModelRoutes
 {
+    // As often as a model that is down is probed.
+    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<string, long> _refusedAt = [];
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.OrdinalIgnoreCase);
     private readonly ModelPrices _prices;
     private readonly AgentNetOptions _options;
@@ -61,8 +66,12 @@ internal sealed class ModelRoutes
         if (context.Request.Region != "" && context.Request.Region != SettingsOf(other).Region) return candidates;
 
         var fallback = context.Services.GetRequiredKeyedService<IChatClient>(service.ServiceKey);
+        if (_refusedAt.TryGetValue(candidates[0].Route.Key, out var refusedAt) && context.Clock.GetElapsedTime(refusedAt) < AskAgainAfter) candidates.Clear();
         return [.. candidates, new(RouteOf(fallback, other, modelId: null), other, new FallbackClient(fallback))];
     }
+
+    /// <summary>Sends this node's next requests straight to the fallback, since the model has no credit or is retired.</summary>
+    public void PassOver(ModelRoute model, TimeProvider clock) => _refusedAt[model.Key] = clock.GetTimestamp();
 
     private static long ReadTokens(IConfigurationSection entry) => entry["TokensPerMinute"] is not { Length: > 0 } text ? 0
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var tokens) && tokens > 0 ? tokens

@@ -7,23 +7,35 @@ namespace AgentNet.AI.Metering;
 
 /// <summary>
 /// An error that a model's server has sent. Its status alone does not say what to do: 429 can mean a short wait, an account without credit, or a
-/// request that is too long.
+/// request that is too long. The words for each of these are in the table of <see cref="Provider"/>.
 /// </summary>
 internal sealed partial class Refusal
 {
+    private static readonly Regex WrongKey = Provider.Join(provider => provider.WrongKey);
+    private static readonly Regex NoModel = Provider.Join(provider => provider.NoModel);
+    private static readonly Regex NoCredit = Provider.Join(provider => provider.NoCredit);
+    private static readonly Regex Filtered = Provider.Join(provider => provider.Filtered);
+    private static readonly Regex TooLong = Provider.Join(provider => provider.TooLong);
+    private static readonly Regex Temporary = Provider.Join(provider => provider.Temporary);
+    private static readonly Regex Invalid = Provider.Join(provider => provider.Invalid);
+    private static readonly Regex ContextSize = Provider.Join(provider => provider.BeforeContextSize, following: "(?<size>[0-9]+)(?![0-9]*[,.][0-9]{3})");
+
     private readonly string _body;
     private readonly string _text;
+    private readonly string _words;
     private readonly string? _contextField;
 
     /// <param name="status">The HTTP status, or 0 for an error that arrived within a stream.</param>
-    private Refusal(int status, string body, TimeSpan? retryAfter = null)
+    /// <param name="code">The server's name for the error, if the client has taken it out of the body.</param>
+    private Refusal(int status, string body, TimeSpan? retryAfter = null, string? code = null)
     {
         var json = FindJson(body);
         var error = json?["error"] as JsonObject ?? json;
         _body = body;
-        _text = json is null ? body : string.Join('\n', TextsOf(json));
+        _text = json is null ? body : string.Join('\n', TextsOf(json).Prepend(body[..body.IndexOf('{')]));
+        _words = $"code {error?["code"] as JsonValue}\n{_text}";
         _contextField = error?["n_ctx"]?.ToString();
-        Code = NameOf(error?["code"]) ?? NameOf(error?["status"]) ?? NameOf(error?["type"]);
+        Code = NameOf(code) ?? NameOf(error?["code"]) ?? NameOf(error?["status"]) ?? NameOf(error?["type"]);
         Param = NameOf(error?["param"]);
         Status = status > 0 ? status : GuessStatus(error);
         Kind = Sort();
@@ -34,6 +46,15 @@ internal sealed partial class Refusal
 
     public RefusalKind Kind { get; }
 
+    public bool IsAboutKey => Kind == RefusalKind.Invalid && !IsAboutModel && (Status is 401 or 403 || Says(WrongKey));
+
+    /// <summary>Whether the model is retired, or the server has never had it.</summary>
+    public bool IsAboutModel => Kind == RefusalKind.Invalid && Status != 401 && Param is null or "model" && !Says(Invalid)
+        && (Status is 404 or 410 || Says(NoModel));
+
+    /// <summary>Whether the model will answer no request until its account or its settings change.</summary>
+    public bool IsLasting => Kind == RefusalKind.NoCredit || IsAboutModel;
+
     /// <summary>The server's name for the error, such as insufficient_quota.</summary>
     public string? Code { get; }
 
@@ -43,18 +64,25 @@ internal sealed partial class Refusal
     /// <summary>How long the server wants no more requests, if it says so.</summary>
     public TimeSpan? RetryAfter { get; }
 
-    /// <summary>The time until a rate limit ends.</summary>
-    public TimeSpan? Wait => Status == 429 ? RetryAfter : null;
+    /// <summary>The time until a rate limit ends, for which a task is postponed even if it does not wait for models.</summary>
+    public TimeSpan? Wait => Status == 429 && Postpones ? RetryAfter : null;
 
     /// <summary>The size of the model's context in tokens, if the refusal names it.</summary>
     public int? ContextTokens =>
-        int.TryParse(ContextLimit().Match(_text) is { Success: true } found ? found.Groups["limit"].Value : _contextField, out var tokens) ? tokens : null;
+        int.TryParse(ContextSize.Match(_text) is { Success: true } found ? found.Groups["size"].Value : _contextField, out var tokens) ? tokens : null;
+
+    private bool Postpones { get; init; } = true;
 
     /// <summary>Returns null if the server has not refused anything: the connection broke, for example.</summary>
     public static Refusal? Of(Exception error) => CauseOf(error) switch
     {
         HttpRequestException { StatusCode: { } status } refused => new Refusal((int)status, refused.Message),
-        HttpRequestException => null,
+
+        // Google's client has a property of its own for the status. Gemini names a time also for a request that no minute's quota can hold, and
+        // only the coordinator limits how long a task waits.
+        HttpRequestException own => StatusOf(own) is > 0 and var status
+            ? new Refusal(status, own.Message, code: Read(own, "Status") as string) { Postpones = false }
+            : null,
         var other when IsOfClientModel(other) => OfClientModel(other),
         var other => OfOtherClient(other),
     };
@@ -106,7 +134,9 @@ internal sealed partial class Refusal
         _ => 0,
     };
 
-    private static object? Read(object owner, string name) => owner.GetType().GetProperties().FirstOrDefault(one => one.Name == name)?.GetValue(owner);
+    // A class may hide a property of its base class.
+    private static object? Read(object owner, string name) =>
+        owner.GetType().GetProperties().Where(one => one.Name == name).Select(one => one.GetValue(owner)).FirstOrDefault(value => value is not null);
 
     private static JsonObject? FindJson(string body)
     {
@@ -144,59 +174,28 @@ internal sealed partial class Refusal
     private TimeSpan? ReadRetryDelay() =>
         RetryDelay().Match(_body) is { Success: true } found ? TimeSpan.FromSeconds(double.Parse(found.Groups[1].Value, CultureInfo.InvariantCulture)) : null;
 
+    private bool Says(Regex words) => words.IsMatch(_words);
+
     private int GuessStatus(JsonObject? error) =>
-        int.TryParse($"{error?["code"]}", out var status) && status is >= 400 and < 600 ? status
+        int.TryParse($"{error?["code"] ?? error?["status_code"]}", out var status) && status is >= 400 and < 600 ? status
         : Mentions("rate_limit", "too_many_requests") ? 429
-        : Mentions("authentication_error", "permission_error") ? 401
+        : Says(WrongKey) || Mentions("permission_error") ? 401
+        : Says(NoModel) ? 404
         : Mentions("invalid_request") || Code?.StartsWith("invalid_", StringComparison.Ordinal) == true ? 400
         : 500;
 
     private RefusalKind Sort()
     {
-        // Alibaba uses OpenAI's code for missing credit when a limit for one minute is reached.
-        if (Status == 402 || (NoCredit().IsMatch(_text) && !Mentions("#token-limit"))) return RefusalKind.NoCredit;
-        if (Filtered().IsMatch(_text)) return RefusalKind.Filtered;
+        if (Says(Temporary)) return RefusalKind.Temporary;
+        if (Status == 402 || Says(NoCredit)) return RefusalKind.NoCredit;
+        if (Says(Filtered)) return RefusalKind.Filtered;
 
         // OpenAI sends 429 for a request that alone exceeds the tokens of a minute. Waiting does not help then.
-        if (Status == 413 || (Status is 400 or 422 or 500 && TooLong().IsMatch(_text)) || (Status == 429 && Mentions("Request too large")))
+        if (Status == 413 || (Status is 400 or 403 or 422 or 500 && Says(TooLong)) || (Status == 429 && Mentions("Request too large")))
             return RefusalKind.TooLong;
 
-        // Groq sends 400 when the model has written a call that cannot be read, and llama.cpp 500 for features that are off.
-        if (Mentions("tool_use_failed", "output_parse_failed", "json_validate_failed")) return RefusalKind.Temporary;
-        if (Mentions("--jinja", "input is not supported")) return RefusalKind.Invalid;
-        return Status is < 500 and not (408 or 409 or 424 or 425 or 429 or 498 or 499) or 501 ? RefusalKind.Invalid : RefusalKind.Temporary;
+        return Says(Invalid) || Status is < 500 and not (408 or 409 or 424 or 425 or 429 or 498 or 499) or 501 ? RefusalKind.Invalid : RefusalKind.Temporary;
     }
-
-    [GeneratedRegex(
-        "insufficient_quota|billing_hard_limit|billing_not_active" // OpenAI
-        + "|credit balance is too low|billing_error|reached your specified [a-z ]*usage limits" // Anthropic
-        + "|credits are depleted|spending cap" // Gemini. Its "exceeded your current quota" is a limit for one minute or day.
-        + "|used all available credits|exceeded_current_quota|arrearage|budget_exceeded" // xAI, Kimi, Alibaba, LiteLLM
-        + "|insufficient[ _](balance|credits|funds)", // DeepSeek, Z.ai, OpenRouter
-        RegexOptions.IgnoreCase)]
-    private static partial Regex NoCredit();
-
-    [GeneratedRegex(
-        "content_filter|content_policy|invalid_prompt|cyber_policy|ResponsibleAIPolicyViolation" // OpenAI, Azure
-        + "|content filtering policy|PROHIBITED_CONTENT" // Anthropic, Gemini
-        + "|Content Exists Risk|data_inspection_failed|input was flagged|violates usage guidelines", // DeepSeek, Alibaba, OpenRouter, xAI
-        RegexOptions.IgnoreCase)]
-    private static partial Regex Filtered();
-
-    [GeneratedRegex(
-        "context_length_exceeded|maximum context length|string_above_max_length|context window" // OpenAI, Azure, vLLM, DeepSeek, OpenRouter
-        + "|(prompt|input) is too long|exceed context limit|input token count" // Anthropic, Bedrock, Gemini
-        + "|maximum prompt length|reduce the length of the messages|too large for model|too many tokens" // xAI, Groq, Mistral, Cohere
-        + "|exceeded model token limit|range of input length|prompt exceeds max length" // Kimi, Alibaba, Z.ai
-        + "|exceed_context_size|context size|context length of only|(than|exceeds) the context length" // llama.cpp, LM Studio, Ollama
-        + "|maximum model length|`inputs` (tokens|must have less)", // vLLM, Text Generation Inference
-        RegexOptions.IgnoreCase)]
-    private static partial Regex TooLong();
-
-    [GeneratedRegex(
-        "((context|prompt) length (is|of only) |model with |tokens allowed \\(|tokens > |token limit: |\\(TPM\\): Limit )(?<limit>[0-9]+)",
-        RegexOptions.IgnoreCase)]
-    private static partial Regex ContextLimit();
 
     // Gemini sends no header Retry-After.
     [GeneratedRegex("\"retryDelay\": ?\"([0-9]{1,6}(\\.[0-9]+)?)s\"")]

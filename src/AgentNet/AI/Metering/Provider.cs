@@ -1,0 +1,75 @@
+using System.Text.RegularExpressions;
+
+namespace AgentNet.AI.Metering;
+
+/// <summary>
+/// What is known of one provider of language models: its hosts, the words of its errors, and its places for usage. Proxies pass errors and usage on
+/// under their own address, so the words and places of all providers apply to every answer.
+/// </summary>
+/// <param name="Name">The name in traces, as OpenTelemetry's conventions have it.</param>
+/// <param name="Hosts">Each includes its subdomains.</param>
+internal sealed partial record Provider(string Name, params string[] Hosts)
+{
+    // The words are regular expressions that ignore case. They get each text of an error as a line, after the line "code CODE".
+
+    public string? WrongKey { get; init; }
+
+    /// <summary>The words for a model that is retired or unknown.</summary>
+    public string? NoModel { get; init; }
+
+    public string? NoCredit { get; init; }
+
+    public string? Filtered { get; init; }
+
+    /// <summary>The words for a full context.</summary>
+    public string? TooLong { get; init; }
+
+    /// <summary>The words before the size of the context in tokens.</summary>
+    public string? BeforeContextSize { get; init; }
+
+    /// <summary>The words for an error that passes, whatever its status and its other words say.</summary>
+    public string? Temporary { get; init; }
+
+    /// <summary>The words for a request that will be refused again, whatever its status says.</summary>
+    public string? Invalid { get; init; }
+
+    // The places are paths of fields, such as "x_groq.usage".
+
+    /// <summary>The places of the usage in an answer of chat completions. The other places are within the usage.</summary>
+    public string[] Usage { get; init; } = [];
+
+    public string[] CacheReads { get; init; } = [];
+
+    public string[] CacheWrites { get; init; } = [];
+
+    public string[] Reasoning { get; init; } = [];
+
+    /// <summary>The places of the number of web searches. A text there counts as one.</summary>
+    public string[] Searches { get; init; } = [];
+
+    /// <summary>Returns null for an unknown host, such as this machine or a proxy.</summary>
+    public static Provider? Of(Uri endpoint) =>
+        Array.Find(All, provider => provider.Hosts.Any(host => $".{endpoint.Host}".EndsWith($".{host}", StringComparison.OrdinalIgnoreCase)));
+
+    /// <summary>Returns an expression that matches the words of any provider.</summary>
+    public static Regex Join(Func<Provider, string?> words, string following = "") => new(
+        $"({string.Join('|', All.Select(words).OfType<string>())}){following}",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.Multiline | RegexOptions.ExplicitCapture);
+
+    /// <summary>Returns the values that an object has in the places of any provider.</summary>
+    public static IEnumerable<JsonNode> Find(JsonNode json, Func<Provider, string[]> places) =>
+        All.SelectMany(places).Select(place => Follow(json, place)).OfType<JsonNode>();
+
+    private static JsonNode? Follow(JsonNode? node, ReadOnlySpan<char> path)
+    {
+        foreach (var field in path.Split('.'))
+        {
+            if (node is JsonArray items) node = items.FirstOrDefault();
+            if (node is not JsonObject fields) return null;
+
+            node = fields[path[field].ToString()];
+        }
+
+        return node;
+    }
+}
