@@ -91,6 +91,12 @@ public sealed class ModelOptions
     /// <summary>The price of a million output tokens in which the model thinks. The default is <see cref="OutputPrice"/>.</summary>
     public double? ReasoningPrice { get; set; }
 
+    /// <summary>The price of one web search that the provider runs, such as 0.01.</summary>
+    public double? WebSearchPrice { get; set; }
+
+    /// <summary>The price of one call of any other tool that the provider runs, such as its file search, code interpreter or image generation.</summary>
+    public double? HostedToolPrice { get; set; }
+
     /// <summary>
     /// What happens to a summary when the model fails: "fall-back" takes sentences of the text instead and says so, "fail" fails the task,
     /// which is retried if that may help.

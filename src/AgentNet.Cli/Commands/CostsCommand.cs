@@ -81,7 +81,7 @@ internal static class CostsCommand
             CostNotes.NameOf(row), row.Tenant, $"{sums.Requests:N0}", $"{sums.InputTokens:N0}", sums.CachedTokens == 0 ? "" : $"{sums.CachedTokens:N0}",
             sums.CachedTokens == 0 ? "" : $"{sums.CacheHitRate:0%}", $"{sums.OutputTokens:N0}", sums.ReasoningTokens == 0 ? "" : $"{sums.ReasoningTokens:N0}",
             CostNotes.CostOf(sums),
-            sums.UnconfirmedRequests == 0 ? "" : CostNotes.FormatCost(sums.UnconfirmedCost),
+            CostNotes.UnconfirmedOf(sums),
         ];
     }
 }

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
@@ -44,13 +43,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
     private static IChatClient Adapt(IChatClient model, StoredRequest request, TaskContext context)
     {
         model = new CallIds(AnswerReader.Over(new PacedTokens(model, TokenPace.OfProcess, TimeProvider.System)));
-        var settings = model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>();
-
-        // Anthropic charges more for marked text, so the bill of a program for 0.2 would rise if its requests are rare.
-        var mayRaiseBill = model.GetService<ChatClientMetadata>()?.ProviderName == "anthropic"
-            && settings is not { SetsPromptCaching: true } && !context.Options.HasDefaultsOf("0.3");
-        if (settings is not { PromptCaching: false } && !mayRaiseBill)
-            model = new PromptCache(model, AgentId.IsConversation(context.AgentId) ? context.AgentId : null);
+        model = PromptCache.Over(model, model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>(), context);
         return request.Run.Policy.AnswersTask && context.Exchange?.Input.ResultSchema is not null ? new StructuredOutput(model) : model;
     }
 
@@ -62,7 +55,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
     private async IAsyncEnumerable<ChatResponseUpdate> ReadWholeAsync(
         IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var update in (await _model.GetResponseAsync(messages, options, cancellationToken)).ToChatResponseUpdates()) yield return update;
+        foreach (var update in ProviderUsage.Split(await _model.GetResponseAsync(messages, options, cancellationToken))) yield return update;
     }
 
     /// <summary>The provider goes on when the node dies, so the next attempt reads the same response from its first token, unless it has failed.</summary>

@@ -78,28 +78,8 @@ internal sealed class AnswerRepair
             ["model"] = TextOf(answer["model"]),
             ["choices"] = new JsonArray(choices),
         };
-        if (answer["usage"] is JsonObject usage) wrapped["usage"] = ReadUsage(usage);
+        if (ChatUsage.Read(answer) is { } usage) wrapped["usage"] = usage;
         return wrapped;
-    }
-
-    private static JsonObject ReadUsage(JsonObject usage)
-    {
-        var (input, output) = (NumberOf(usage["prompt_tokens"]) ?? 0, NumberOf(usage["completion_tokens"]) ?? 0);
-
-        // Gemini includes the tokens of the model's thinking only in the total.
-        var total = Math.Max(NumberOf(usage["total_tokens"]) ?? 0, input + output);
-        var reasoning = NumberOf((usage["completion_tokens_details"] as JsonObject)?["reasoning_tokens"]) ?? total - input - output;
-
-        // DeepSeek has its own name for cached tokens.
-        var cached = NumberOf((usage["prompt_tokens_details"] as JsonObject)?["cached_tokens"]) ?? NumberOf(usage["prompt_cache_hit_tokens"]) ?? 0;
-        return new JsonObject
-        {
-            ["prompt_tokens"] = input,
-            ["completion_tokens"] = total - input,
-            ["total_tokens"] = total,
-            ["prompt_tokens_details"] = new JsonObject { ["cached_tokens"] = cached },
-            ["completion_tokens_details"] = new JsonObject { ["reasoning_tokens"] = reasoning },
-        };
     }
 
     private JsonObject ReadMessage(JsonObject answer)

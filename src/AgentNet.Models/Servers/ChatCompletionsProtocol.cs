@@ -24,7 +24,7 @@ internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
     /// <summary>Whether a request uses something that the Responses API would silently drop.</summary>
     public bool IsRequiredBy(List<ChatMessage> messages, ChatOptions? options) =>
         options is { StopSequences.Count: > 0 } or { Seed: not null } or { FrequencyPenalty: not null } or { PresencePenalty: not null }
-        || options?.RawRepresentationFactory?.Invoke(client) is ChatCompletionOptions and not PromptCache.ChatWithKey
+        || options?.RawRepresentationFactory?.Invoke(client) is ChatCompletionOptions and not PromptCache.ChatWithCache
         || messages.SelectMany(message => message.Contents).Any(content => content is DataContent data && data.HasTopLevelMediaType("audio"));
 
     public async Task<ChatResponse> SendAsync(List<ChatMessage> messages, ChatOptions? options, RequestStyle style, CancellationToken cancellationToken)

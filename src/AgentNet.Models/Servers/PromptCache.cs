@@ -2,10 +2,12 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Durable.Recording;
+using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 using OpenAI.Chat;
 using OpenAI.Responses;
@@ -32,6 +34,23 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
     private readonly ChatClientMetadata? _metadata = model.GetService<ChatClientMetadata>();
     private bool _isMarked;
     private bool _wasRefused;
+
+    /// <summary>Whether Claude also gets <see cref="CacheMarks"/> through chat completions.</summary>
+    public bool MarksForGateways { get; init; }
+
+    /// <summary>Adds this layer unless the settings or the program's defaults forbid it.</summary>
+    public static IChatClient Over(IChatClient model, ModelOptions? settings, TaskContext context)
+    {
+        // Anthropic charges more for marked text, so the bill of a program for an earlier release would rise if its requests are rare.
+        var isAsked = settings is { SetsPromptCaching: true };
+        var mayRaiseBill = model.GetService<ChatClientMetadata>()?.ProviderName == "anthropic" && !isAsked && !context.Options.HasDefaultsOf("0.3");
+        if (settings is { PromptCaching: false } || mayRaiseBill) return model;
+
+        return new PromptCache(model, AgentId.IsConversation(context.AgentId) ? context.AgentId : null)
+        {
+            MarksForGateways = isAsked || context.Options.HasDefaultsOf("0.4"),
+        };
+    }
 
     public static bool IsAboutCache(Refusal refusal) =>
         refusal.Kind == RefusalKind.Invalid && refusal.Mentions("cache_control", "prompt_cache_key", "prompt caching");
@@ -86,6 +105,7 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
         var marked = !mayMark ? null : _metadata!.ProviderName switch
         {
             "anthropic" when Mark.Value is not null && !HasMarks(sent, options) => AddMarks(sent, options?.Clone() ?? new ChatOptions()),
+            "openai" when MarksForGateways && CacheMarks.AreNeededBy(InnerClient) => AskForMarks(options?.Clone() ?? new ChatOptions()),
             "openai" when conversation is not null => AddKey(options?.Clone() ?? new ChatOptions()),
             _ => null,
         };
@@ -103,10 +123,20 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
             options.Instructions = null;
         }
 
-        // Writing to the cache costs more, and is wasted if no request can follow. Anthropic looks for an entry only up to 20 blocks before a mark.
-        var last = conversation is null && options.Tools is not { Count: > 0 } ? -1 : messages.FindLastIndex(message => message.Role != ChatRole.System);
+        // Anthropic looks for an entry only up to 20 blocks before a mark.
+        var last = MayContinue(options) ? messages.FindLastIndex(message => message.Role != ChatRole.System) : -1;
         var before = last < 0 ? -1 : messages.FindLastIndex(last, message => message.Role == ChatRole.Assistant) - 1;
         foreach (var index in new HashSet<int> { instructions, before, last }.Where(index => index >= 0)) messages[index] = AddMark(messages[index]);
+        return options;
+    }
+
+    // Writing to the cache costs more, and is wasted if no request can follow.
+    private bool MayContinue(ChatOptions options) => conversation is not null || options.Tools is { Count: > 0 };
+
+    private ChatOptions AskForMarks(ChatOptions options)
+    {
+        var mayContinue = MayContinue(options);
+        options.RawRepresentationFactory = client => client.GetService<ResponsesClient>() is null ? CacheMarks.Request(mayContinue) : null;
         return options;
     }
 
@@ -118,7 +148,7 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
         // Other servers of chat completions do not know the field, and some refuse it without naming it.
         var chatHasKey = _metadata!.ProviderUri is { } server && ServerDialect.Of(server).IsOriginal;
         options.RawRepresentationFactory = client => client.GetService<ResponsesClient>() is not null ? new CreateResponseOptions { PromptCacheKey = key }
-            : chatHasKey ? new ChatWithKey(key)
+            : chatHasKey ? new ChatWithCache(key)
             : null;
         return options;
     }
@@ -130,9 +160,12 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
         if (_wasRefused) Refusing.AddOrUpdate(_metadata!, _metadata!);
     }
 
-    /// <summary>Options of chat completions that the Responses API has too.</summary>
-    public sealed class ChatWithKey : ChatCompletionOptions
+    /// <summary>Options of chat completions that only serve the cache, so that a request may still use the Responses API.</summary>
+    public sealed class ChatWithCache : ChatCompletionOptions
     {
-        public ChatWithKey(string key) => Patch.Set("$.prompt_cache_key"u8, key);
+        public ChatWithCache(string? key = null)
+        {
+            if (key is not null) Patch.Set("$.prompt_cache_key"u8, key);
+        }
     }
 }

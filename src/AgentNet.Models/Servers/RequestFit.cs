@@ -19,9 +19,10 @@ internal static class RequestFit
         if (request["messages"] is not JsonArray messages) return;
 
         foreach (var message in messages.OfType<JsonObject>()) AttachedFields.Restore(message);
+        if (!dialect.IsOriginal) GatherInstructions(messages);
+        CacheMarks.Apply(request, messages);
         if (dialect.IsOriginal) return;
 
-        GatherInstructions(messages);
         foreach (var message in messages.OfType<JsonObject>())
         {
             message.Remove("name");

@@ -97,6 +97,39 @@ public sealed class CachingTests : IAsyncLifetime
         _node.Servers[agent].LastBody.ToJsonString().Contains(field).ShouldBe(isSent);
     }
 
+    [Theory]
+    [InlineData("0.3", null, false)]
+    [InlineData("0.3", "true", true)]
+    [InlineData("0.4", null, true)]
+    public async Task Marks_through_a_gateway_need_the_defaults_or_the_setting(string defaults, string? setting, bool isSent)
+    {
+        _node.Settings["AgentNet:Defaults"] = defaults;
+        _node.Settings["Models:kimi:Name"] = "anthropic/claude-large";
+        _node.Settings["Models:kimi:PromptCaching"] = setting;
+        await _node.InitializeAsync();
+
+        (await _node.Tasks.WaitAsync(await _node.SendAsync("kimi", "gateway", "Hi"))).Problem.ShouldBeNull();
+
+        _node.Servers["kimi"].LastBody.ToJsonString().Contains("cache_control").ShouldBe(isSent);
+    }
+
+    [Fact]
+    public async Task Anthropics_own_counts_of_searches_and_thinking_apply()
+    {
+        _node.Settings["Models:claude:WebSearchPrice"] = "1";
+        await _node.InitializeAsync();
+        const string counts = """
+            "output_tokens":300,"output_tokens_details":{"thinking_tokens":200},"server_tool_use":{"web_search_requests":2,"web_fetch_requests":1}
+            """;
+        _node.Servers["claude"].Answer(ModelServer.Reply(200, Answers.AnthropicText("Fine.").Replace("\"output_tokens\":300", counts)));
+
+        var id = await _node.SendAsync("claude", "searching", "Hi");
+        await _node.Tasks.WaitAsync(id);
+
+        var used = (await _node.Tasks.GetAsync(id)).Usage;
+        (used.ReasoningTokens, Math.Round(used.Cost, 4)).ShouldBe((200, 2.0003));
+    }
+
     [Fact]
     public async Task The_setting_turns_the_marks_off()
     {

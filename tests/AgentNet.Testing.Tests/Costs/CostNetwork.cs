@@ -48,6 +48,12 @@ internal static class CostNetwork
         [Capability("stream")]
         public async Task<string> StreamAsync(string text) => (await model.GetStreamingResponseAsync(text).ToChatResponseAsync()).Text;
 
+        [Capability("search")]
+        public async Task SearchAsync(int times)
+        {
+            for (var count = 0; count < times; count++) await model.GetResponseAsync("Hello", new() { Tools = [new HostedWebSearchTool()] });
+        }
+
         [Capability("delegate")]
         public static Task<string> DelegateAsync(string text, TaskContext task) => task.CallAsync<string>("ask", text);
 

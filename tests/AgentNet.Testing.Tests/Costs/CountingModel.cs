@@ -10,6 +10,9 @@ internal sealed class CountingModel(string id = "large") : TestModel
 
     public UsageDetails Usage { get; init; } = new() { InputTokenCount = 1000, OutputTokenCount = 100 };
 
+    /// <summary>The calls of hosted tools in each answer.</summary>
+    public AIContent[] Hosted { get; init; } = [];
+
     /// <summary>The model that really answers, as with a client that fails over.</summary>
     public string? AnswersAs { get; init; }
 
@@ -26,7 +29,7 @@ internal sealed class CountingModel(string id = "large") : TestModel
         yield return new ChatResponseUpdate(ChatRole.Assistant, new string('a', 40)) { ModelId = AnswersAs ?? id };
         if (asked == "break") throw new IOException("The connection broke.");
 
-        yield return new ChatResponseUpdate(ChatRole.Assistant, [new UsageContent(Usage)]);
+        yield return new ChatResponseUpdate(ChatRole.Assistant, [.. Hosted, new UsageContent(Usage)]);
     }
 
     public override object? GetService(Type serviceType, object? serviceKey = null) =>

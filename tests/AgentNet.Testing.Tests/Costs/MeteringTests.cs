@@ -1,4 +1,5 @@
 using AgentNet.Messages;
+using AgentNet.Tasks.Costs;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 using static AgentNet.Testing.Tests.Costs.CostNetwork;
@@ -40,6 +41,66 @@ public sealed class MeteringTests
 
         var total = (await network.ReadCostsAsync()).Total;
         (total.CachedTokens, total.CacheHitRate, total.ReasoningTokens, total.Cost).ShouldBe((800, 0.8, 60, 0.0028));
+    }
+
+    [Theory]
+    [InlineData(0, 0, 60, 1160, 1000, 160, 0.0054)] // thinking beside the answer
+    [InlineData(0, 0, 110, 1100, 1000, 100, 0.0045)] // thinking that the server has overestimated
+    [InlineData(0, 0, 110, null, 1000, 210, 0.00615)]
+    [InlineData(500, 0, 0, 1600, 1500, 100, 0.005)] // the cache beside the input
+    [InlineData(1000, 1000, 0, 1100, 1000, 100, 0.00325)] // the same tokens written and read
+    public async Task The_total_tells_what_input_and_output_lack(int cached, int written, int reasoning, int? total, int input, int output, double cost)
+    {
+        var usage = new UsageDetails
+        {
+            InputTokenCount = 1000, OutputTokenCount = 100, CachedInputTokenCount = cached, ReasoningTokenCount = reasoning, TotalTokenCount = total,
+            AdditionalCounts = new() { ["CacheCreationInputTokens"] = written },
+        };
+        await using var network = await StartAsync(new CountingModel { Usage = usage }, [.. Prices, "Models:default:CachedInputPrice=1"]);
+
+        await network.RunAsync("faq", "Hello");
+
+        var sums = (await network.ReadCostsAsync()).Total;
+        (sums.InputTokens, sums.OutputTokens, sums.Cost).ShouldBe((input, output, cost));
+    }
+
+    [Theory]
+    [InlineData("faq")]
+    [InlineData("ask")]
+    public async Task Each_call_of_a_hosted_tool_has_its_price(string capability)
+    {
+        var model = new CountingModel
+        {
+            Hosted =
+            [
+                new WebSearchToolCallContent("a"), new WebSearchToolCallContent("a"), new WebSearchToolCallContent("b"),
+                new CodeInterpreterToolCallContent("c"),
+            ],
+        };
+        await using var network = await StartAsync(model, [.. Prices, "Models:default:WebSearchPrice=1", "Models:default:HostedToolPrice=10"]);
+
+        await network.RunAsync(capability, "Hello");
+
+        (await network.ReadCostsAsync()).Total.Cost.ShouldBe(12.0045);
+    }
+
+    [Fact]
+    public async Task A_budget_must_hold_one_search_and_counts_all()
+    {
+        var model = new CountingModel { Hosted = [new WebSearchToolCallContent("a"), new WebSearchToolCallContent("b")] };
+        await using var network = await StartAsync(model, [.. Prices, "Models:default:WebSearchPrice=1"]);
+
+        (await network.RunAsync("search", 3, task => task.Budget = new() { Cost = 4.5 })).ShouldBe("budget-exceeded");
+
+        model.Limits.Count.ShouldBe(2);
+    }
+
+    [Fact]
+    public void A_reservation_without_a_price_is_shown_in_tokens()
+    {
+        var sums = new CostSums(1, 0, 0, 0, 0, 0, 0, UnpricedRequests: 1, UnconfirmedRequests: 1, UnconfirmedTokens: 1200, UnconfirmedCost: 0);
+
+        (CostNotes.CostOf(sums), CostNotes.UnconfirmedOf(sums)).ShouldBe(("no price", "1,200 tokens"));
     }
 
     [Theory]

@@ -100,6 +100,40 @@ public sealed class OutageTests
         (await (await SubmitAsync(network, "faq", count: 1))[0].ResultAsync()).ShouldBe("main");
     }
 
+    [Theory]
+    [InlineData("faq", 429, "insufficient_quota")]
+    [InlineData("team", 402, "")]
+    [InlineData("twice", 404, "")]
+    [InlineData("stream", 400, "model_decommissioned")]
+    public async Task The_fallback_answers_for_a_model_that_has_no_credit_or_is_retired(string capability, int status, string error)
+    {
+        await using var network = await StartAsync(FallsBack);
+        (_main.Status, _main.Error) = (_ => status, error);
+
+        for (var count = 0; count < 3; count++) (await (await SubmitAsync(network, capability, count: 1))[0].ResultAsync()).ShouldContain("spare");
+
+        _main.Requests.Count.ShouldBe(1);
+        _main.Status = _ => 0;
+        await network.AdvanceAsync(TimeSpan.FromSeconds(11));
+        (await (await SubmitAsync(network, "faq", count: 1))[0].ResultAsync()).ShouldBe("main");
+    }
+
+    [Theory]
+    [InlineData(402, "model-refused")]
+    [InlineData(503, null)]
+    public async Task Without_credit_a_task_waits_only_for_a_fallback_that_may_come_back(int statusOfFallback, string? code)
+    {
+        await using var network = await StartAsync(FallsBack);
+        (_main.Status, _spare.Status) = (_ => 402, _ => statusOfFallback);
+
+        var task = (await SubmitAsync(network, "faq", count: 1))[0];
+        await network.AdvanceAsync(TimeSpan.FromMinutes(1));
+        _spare.Status = _ => 0;
+
+        if (code is null) (await task.ResultAsync()).ShouldBe("spare");
+        else (await task.GetAsync()).Problem.Code.ShouldBe(code);
+    }
+
     [Fact]
     public async Task The_fallback_gets_the_layers_of_the_agent_and_ids_that_it_accepts()
     {

@@ -6,7 +6,7 @@ using static AgentNet.Messages.ModelOutcome.Types;
 
 namespace AgentNet.AI.Metering;
 
-/// <summary>What a request does when its model is down, at its limit, without credit or retired: it goes to the fallback, or waits. See docs/ai/outages.md.</summary>
+/// <summary>What a request does when its model cannot answer: it goes to the fallback, or waits. See docs/ai/outages.md.</summary>
 internal sealed partial class ModelMeter
 {
     private readonly ModelPrice? _entry;

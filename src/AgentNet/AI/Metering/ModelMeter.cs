@@ -25,9 +25,7 @@ internal sealed partial class ModelMeter : IAsyncDisposable
     private readonly List<TaskStep> _inner = [];
     private ModelPrice _price = ModelPrice.None;
     private bool _repeatsTotals;
-    private UsageDetails? _earlier;
-    private UsageDetails? _reported;
-    private UsageDetails? _announced;
+    private RequestUsage? _usage;
     private string? _answeredBy;
     private long _written;
     private bool _isOpen;
@@ -56,6 +54,8 @@ internal sealed partial class ModelMeter : IAsyncDisposable
 
     /// <summary>The estimated tokens of the answer so far.</summary>
     public double WrittenTokens => _written / (double)TokenEstimate.BytesPerToken;
+
+    private RequestUsage Used => _usage ??= new RequestUsage(_repeatsTotals);
 
     /// <summary>Whether the code runs inside a request of this task.</summary>
     public static bool IsCounting(TaskContext context) => Current.Value is { _isOpen: true } meter && meter._context == context;
@@ -99,16 +99,6 @@ internal sealed partial class ModelMeter : IAsyncDisposable
     /// <summary>Reports the usage of a whole answer, which the caller is about to store if it <see cref="IsStored"/>.</summary>
     public Task ReportAnswerAsync() => _isOpen ? ReportAsync(IsStored) : Task.CompletedTask;
 
-    private static UsageDetails? Sum(UsageDetails? one, UsageDetails? other)
-    {
-        if (one is null || other is null) return one ?? other;
-
-        var sum = new UsageDetails();
-        sum.Add(one);
-        sum.Add(other);
-        return sum;
-    }
-
     private static bool IsInterruption(Exception? error) =>
         error is not null && (error is OperationCanceledException or TimeoutException || IsInterruption(error.InnerException));
 
@@ -145,7 +135,7 @@ internal sealed partial class ModelMeter : IAsyncDisposable
     private void Reset()
     {
         lock (_inner) _inner.Clear();
-        _earlier = _reported = _announced = null;
+        _usage = null;
         _answeredBy = null;
         _failure = null;
         _written = 0;
@@ -155,7 +145,10 @@ internal sealed partial class ModelMeter : IAsyncDisposable
     private async Task<BudgetReserved?> ReserveAtCoordinatorAsync(int wanted, int longest, CancellationToken cancellationToken)
     {
         if (_step.Name == "") _step.Name = _context.Budget.NameRequest();
-        var step = new TaskStep(_step) { Usage = new Usage(_price.UsageOf(_inputTokens, 0)) { OutputTokens = wanted } };
+
+        // The model decides how often it searches, so one search is reserved.
+        var expected = new UsageCounts(_inputTokens, Searches: _options?.Tools?.Any(tool => tool is HostedWebSearchTool) == true ? 1 : 0);
+        var step = new TaskStep(_step) { Usage = new Usage(_price.UsageOf(expected)) { OutputTokens = wanted } };
         if (step.What == "") step.What = UnknownModel;
         try
         {
@@ -174,17 +167,11 @@ internal sealed partial class ModelMeter : IAsyncDisposable
 
     private void Note(ChatResponseUpdate update)
     {
-        if (!_hasAnswer) _announced = ProviderUsage.FindAnnounced(update);
         (_hasAnswer, _wasRefused) = (true, false);
         _answeredBy = update.ModelId ?? _answeredBy;
         _written += TokenEstimate.LengthOf(update.Contents);
         if (_written > 0 && Interlocked.Exchange(ref _probe, null) is { } probe) _ = _context.Budget.ReportAnsweringAsync(probe);
-        foreach (var content in update.Contents)
-        {
-            // OpenAI's client repeats the total so far. A client that runs functions itself begins a new request after their results.
-            if (content is UsageContent usage) _reported = _repeatsTotals ? usage.Details : Sum(_reported, usage.Details);
-            else if (content is FunctionResultContent) (_earlier, _reported) = (Sum(_earlier, _reported), null);
-        }
+        Used.Note(update);
     }
 
     // A request that was refused costs nothing. One that was interrupted may have been read.
@@ -192,19 +179,16 @@ internal sealed partial class ModelMeter : IAsyncDisposable
 
     private TaskStep Finish()
     {
-        var reported = Sum(_earlier, _reported) ?? _announced;
-        var (input, output) = (reported?.InputTokenCount ?? 0, reported?.OutputTokenCount ?? 0);
+        var used = Used.Counts;
+        var (input, output) = (used.Input, used.Output);
         var answered = _prices.FindByModel(_answeredBy, _price) is { } known && known != _price && !IsAlias() ? known : null;
         var price = answered ?? _price;
         var isEstimated = !_wasRefused && (input <= 0 || output <= 0);
         var step = new TaskStep(_step) { EndedAt = Now(), IsUnpriced = !price.IsSet && !_wasRefused, IsEstimated = isEstimated };
         step.What = answered?.Name ?? (step.What == "" ? _answeredBy ?? "" : step.What);
-        step.Usage = _wasRefused ? new Usage() : price.UsageOf(
-            input > 0 ? input : _inputTokens,
-            output > 0 ? output : (long)WrittenTokens,
-            Math.Max(0, reported?.CachedInputTokenCount ?? 0),
-            Math.Max(0, reported?.ReasoningTokenCount ?? 0),
-            ProviderUsage.CacheWritesOf(reported));
+        used = used with { Input = input > 0 ? input : _inputTokens, Output = output > 0 ? output : (long)WrittenTokens };
+        step.Usage = _wasRefused ? new Usage() : price.UsageOf(used);
+        _prices.WarnOfMissingFee(price, used, _context.Logger);
         lock (_inner) return AddInner(step, isReported: input > 0);
 
         // The model that was asked has answered, and another entry happens to name it too.

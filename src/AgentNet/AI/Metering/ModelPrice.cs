@@ -15,20 +15,26 @@ internal sealed record ModelPrice(string Key, string Name, bool IsSet, double In
     /// <summary>The most that one token of an answer can cost.</summary>
     public double OfOutputToken => Math.Max(Output, Reasoning) / PricedTokens;
 
-    /// <param name="written">The input tokens that the provider has written to its cache.</param>
-    public Usage UsageOf(long input, long output, long cached = 0, long reasoning = 0, long written = 0)
+    /// <summary>The price of one web search; null if the entry has none.</summary>
+    public double? Search { get; init; }
+
+    /// <summary>The price of one call of another tool that the provider runs; null if the entry has none.</summary>
+    public double? OtherTool { get; init; }
+
+    public Usage UsageOf(UsageCounts used)
     {
-        // Some clients report these beside the input and output, and not as a part of them.
-        if (cached + written > input) input += cached + written;
-        if (reasoning > output) output += reasoning;
-        var ofInput = ((input - cached - written) * Input) + (cached * CachedInput) + (written * CacheWrite);
+        // Gemini reads tokens from its cache in the request that writes them. Writing adds its surcharge then.
+        var plain = used.Input - used.Cached - used.Written;
+        var both = Math.Clamp(-plain, 0, used.Written);
+        var ofInput = (Math.Max(0, plain) * Input) + (used.Cached * CachedInput) + (used.Written * CacheWrite) - (both * Math.Min(Input, CacheWrite));
+        var ofOutput = ((used.Output - used.Reasoning) * Output) + (used.Reasoning * Reasoning);
         return new Usage
         {
-            InputTokens = input,
-            OutputTokens = output,
-            CachedTokens = cached,
-            ReasoningTokens = reasoning,
-            Cost = (ofInput + ((output - reasoning) * Output) + (reasoning * Reasoning)) / PricedTokens,
+            InputTokens = used.Input,
+            OutputTokens = used.Output,
+            CachedTokens = used.Cached,
+            ReasoningTokens = used.Reasoning,
+            Cost = ((ofInput + ofOutput) / PricedTokens) + (used.Searches * (Search ?? 0)) + (used.OtherTools * (OtherTool ?? 0)),
         };
     }
 }

@@ -66,6 +66,6 @@ internal sealed class PlainSender(
         }
 
         Whole = await client.GetResponseAsync(messages, sent, cancellationToken);
-        foreach (var update in Whole.ToChatResponseUpdates()) yield return update;
+        foreach (var update in ProviderUsage.Split(Whole)) yield return update;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 
 namespace AgentNet.AI.Metering;
@@ -10,6 +11,8 @@ namespace AgentNet.AI.Metering;
 /// <param name="Hosts">Each includes its subdomains.</param>
 internal sealed partial record Provider(string Name, params string[] Hosts)
 {
+    private static readonly ConcurrentDictionary<string, string[]> Paths = [];
+
     // The words are regular expressions that ignore case. They get each text of an error as a line, after the line "code CODE".
 
     public string? WrongKey { get; init; }
@@ -60,14 +63,26 @@ internal sealed partial record Provider(string Name, params string[] Hosts)
     public static IEnumerable<JsonNode> Find(JsonNode json, Func<Provider, string[]> places) =>
         All.SelectMany(places).Select(place => Follow(json, place)).OfType<JsonNode>();
 
-    private static JsonNode? Follow(JsonNode? node, ReadOnlySpan<char> path)
+    /// <summary>Returns the first usage in an answer of chat completions. Many events of a stream pass here, so it allocates nothing.</summary>
+    public static JsonObject? FindUsage(JsonObject answer)
     {
-        foreach (var field in path.Split('.'))
+        foreach (var provider in All)
         {
-            if (node is JsonArray items) node = items.FirstOrDefault();
+            foreach (var place in provider.Usage)
+                if (Follow(answer, place) is JsonObject { Count: > 0 } usage) return usage;
+        }
+
+        return null;
+    }
+
+    private static JsonNode? Follow(JsonNode? node, string place)
+    {
+        foreach (var name in Paths.GetOrAdd(place, path => path.Split('.')))
+        {
+            if (node is JsonArray { Count: > 0 } items) node = items[0];
             if (node is not JsonObject fields) return null;
 
-            node = fields[path[field].ToString()];
+            node = fields[name];
         }
 
         return node;

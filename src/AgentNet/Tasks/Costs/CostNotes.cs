@@ -9,6 +9,10 @@ internal static class CostNotes
 
     public static string CostOf(CostSums sums) => sums.Requests > 0 && sums.UnpricedRequests == sums.Requests ? "no price" : FormatCost(sums.Cost);
 
+    /// <summary>A reservation for a model without prices has no cost, which must not read as free.</summary>
+    public static string UnconfirmedOf(CostSums sums) =>
+        sums.UnconfirmedRequests == 0 ? "" : sums.UnconfirmedCost > 0 ? FormatCost(sums.UnconfirmedCost) : $"{Number(sums.UnconfirmedTokens)} tokens";
+
     public static string NameOf(CostRow row) => row.Name == "" ? "(none)" : row.Name;
 
     /// <summary>Says what the total lacks, and what the rest is.</summary>
@@ -18,7 +22,8 @@ internal static class CostNotes
         if (total.UnconfirmedRequests > 0)
         {
             yield return $"Not in the total: {Requests(total.UnconfirmedRequests)} whose node died before it reported the usage. "
-                + $"Reserved for them: {Number(total.UnconfirmedTokens)} tokens and a cost of {FormatCost(total.UnconfirmedCost)}.";
+                + $"Reserved for them: {Number(total.UnconfirmedTokens)} tokens"
+                + (total.UnconfirmedCost > 0 ? $" and a cost of {FormatCost(total.UnconfirmedCost)}." : ".");
         }
 
         if (total.UnpricedRequests > 0)

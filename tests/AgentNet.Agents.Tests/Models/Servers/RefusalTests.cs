@@ -29,7 +29,49 @@ public sealed class RefusalTests
     [InlineData("Invalid", 500, """{"error":{"code":500,"message":"tools param requires --jinja flag"}}""")]
     [InlineData("Invalid", 422, """{"detail":[{"msg":"Field required","input":"What is a context window?"}]}""")]
     [InlineData("Invalid", 400, "")]
+    [InlineData("NoCredit", 429, """{"error":{"code":"1113","message":"请充值"}}""")]
+    [InlineData("Filtered", 400, """{"error":{"code":"1301","message":"请修改"}}""")]
+    [InlineData("TooLong", 400, """{"error":{"code":1261,"message":"请修改"}}""")]
+    [InlineData("Invalid", 400, """{"error":{"message":"Wrong seed.","seed":1261}}""")]
+    [InlineData("Invalid", 400, """{"error":{"message":"max_tokens: 100000 > 64000, which is the maximum allowed number of output tokens"}}""")]
+    [InlineData("Temporary", 500, """{"error":{"message":"context deadline exceeded"}}""")]
     public void A_refusal_is_sorted_by_its_words(string kind, int status, string body) => $"{Refusal.Of(status, body).Kind}".ShouldBe(kind);
+
+    [Theory]
+    [InlineData("prompt too long; exceeded max context length by 1190 tokens", null)]
+    [InlineData("The input (9000 tokens) is longer than the model's context length (8192 tokens).", 8192)]
+    [InlineData("This model's maximum context length is 128,000 tokens.", null)]
+    [InlineData("The length of all messages is too long.", null)]
+    [InlineData("prompt token count of 9000 exceeds the limit of 8192", null)]
+    [InlineData("Range of input length should be [1, 30720]", 30720)]
+    [InlineData("输入内容超长", null)]
+    [InlineData("""Input is too long. Details: {"trace":"1"}""", null)]
+    public void A_full_context_has_many_wordings(string message, int? size)
+    {
+        var refusal = Refusal.Of(400, message);
+
+        (refusal.Kind, refusal.ContextTokens).ShouldBe((RefusalKind.TooLong, size));
+    }
+
+    [Theory]
+    [InlineData("key", 400, """{"code":"invalid-argument","error":"Incorrect API key provided."}""")]
+    [InlineData("key", 403, "Forbidden")]
+    [InlineData("model", 400, """{"error":{"message":"The model `old` has been decommissioned."}}""")]
+    [InlineData("model", 400, """{"message":"Invalid model: old"}""")]
+    [InlineData("model", 403, """{"error":{"code":"model_not_found"}}""")]
+    [InlineData("model", 410, "Gone")]
+    [InlineData("", 404, """{"error":{"message":"No endpoints found that support image input"}}""")]
+    [InlineData("", 404, """{"error":{"message":"Not found.","param":"input"}}""")]
+    [InlineData("", 400, """{"error":{"message":"This model does not support the effort 'xhigh'."}}""")]
+    [InlineData("", 503, "Model not found yet")]
+    public void A_wrong_key_and_a_retired_model_are_told_from_a_bad_request(string expected, int status, string body) =>
+        (Refusal.Of(status, body) switch { { IsAboutKey: true } => "key", { IsAboutModel: true } => "model", _ => "" }).ShouldBe(expected);
+
+    [Theory]
+    [InlineData("https://eu.api.openai.com/v1", "openai")]
+    [InlineData("https://generativelanguage.googleapis.com/v1beta/openai", "gcp.gemini")]
+    [InlineData("https://notopenrouter.ai/v1", null)]
+    public void A_provider_is_known_by_its_host(string endpoint, string? name) => (Provider.Of(new Uri(endpoint))?.Name).ShouldBe(name);
 
     [Fact]
     public async Task An_account_without_credit_is_asked_once_even_if_the_server_names_a_time()
