@@ -8,6 +8,7 @@ using AgentNet.Cli.Commands.Check;
 using AgentNet.Cli.Commands.Dev;
 using AgentNet.Cli.Commands.Doctor;
 using AgentNet.Cli.Commands.Mcp;
+using AgentNet.Cli.Commands.Models;
 using AgentNet.Cli.Commands.Moving;
 using AgentNet.Cli.Commands.Replays;
 using AgentNet.Cli.Commands.Retries;
@@ -116,6 +117,7 @@ internal static class CommandLine
             ClientsCommand.Create(),
             SealCommand.Create(),
             DoctorCommand.Create(),
+            ModelsCommand.Create(),
             CostsCommand.Create(),
             ReplayCommand.Create(),
             AuditCommand.Create(),

@@ -18,6 +18,9 @@ internal sealed class ConfiguredModel(IChatClient client, ModelOptions settings,
     // Anthropic's client refuses to ask for an answer in one piece if it may be long.
     private readonly bool _mustStream = client.GetService<ChatClientMetadata>()?.ProviderName == "anthropic";
 
+    /// <summary>The most tokens of an answer, if the settings limit them.</summary>
+    public int? OutputTokens { get; init; }
+
     public override Task<ChatResponse> GetResponseAsync(
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => _mustStream
         ? GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken)
@@ -34,10 +37,13 @@ internal sealed class ConfiguredModel(IChatClient client, ModelOptions settings,
 
     private ChatOptions? Apply(ChatOptions? options)
     {
-        if (_effort is null || options?.Reasoning?.Effort is not null) return options;
+        var needsEffort = _effort is not null && options?.Reasoning?.Effort is null;
+        var needsLimit = OutputTokens is not null && !(options?.MaxOutputTokens <= OutputTokens);
+        if (!needsEffort && !needsLimit) return options;
 
         var applied = options?.Clone() ?? new ChatOptions();
-        applied.Reasoning = new ReasoningOptions { Effort = _effort, Output = options?.Reasoning?.Output };
+        if (needsEffort) applied.Reasoning = new ReasoningOptions { Effort = _effort, Output = options?.Reasoning?.Output };
+        if (needsLimit) applied.MaxOutputTokens = OutputTokens;
         return applied;
     }
 }

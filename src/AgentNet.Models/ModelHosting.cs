@@ -2,6 +2,8 @@ using System.ClientModel;
 using System.ClientModel.Primitives;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
+using AgentNet.Common;
+using AgentNet.Models.Clients;
 using AgentNet.Models.Requests;
 using AgentNet.Models.Servers;
 using AgentNet.ReadyAgents.Models;
@@ -10,6 +12,7 @@ using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 using OpenAI;
 
 namespace AgentNet.Models;
@@ -17,6 +20,9 @@ namespace AgentNet.Models;
 /// <summary>Registers each model of the configuration as a chat client under its name, or applies its settings to the program's own client.</summary>
 internal static class ModelHosting
 {
+    // Local servers ask for no key, but the libraries insist on one.
+    public const string NoKey = "none";
+
     /// <param name="network">Sends the requests; by default over the network.</param>
     public static AgentNetBuilder AddModels(this AgentNetBuilder net, HttpMessageHandler? network = null)
     {
@@ -33,6 +39,7 @@ internal static class ModelHosting
         // The default model is registered with and without a key, whichever of the two the program has added.
         if (net.Services.Any(service => service.ServiceType == typeof(IChatClient) && !service.IsKeyedService))
             net.Services.TryAddKeyedSingleton(ModelOptions.Default, (services, _) => services.GetRequiredService<IChatClient>());
+        foreach (var (name, options) in models) net.WarnOfUnusedExtras(name, options);
         foreach (var (name, options) in models.Where(model => net.FindModel(model.Key) is null))
         {
             // Such an entry only gives prices to a client that is not among the services.
@@ -57,7 +64,16 @@ internal static class ModelHosting
     {
         var models = AgentNetOptions.ReadEach<ModelOptions>(configuration, ModelOptions.Section);
         foreach (var (name, model) in models)
-            model.SetsPromptCaching = configuration[$"{ModelOptions.Section}:{name}:{nameof(model.PromptCaching)}"] is not null;
+        {
+            var entry = configuration.GetSection($"{ModelOptions.Section}:{name}");
+            model.SetsPromptCaching = entry[nameof(model.PromptCaching)] is not null;
+            if (entry[nameof(model.Headers)] is { Length: > 0 })
+            {
+                throw new AgentNetException(
+                    "invalid-setting", $"'{entry.Path}:Headers' cannot have a value of its own. Set each header, such as {entry.Path}:Headers:X-Title.");
+            }
+        }
+
         return models;
     }
 
@@ -67,37 +83,76 @@ internal static class ModelHosting
     {
         Validate(name, options);
 
-        // Local servers ask for no key, but the library insists on one.
-        var key = Environment.GetEnvironmentVariable(options.ApiKeyVariable)?.Trim() is { Length: > 0 } known ? known : "none";
-        network ??= new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
-        var http = new HttpClient(new ServerHandler(ServerDialect.Of(options.Endpoint!), network)) { Timeout = Timeout.InfiniteTimeSpan };
+        var fields = new ExtraFields(name, options);
+        var key = ReadKey(options) ?? NoKey;
+        var protocol = ProviderProtocol.Of(name, options);
+        network = ExtraHeaders.AddTo(network ?? CreateNetwork(), options);
+        var client = protocol?.CreateClient(options, key, fields.AddTo(new IdleTimeout(options.Timeout, network)))
+            ?? CreateOpenAIClient(options, key, fields.AddTo(new ServerHandler(ServerDialect.Of(options.Endpoint!), network)), tokens);
+        var window = new ContextWindow(options, tokens is null && protocol is null ? network : null, key);
+        client = client.AsBuilder().UseOpenTelemetry(sourceName: AgentNetMetrics.Name).Build();
+        return new ConfiguredModel(client, options, window) { OutputTokens = fields.OutputTokens };
+    }
+
+    /// <summary>A redirect would take the headers, and the keys among them, to another server.</summary>
+    public static HttpMessageHandler CreateNetwork() =>
+        new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
+
+    /// <summary>Returns null if the variable is empty.</summary>
+    public static string? ReadKey(ModelOptions options) =>
+        Environment.GetEnvironmentVariable(options.ApiKeyVariable)?.Trim() is { Length: > 0 } key ? key : null;
+
+    public static void Validate(string name, ModelOptions options)
+    {
+        if (options.Endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" } || options.Name == "")
+        {
+            throw new AgentNetException(
+                "invalid-setting",
+                options is { HasProviderProtocol: true, Name: "" }
+                    ? $"A model needs Models:{name}:Name, such as {(options.Protocol == ModelOptions.Gemini ? "gemini-2.5-flash" : "claude-sonnet-4-6")}."
+                    : $"A model needs Models:{name}:Endpoint, such as http://localhost:11434/v1, with its scheme, and Models:{name}:Name.");
+        }
+
+        if (options.TokenScope != "" && options.HasProviderProtocol)
+            throw new AgentNetException("invalid-setting", $"Models:{name}:TokenScope works only with OpenAI's protocols. Remove it, and use a key.");
+        if (options.TokenScope != "" && options.Endpoint.Scheme != "https")
+            throw new AgentNetException("invalid-setting", $"Models:{name}:Endpoint must begin with https://, since its TokenScope sends a token there.");
+        if (options.HasProviderProtocol && !ExtraHeaders.CanSend(ReadKey(options) ?? ""))
+            throw new AgentNetException("invalid-setting", $"The key in {options.ApiKeyVariable} must be one line of ASCII characters. Copy it again.");
+
+        ExtraHeaders.Validate(name, options);
+        _ = new ExtraFields(name, options);
+    }
+
+    private static IChatClient CreateOpenAIClient(ModelOptions options, string key, HttpMessageHandler network, AuthenticationTokenProvider? tokens)
+    {
         var settings = new OpenAIClientOptions
         {
             Endpoint = options.Endpoint,
             NetworkTimeout = options.Timeout,
             RetryPolicy = new RetryAnswered(),
-            Transport = new HttpClientPipelineTransport(http),
+            Transport = new HttpClientPipelineTransport(new HttpClient(network) { Timeout = Timeout.InfiniteTimeSpan }),
         };
 #pragma warning disable OPENAI001 // The constructor with a policy is marked as experimental.
         var server = tokens is null
             ? new OpenAIClient(new ApiKeyCredential(key), settings)
             : new OpenAIClient(new BearerTokenPolicy(tokens, options.TokenScope), settings);
 #pragma warning restore OPENAI001
-        var client = AnswerReader.Over(new OpenAIModel(server, options))
-            .AsBuilder().UseOpenTelemetry(sourceName: AgentNetMetrics.Name).Build();
-        return new ConfiguredModel(client, options, new ContextWindow(options, tokens is null ? network : null, key));
+        return AnswerReader.Over(new OpenAIModel(server, options));
     }
 
-    private static void Validate(string name, ModelOptions options)
+    /// <summary>Only a warning, since a test replaces a model of the settings by its own client.</summary>
+    private static void WarnOfUnusedExtras(this AgentNetBuilder net, string name, ModelOptions options)
     {
-        if (options.Endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" } || options.Name == "")
-        {
-            throw new AgentNetException(
-                "invalid-setting", $"A model needs Models:{name}:Endpoint, such as http://localhost:11434/v1, with its scheme, and Models:{name}:Name.");
-        }
+        // A later call would take the client that this one adds for the program's own.
+        if (options is { ExtraFields.Count: 0, Headers.Count: 0 }) return;
+        if (net.Services.Any(service => service.ServiceType == typeof(ModelOptions) && name.Equals(service.ServiceKey))) return;
 
-        if (options.TokenScope != "" && options.Endpoint.Scheme != "https")
-            throw new AgentNetException("invalid-setting", $"Models:{name}:Endpoint must begin with https://, since Models:{name}:TokenScope sends a token to it.");
+        net.Services.AddKeyedSingleton(name, options);
+        if (net.FindModel(name) is null) return;
+
+        net.Services.AddStartCheck(services => services.GetRequiredService<ILogger<ConfiguredModel>>().LogWarning(
+            "ExtraFields and Headers of Models:{Name} have no effect, since the program adds its own client. Set them on that client, or remove it.", name));
     }
 
     /// <summary>Azure's TokenCredential derives from a type of System.ClientModel, so this package needs no library of Azure.</summary>

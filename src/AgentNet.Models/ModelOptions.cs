@@ -12,15 +12,44 @@ public sealed class ModelOptions
     public const string Section = "Models";
     public const string Default = "default";
 
-    /// <summary>The address of a server with OpenAI's protocol, such as http://localhost:11434/v1 for Ollama.</summary>
+    internal const string Anthropic = "anthropic";
+    internal const string Gemini = "gemini";
+
+    /// <summary>
+    /// The address of the server, such as http://localhost:11434/v1 for Ollama. With the protocols of Anthropic and Gemini, the default is the provider's.
+    /// </summary>
     /// <remarks>An entry for a client that the program has added needs no address and no name.</remarks>
-    public Uri? Endpoint { get; set; }
+    public Uri? Endpoint
+    {
+        get => field ?? Protocol switch
+        {
+            Anthropic => new Uri("https://api.anthropic.com"),
+            Gemini => new Uri("https://generativelanguage.googleapis.com"),
+            _ => null,
+        };
+        set;
+    }
 
     /// <summary>The model's name at the endpoint, such as llama3.2.</summary>
     public string Name { get; set; } = "";
 
-    /// <summary>The environment variable that contains the API key, so that the key stays out of files. Local servers need none.</summary>
-    public string ApiKeyVariable { get; set; } = "OPENAI_API_KEY";
+    /// <summary>
+    /// The protocol of the server. "auto" uses OpenAI's Responses API for OpenAI, Azure and models that ask for it, and otherwise chat completions.
+    /// "responses" or "chat-completions" allows only that one. "anthropic" and "gemini" use these providers' own. See docs/ai/providers.md.
+    /// </summary>
+    [AllowedValues("auto", "responses", "chat-completions", Anthropic, Gemini, ErrorMessage = "Use auto, responses, chat-completions, anthropic or gemini.")]
+    public string Protocol { get; set; } = "auto";
+
+    /// <summary>
+    /// The environment variable that contains the API key, so that the key stays out of files. Local servers need none. With the protocols of
+    /// Anthropic and Gemini, the default is ANTHROPIC_API_KEY or GEMINI_API_KEY.
+    /// </summary>
+    /// <remarks>It follows <see cref="Protocol"/>, since the binder of .NET writes each default back, in this order.</remarks>
+    public string ApiKeyVariable
+    {
+        get => field ?? Protocol switch { Anthropic => "ANTHROPIC_API_KEY", Gemini => "GEMINI_API_KEY", _ => "OPENAI_API_KEY" };
+        set;
+    }
 
     /// <summary>
     /// The scope of a token that is sent instead of a key, such as https://ai.azure.com/.default for Microsoft Entra ID. The token comes from a
@@ -28,12 +57,11 @@ public sealed class ModelOptions
     /// </summary>
     public string TokenScope { get; set; } = "";
 
-    /// <summary>
-    /// Which of OpenAI's protocols is used. "auto" uses the Responses API for OpenAI, Azure and models that ask for it, and otherwise chat completions.
-    /// "responses" or "chat-completions" allows only that one.
-    /// </summary>
-    [AllowedValues("auto", "responses", "chat-completions", ErrorMessage = "Use auto, responses or chat-completions.")]
-    public string Protocol { get; set; } = "auto";
+    /// <summary>Fields that are added to the JSON of each request, such as enable_thinking. Objects are merged, and null removes a field.</summary>
+    public Dictionary<string, string> ExtraFields { get; } = [];
+
+    /// <summary>HTTP headers that are added to each request. An empty value removes a header. Their values are never shown.</summary>
+    public Dictionary<string, string> Headers { get; } = [];
 
     /// <summary>How much the model thinks before it answers: none, low, medium, high or xhigh. "default" leaves that to the model.</summary>
     [AllowedValues("default", "none", "low", "medium", "high", "xhigh", ErrorMessage = "Use default, none, low, medium, high or xhigh.")]
@@ -52,6 +80,9 @@ public sealed class ModelOptions
 
     /// <summary>Whether the requests of agents get what their provider needs to cache them: marks for Anthropic, and a key for OpenAI.</summary>
     public bool PromptCaching { get; set; } = true;
+
+    /// <summary>Whether the protocol is a provider's own, and none of OpenAI's.</summary>
+    internal bool HasProviderProtocol => Protocol is Anthropic or Gemini;
 
     /// <summary>Whether the configuration has a value for <see cref="PromptCaching"/>.</summary>
     internal bool SetsPromptCaching { get; set; }

@@ -70,6 +70,12 @@ internal static class ConfigCommand
             if (value is IDictionary { Count: > 0 } entries && entries is not (IDictionary<string, string> or IDictionary<string, int>))
                 return entries.Keys.Cast<string>().SelectMany(name => Flatten($"{key}:{name}", entries[name]!, configuration));
 
+            if (options is ModelOptions && value is Dictionary<string, string> { Count: > 0 } named)
+            {
+                var isSecret = property.Name == nameof(ModelOptions.Headers);
+                return named.Select(one => new Setting($"{key}:{one.Key}", isSecret ? "(hidden)" : one.Value, OriginOf($"{key}:{one.Key}", configuration)));
+            }
+
             var text = value is IEnumerable list and not string ? string.Join(", ", list.Cast<object>()) : $"{value}";
             return [new Setting(key, text != "" && Secrets.Contains(property.Name) ? "(hidden)" : text, OriginOf(key, configuration))];
         });

@@ -33,8 +33,15 @@ internal sealed class HoconFile(FileConfigurationSource source) : FileConfigurat
         }
     }
 
-    private static string KeyOf(string[] place) =>
-        ConfigurationPath.Combine(place[0] == "akka" ? place : place.Select(name => name.Replace("-", "")));
+    private static string KeyOf(string[] place)
+    {
+        if (place[0] == "akka") return ConfigurationPath.Combine(place);
+
+        // The names of a model's headers and fields go to its server.
+        var names = Array.ConvertAll(place, name => name.Replace("-", ""));
+        var isSent = Array.ConvertAll(names, name => name.ToLowerInvariant()) is ["models", _, "headers" or "extrafields", ..];
+        return ConfigurationPath.Combine(isSent ? [.. names[..3], .. place[3..]] : names);
+    }
 
     internal sealed class Definition : FileConfigurationSource
     {

@@ -19,6 +19,9 @@ public sealed partial class DocsTests
         "docs/deploy/production.md", "docs/deploy/replicated.md", "docs/deploy/standby.md", "docs/deploy/versions.md", "docs/secure/sealed-values.md",
         "docs/secure/tenants.md", "docs/deploy/moving.md", "docs/deploy/check.md",
 
+        // This needs a provider. ModelsCommandTests tries its settings.
+        "docs/ai/providers.md",
+
         // These need a certain task or question.
         "docs/ai/replay.md", "docs/ai/steps.md", "docs/durable/questions.md", "docs/durable/testing.md",
 
@@ -33,6 +36,7 @@ public sealed partial class DocsTests
         "agentnet node", "agentnet dev --join", "agentnet logs n1 --follow", "agentnet mcp", "agentnet kill", "agentnet restore",
         "agentnet audit verify --head", "agentnet connect learn", "agentnet connect --url", "agentnet clients block", "agentnet clients unblock",
         "agentnet retry ID", "agentnet standby", "agentnet dashboard", "agentnet chat support", "agentnet check", "agentnet move", "agentnet retry --again",
+        "agentnet models try",
     ];
 
     /// <summary>One network serves all pages, with the options of every `agentnet dev` that they show. The last page kills a node.</summary>

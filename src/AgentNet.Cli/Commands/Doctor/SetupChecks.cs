@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
+using AgentNet.Models;
+using AgentNet.Models.Clients;
 using AgentNet.ReadyAgents;
 using AgentNet.ReadyAgents.Files;
 using AgentNet.ReadyAgents.Models;
@@ -20,7 +22,7 @@ internal static class SetupChecks
             "documents", $"{folder} does not exist", $"Create it, or correct {ReadyAgentsOptions.Section}:ReadRoots."));
         var closed = agents.WriteRoots.Select(FolderRoots.WithoutTenant).Where(folder => !CanWrite(folder)).Select(folder => Finding.Wrong(
             "documents", $"{folder} cannot be written", $"Let the user who runs the node write there, or correct {ReadyAgentsOptions.Section}:WriteRoots."));
-        var models = configuration.GetSection(ModelOptions.Section).GetChildren().Select(model => CheckModelAsync(model.Key, AgentNetOptions.Read<ModelOptions>(configuration, model.Path), cancellationToken));
+        var models = ModelHosting.ReadModels(configuration).Select(model => CheckModelAsync(model.Key, model.Value, cancellationToken));
         return [.. missing, .. closed, .. CheckProxy(Environment.GetEnvironmentVariable), .. await Task.WhenAll(models)];
     }
 
@@ -36,28 +38,39 @@ internal static class SetupChecks
     /// <summary>Requests the list of models, which is free of charge.</summary>
     private static async Task<Finding> CheckModelAsync(string name, ModelOptions model, CancellationToken cancellationToken)
     {
-        var (check, key) = ($"model {name}", Environment.GetEnvironmentVariable(model.ApiKeyVariable));
+        var (check, key) = ($"model {name}", ModelHosting.ReadKey(model));
         if (model is { Endpoint: null, Name: "" })
             return Finding.Warning(check, "has no address, so it works only in a program that adds its client", $"For other programs, set Models:{name}:Endpoint and Name.");
         if (model.Endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" } endpoint || model.Name == "")
             return Finding.Wrong(check, "has no address or no name", $"Set Models:{name}:Endpoint, such as http://localhost:11434/v1, and Models:{name}:Name.");
 
-        using var http = new HttpClient { Timeout = Patience };
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"{endpoint.OriginalString.TrimEnd('/')}/models");
-        if (!string.IsNullOrWhiteSpace(key) && model.TokenScope == "") request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key.Trim());
+        if (model.TokenScope == "") ModelHosting.Validate(name, model);
+        else ExtraHeaders.Validate(name, model);
+
+        var protocol = ProviderProtocol.Of(name, model);
+        using var http = new HttpClient(ExtraHeaders.AddTo(ModelHosting.CreateNetwork(), model)) { Timeout = Patience };
+        using var request = protocol?.DescribeModel(model, key ?? ModelHosting.NoKey)
+            ?? new HttpRequestMessage(HttpMethod.Get, $"{endpoint.OriginalString.TrimEnd('/')}/models");
+        if (key is not null && protocol is null && model.TokenScope == "") request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
         try
         {
             using var response = await http.SendAsync(request, cancellationToken);
-            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
+            var answer = await response.Content.ReadAsStringAsync(cancellationToken);
+
+            // Gemini refuses a key with the status 400.
+            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden || answer.Contains("API_KEY_INVALID", StringComparison.Ordinal))
             {
                 if (model.TokenScope != "") return Finding.Ok(check, $"{endpoint.OriginalString} answers. The token was not checked: only your program has the credential");
 
-                return string.IsNullOrEmpty(key)
+                return key is null
                     ? Finding.Wrong(check, $"{endpoint.OriginalString} wants a key, and {model.ApiKeyVariable} is empty", $"Set {model.ApiKeyVariable} before you start the node.")
                     : Finding.Wrong(check, $"{endpoint.OriginalString} refuses the key in {model.ApiKeyVariable}", "Correct it, then start the node again.");
             }
 
-            var known = response.IsSuccessStatusCode ? FindModels(await response.Content.ReadAsStringAsync(cancellationToken)) : [];
+            if (protocol is not null && response.StatusCode == HttpStatusCode.NotFound)
+                return Finding.Warning(check, $"{endpoint.OriginalString} does not list '{model.Name}'", $"Try it: agentnet models try {name}");
+
+            var known = response.IsSuccessStatusCode ? FindModels(answer) : [];
             return known.Count == 0 || known.Exists(one => one == model.Name || one == $"{model.Name}:latest")
                 ? Finding.Ok(check, $"{endpoint.OriginalString} answers")
                 : Finding.Warning(check, $"{endpoint.OriginalString} lists no '{model.Name}', but {string.Join(", ", known.Take(5))}", $"Correct Models:{name}:Name, or load the model there.");

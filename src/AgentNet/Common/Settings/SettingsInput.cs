@@ -5,8 +5,8 @@ using Microsoft.Extensions.Configuration.Json;
 namespace AgentNet.Common.Settings;
 
 /// <summary>
-/// Reads the Input of schedules and triggers. The configuration of .NET has only texts: it turns false into "False", and cannot tell "10115" from
-/// 10115. So values of a JSON file are read from the file itself, and the schema of the capability decides about all others.
+/// Reads the Input of schedules and triggers, and the ExtraFields of models. The configuration of .NET has only texts: it turns false into "False", and
+/// cannot tell "10115" from 10115. So values of a JSON file are read from the file itself, and the schema of the capability decides about all others.
 /// </summary>
 internal static class SettingsInput
 {

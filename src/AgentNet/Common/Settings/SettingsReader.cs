@@ -62,7 +62,7 @@ internal sealed class SettingsReader(IConfiguration configuration)
                 throw Wrong(setting, $"There is no setting '{setting.Path}'{NearestName.Suggest(setting.Key, known.Keys)}");
 
             var type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
-            if (type == typeof(Dictionary<string, string>) && property.Name == nameof(ScheduleOptions.Input)) CollectInput(setting);
+            if (type == typeof(Dictionary<string, string>) && property.Name is nameof(ScheduleOptions.Input) or "ExtraFields") CollectInput(setting);
             else if (type == typeof(Dictionary<string, string>) || type == typeof(Dictionary<string, int>))
                 CollectNamed(setting, type.GetGenericArguments()[1]);
             else if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Dictionary<,>)) CollectEach(setting, type.GetGenericArguments()[1]);
@@ -80,7 +80,9 @@ internal sealed class SettingsReader(IConfiguration configuration)
 
     private void CollectInput(IConfigurationSection input)
     {
-        if (input.Value is { Length: > 0 }) throw Wrong(input, $"'{input.Path}' cannot have a value of its own. Set its fields, such as {input.Path}:topic.");
+        var example = Same(input.Key, nameof(ScheduleOptions.Input)) ? "topic" : "enable_thinking";
+        if (input.Value is { Length: > 0 })
+            throw Wrong(input, $"'{input.Path}' cannot have a value of its own. Set its fields, such as {input.Path}:{example}.");
 
         foreach (var field in input.GetChildren()) _values[field.Path] = SettingsInput.ReadField(configuration, field);
     }

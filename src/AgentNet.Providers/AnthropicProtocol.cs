@@ -1,0 +1,58 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using AgentNet.Agents;
+using AgentNet.Models.Clients;
+using AgentNet.ReadyAgents.Models;
+using Anthropic;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Providers;
+
+/// <summary>Anthropic's Messages API, which <see cref="ProviderProtocol"/> finds by the name of this class.</summary>
+internal sealed class AnthropicProtocol : ProviderProtocol
+{
+    // Each request needs a limit, and the library's default of 1,024 tokens leaves no room for thinking.
+    private const int DefaultOutputTokens = 16_000;
+
+    public override IChatClient CreateClient(ModelOptions model, string key, HttpMessageHandler network)
+    {
+        var client = new AnthropicClient
+        {
+            BaseUrl = SplitEndpoint(model).Root,
+            ApiKey = key,
+            HttpClient = new HttpClient(new RetryAfterHandler(network)) { Timeout = Timeout.InfiniteTimeSpan },
+
+            // The node retries the task, and its handler limits the time.
+            MaxRetries = 0,
+            Timeout = TimeSpan.FromDays(1),
+            StreamIdleTimeout = Timeout.InfiniteTimeSpan,
+
+            // The node has its own span for each request.
+            OpenTelemetry = false,
+        };
+        return client.AsIChatClient(model.Name, DefaultOutputTokens);
+    }
+
+    public override HttpRequestMessage DescribeModel(ModelOptions model, string key) =>
+        new(HttpMethod.Get, $"{SplitEndpoint(model).Root}/v1/models/{Uri.EscapeDataString(model.Name)}")
+        {
+            Headers = { { "x-api-key", key }, { "anthropic-version", "2023-06-01" } },
+        };
+
+    /// <summary>The library's exceptions have no headers, so the wait moves into the body, where the node also finds that of Gemini.</summary>
+    private sealed class RetryAfterHandler(HttpMessageHandler network) : DelegatingHandler(network)
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var response = await base.SendAsync(request, cancellationToken);
+            if (response is not { IsSuccessStatusCode: false, Headers.RetryAfter.Delta: { } wait }) return response;
+
+            using var original = response.Content;
+            var text = await original.ReadAsStringAsync(cancellationToken);
+            var error = AgentJson.TryParse(text) as JsonObject ?? new JsonObject { ["message"] = text };
+            error["retryDelay"] = $"{(long)wait.TotalSeconds}s";
+            response.Content = JsonContent.Create(error);
+            return response;
+        }
+    }
+}
