@@ -27,7 +27,11 @@ internal static partial class OpenAIAnswers
     {
         // A client that searches documents puts them in tags before the person's words.
         var words = Template.Match(message) is { Success: true } match ? $"{match.Groups[1]}{match.Groups[2]}".Trim() : message.Trim();
-        if (question.Choices is not [_, ..] choices) return HasDocuments(message) ? words : message;
+        if (question.Choices is not [_, ..] choices)
+        {
+            var answer = HasDocuments(message) ? words : message;
+            return AnswerForm.Of(question.Schema)?.MayBeRemark(answer) == true ? null : answer;
+        }
 
         return choices.FirstOrDefault(choice => Is(choice, words) || Is(choice, words.TrimEnd('.', '!')))
             ?? (question.IsApproval && ApprovalForm.Accepts(words) ? words : null);

@@ -1,10 +1,13 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
+using AgentNet.Tasks;
 using AgentNet.Tasks.People;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet;
 
@@ -87,13 +90,15 @@ public sealed partial class TaskContext
     private Task<TResult> AskForTextAsync<TResult>(Addressee? to, string text, string[]? choices, string? key, Func<Answer, TResult> convert) =>
         AskAsync<Answer, TResult>(to, new Question(text, choices is [] ? null : choices), key, configure: null, async answer => convert(await answer));
 
-    private Task<Answer<T>?> AskForValueAsync<T>(Addressee? to, string text, TimeSpan atMost, string? key)
+    /// <param name="refusal">Why the answer of the round before was not valid.</param>
+    private Task<Answer<T>?> AskForValueAsync<T>(Addressee? to, string text, TimeSpan atMost, string? key, string refusal = "", int round = 1)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(text, "question");
         var isLimited = atMost != Timeout.InfiniteTimeSpan;
         var deadline = isLimited ? (Clock.GetUtcNow() + WaitOperation.Limit(atMost)).ToUnixTimeMilliseconds() : 0;
-        var form = StoredAnswer<T>.Form;
-        return AskAsync<StoredAnswer<T>, Answer<T>?>(to, new Question(text, form.Choices), key, Configure, ReadAsync);
+        var form = StoredAnswer<T>.FormOf(Options);
+        var name = $"answer {round} to {TaskIds.Hash(Encoding.UTF8.GetBytes($"{to} {key ?? text}"))}";
+        return AskAsync<StoredAnswer<T>, Answer<T>?>(to, new Question(text + refusal, form.Choices), round == 1 ? key : name, Configure, ReadAsync);
 
         void Configure(TaskRequest request)
         {
@@ -103,14 +108,29 @@ public sealed partial class TaskContext
 
         async Task<Answer<T>?> ReadAsync(Task<StoredAnswer<T>> answer)
         {
+            StoredAnswer<T> stored;
             try
             {
-                return (await answer).ToAnswer();
+                stored = await answer;
             }
             catch (SubTaskException expired) when (isLimited && expired.Outcome.State == TaskState.TimedOut)
             {
                 return null;
             }
+
+            if (!stored.Text.EndsWith(AnswerForm.Unchecked, StringComparison.Ordinal)) return stored.ToAnswer();
+
+            // A rule may look at the clock or a database, so a replay needs its first verdict.
+            var problems = await Steps.EachAsync($"validate {name}", () => ValidateAsync(stored.ToAnswer().Value));
+            return problems == ""
+                ? stored.ToAnswer()
+                : await AskForValueAsync<T>(to, text, atMost, key, $"\n\nThe last answer was refused: {problems}", round + 1);
+        }
+
+        async Task<string> ValidateAsync(T value)
+        {
+            await using var scope = Services.CreateAsyncScope();
+            return string.Join(' ', AnswerRules.FindProblems(value, scope.ServiceProvider).Distinct());
         }
     }
 

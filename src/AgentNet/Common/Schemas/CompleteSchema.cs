@@ -60,11 +60,13 @@ internal sealed class CompleteSchema(string text)
         if (keyword == "format" && problem.Contains(TypeFormats.Sealed, StringComparison.Ordinal)) return Jwe.Advice;
 
         // Violations without a keyword are fields that the schema does not have.
-        if (keyword is not ("" or "enum")) return problem;
+        if (keyword is not ("" or "enum") && !text.Contains(SchemaRules.MessagePrefix, StringComparison.Ordinal)) return problem;
 
         // The fragment is the place in the text of the schema, also behind references.
         var place = JsonPointer.Parse(Uri.UnescapeDataString(detail.SchemaLocation.Fragment.TrimStart('#')));
         var schema = JsonElement.Parse(text);
+        if (keyword is not ("" or "enum")) return SchemaRules.FindMessage(place.Evaluate(schema), keyword) ?? problem;
+
         if (keyword == "enum") return place.Evaluate(schema) is { } choice ? $"must be one of {string.Join(", ", choice.GetProperty(keyword).EnumerateArray())}" : problem;
 
         List<string> fields = place.GetParent()?.Evaluate(schema) is { ValueKind: JsonValueKind.Object } owner && owner.TryGetProperty("properties", out var properties)

@@ -26,12 +26,15 @@ internal sealed class TypeSchema
 
     private TypeSchema(bool isInput) => _isInput = isInput;
 
+    private Action<JsonObject, JsonTypeInfo>? AddRules { get; init; }
+
     /// <param name="declared">The parameter that takes the value, or the return parameter of a method; null if only the type is known.</param>
+    /// <param name="addRules">Gets the finished schema of each object.</param>
     /// <exception cref="NotSupportedException">No value of this type can be read or written.</exception>
-    public static JsonNode Of(Type type, ParameterInfo? declared)
+    public static JsonNode Of(Type type, ParameterInfo? declared, Action<JsonObject, JsonTypeInfo>? addRules = null)
     {
         var isResult = declared?.Position == -1;
-        var options = new AIJsonSchemaCreateOptions { TransformSchemaNode = new TypeSchema(isInput: !isResult).Correct };
+        var options = new AIJsonSchemaCreateOptions { TransformSchemaNode = new TypeSchema(isInput: !isResult) { AddRules = addRules }.Correct };
         var schema = JsonNode.Parse(AIJsonUtilities.CreateJsonSchema(type, serializerOptions: GeneratorOptions, inferenceOptions: options).GetRawText())!;
         if (IsNothing(schema)) throw new NotSupportedException($"{schema[Comment]}");
         if (declared is null) return schema;
@@ -79,6 +82,8 @@ internal sealed class TypeSchema
         if (context.TypeInfo.Properties.Any(property => property.IsExtensionData)) schema.Remove("additionalProperties");
         if (GeneratorTypes.IsShownAsNullable(context.TypeInfo.Type, member)) schema["type"] = schema["type"]![0]!.DeepClone();
         DescribeSealedParts(schema, context.TypeInfo);
+        SchemaRules.CorrectBounds(schema);
+        if (AddRules is not null && AgentJson.Options.GetTypeInfo(type) is { Kind: JsonTypeInfoKind.Object } info) AddRules(schema, info);
         if (member is PropertyInfo declared) AllowNullItems(schema, new NullabilityInfoContext().Create(declared));
         return schema;
     }

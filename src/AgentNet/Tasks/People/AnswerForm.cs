@@ -7,13 +7,22 @@ namespace AgentNet.Tasks.People;
 /// <summary>The fields of a typed answer. It turns what a person sends into JSON that fits the schema of the question.</summary>
 internal sealed class AnswerForm
 {
+    /// <summary>The comment of a schema whose type has further rules, see <see cref="AnswerRules"/>.</summary>
+    public const string NeedsCode = "The asking task validates the answer too.";
+
+    /// <summary>Follows the JSON of an answer to such a schema. So a replay leaves alone the answers that an earlier release has accepted and acted on.</summary>
+    public const string Unchecked = "\n";
+
     // A schema and the agent might read different ones of two equal names.
     private static readonly JsonDocumentOptions UniqueNames = new() { AllowDuplicateProperties = false };
+
+    private readonly string _suffix;
 
     public AnswerForm(string schema)
     {
         Schema = schema;
         var root = JsonNode.Parse(schema) as JsonObject ?? [];
+        _suffix = $"{root["$comment"]}" == NeedsCode ? Unchecked : "";
         var required = (root["required"] as JsonArray ?? []).Select(name => $"{name}").ToHashSet();
         Fields = root["properties"] is JsonObject { Count: > 0 } properties
             ? [.. properties.Select(property => AnswerField.Of(property.Key, property.Value, required.Contains(property.Key)))]
@@ -39,6 +48,9 @@ internal sealed class AnswerForm
     public string Instruction => Single is { } only
         ? $"Answer with {only.Takes}."
         : $"Answer with a line \"name: value\" for each field: {string.Join(", ", Fields.Select(Describe))}.";
+
+    /// <summary>The field whose value alone is an answer.</summary>
+    private AnswerField? Needed => (Fields.Count == 1 ? Fields : Fields.Where(one => one.IsRequired).ToList()) is [var needed] ? needed : null;
 
     /// <summary>Returns the form for the schema of a question, or null if the question takes a text.</summary>
     public static AnswerForm? Of(JsonElement? answerSchema) => answerSchema is { } schema ? new AnswerForm(schema.GetRawText()) : null;
@@ -71,6 +83,10 @@ internal sealed class AnswerForm
         }
     }
 
+    /// <summary>Whether a text names no field of a record whose needed field takes any text. In a chat, that may as well be a remark.</summary>
+    public bool MayBeRemark(string text) =>
+        Single is null && Needed is { Type: "string", Format: "", Choices: [] } && !text.TrimStart().StartsWith('{') && !NamesField(text);
+
     /// <summary>Returns the JSON of an answer.</summary>
     /// <param name="text">JSON, lines of "name: value", or the value of the only field that is needed.</param>
     /// <exception cref="AgentNetException">The answer does not fit.</exception>
@@ -90,7 +106,7 @@ internal sealed class AnswerForm
         }
 
         var violation = new PayloadSchema(Schema, isTrusted: true).FindViolation(Encoding.UTF8.GetBytes(json)) ?? FindHugeNumber(answer);
-        return violation is null ? json : throw Invalid(violation);
+        return violation is null ? json + _suffix : throw Invalid(violation);
     }
 
     /// <summary>Joins the texts of fields to a record. Optional fields that are empty are left out.</summary>
@@ -123,15 +139,18 @@ internal sealed class AnswerForm
     {
         if (text.StartsWith('{')) return TryParse(text, out var json) ? json : throw Invalid("it begins with '{', but is not valid JSON, or has a field twice");
 
-        var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Select(line => line.Split([':', '='], 2, StringSplitOptions.TrimEntries)).ToList();
-        if (lines.Exists(line => line is [var name, _] && Find(name) is not null))
-            return Join(lines.Select(line => line is [var name, var value] ? (name, value) : throw Invalid("one of its lines names no field")));
+        if (NamesField(text))
+            return Join(Split(text).Select(line => line is [var name, var value] ? (name, value) : throw Invalid("one of its lines names no field")));
 
-        return (Fields.Count == 1 ? Fields : Fields.Where(field => field.IsRequired).ToList()) is [var needed] && text is not ("" or "null")
+        return Needed is { } needed && text is not ("" or "null")
             ? Join([(needed.Name, text)])
             : throw Invalid("it names none of the fields");
     }
+
+    private static IEnumerable<string[]> Split(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+        .Select(line => line.Split([':', '='], 2, StringSplitOptions.TrimEntries));
+
+    private bool NamesField(string text) => Split(text).Any(line => line is [var name, _] && Find(name) is not null);
 
     private AnswerField? Find(string name) => Fields.FirstOrDefault(field => field.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 

@@ -12,12 +12,16 @@ internal sealed class StoredAnswer<T>(string text, string? by = null)
 {
     private readonly T _value = (T)AgentJson.Read(Encoding.UTF8.GetBytes(text), typeof(T))!;
 
-    /// <exception cref="NotSupportedException">JSON cannot create the type.</exception>
-    public static AnswerForm Form => field ??= new AnswerForm(PayloadSchema.Of(typeof(T)).Text is { Length: > 0 } schema ? schema : "{}");
+    private static AnswerForm LenientForm => field ??= AnswerRules.CreateForm(typeof(T), requiresValues: false);
+
+    private static AnswerForm StrictForm => field ??= AnswerRules.CreateForm(typeof(T), requiresValues: true);
 
     public string Text { get; } = text;
 
     public string? By => by;
+
+    /// <exception cref="NotSupportedException">JSON cannot create the type.</exception>
+    public static AnswerForm FormOf(AgentNetOptions options) => options.HasDefaultsOf("0.4") ? StrictForm : LenientForm;
 
     public Answer<T> ToAnswer() => new(_value, by);
 }

@@ -4,8 +4,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using A2A;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Protocols.Chats;
 using AgentNet.Gateway.Tests.Chats;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Hosting;
 using ModelContextProtocol.Client;
@@ -148,6 +150,21 @@ public sealed class TypedQuestionTests(TypedQuestionTests.Shop shop) : IClassFix
         Task<ChatResult> SayAsync(params (string Role, string Content)[] messages) =>
             page.PostAsync(ChatPage.OpenAI, new { model = "refund", messages = messages.Select(one => new { role = one.Role, content = one.Content }) });
     }
+
+    [Theory]
+    [InlineData("Wait, how much is shipping?", false)]
+    [InlineData("Wait: how much is shipping?", false)]
+    [InlineData("street: Main Street 5", true)]
+    [InlineData("""{ "street": "Main Street 5" }""", true)]
+    public void A_remark_in_such_a_chat_is_not_the_text_of_a_field(string message, bool isAnswer)
+    {
+        var schema = JsonElement.Parse(AnswerRules.CreateForm(typeof(Address), requiresValues: true).Schema);
+        var question = new QuestionView("1", "Where to?", Choices: null, IsApproval: false, CallId: null, AnswerUntil: null, schema);
+
+        OpenAIAnswers.Read(question, message).ShouldBe(isAnswer ? message : null);
+    }
+
+    private sealed record Address(string Street, string? Floor = null);
 
     private sealed record Refund([Range(1, 500)] decimal Amount, Way Way, string? Note = null);
 

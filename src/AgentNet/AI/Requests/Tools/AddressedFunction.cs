@@ -1,3 +1,4 @@
+using AgentNet.Common.Schemas;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
@@ -18,6 +19,7 @@ internal sealed class AddressedFunction(AIFunction function, Addressee to, strin
 
         var whole = JsonSerializer.SerializeToNode(JsonSchema)!;
         var properties = new JsonObject(editable.Distinct().Select(name => KeyValuePair.Create(name, whole["properties"]![name]?.DeepClone())));
+        foreach (var field in properties.Select(property => property.Value).OfType<JsonObject>()) SchemaRules.CorrectBounds(field);
         var schema = new JsonObject { ["type"] = "object", ["properties"] = properties };
         foreach (var shared in (string[])["$defs", "definitions"])
             if (whole[shared] is { } definitions) schema[shared] = definitions.DeepClone();
