@@ -97,7 +97,7 @@ public sealed partial class ConversationClient
             var found = await tasks.FindAsync(open, cancellationToken);
             if (found.Count == 0 && (await tasks.AskAsync<TasksFound>(Tenant.Current.Enter(all), cancellationToken)).Tasks.Count == 0) return;
 
-            await RefuseHeldUndoAsync(found, cancellationToken);
+            await RefuseStuckUndoAsync(found, cancellationToken);
 
             // The oldest first: a parent that outlived its sub-task would react to that. Sub-tasks may belong to an undo, which must finish.
             var undoes = found.Any(task => task.IsUndoing);

@@ -1,6 +1,7 @@
 using System.Text;
 using AgentNet.Common;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
@@ -210,25 +211,47 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
     {
         while (await FindOpenAsync(conversation, cancellationToken) is { Count: > 0 } known)
         {
-            await RefuseHeldUndoAsync(known, cancellationToken);
+            await RefuseStuckUndoAsync(known, cancellationToken);
             foreach (var open in known.Where(task => task.EndedAt == 0))
                 await tasks.CancelAsync(new CancelTasks { TaskId = open.Request.Id, Reason = "The conversation is to be forgotten." }, cancellationToken);
             await Task.Delay(LookAgainAfter, cancellationToken);
         }
     }
 
-    /// <summary>Forgetting waits for undos, which need the content of their tasks. One that is held would keep it waiting forever.</summary>
-    private async Task RefuseHeldUndoAsync(IEnumerable<TaskInfo> open, CancellationToken cancellationToken)
+    /// <summary>Forgetting waits for undos, which need the content of their tasks. One that is held or asks a person could keep it waiting forever.</summary>
+    private async Task RefuseStuckUndoAsync(IEnumerable<TaskInfo> open, CancellationToken cancellationToken)
     {
         foreach (var task in open.Where(task => task.IsUndoing))
         {
             var below = new FindTasks { BelowIds = { task.Request.Id }, Held = true, Limit = 1 };
-            if ((task.IsHeld ? task : (await tasks.FindAsync(below, cancellationToken)).FirstOrDefault(subTask => subTask.IsUndoing)) is not { } held) continue;
+            if ((task.IsHeld ? task : (await tasks.FindAsync(below, cancellationToken)).FirstOrDefault(subTask => subTask.IsUndoing)) is { } held)
+            {
+                var id = Tenant.Current.Leave(held.Request.Id);
+                throw new AgentNetException(
+                    "undo-unfinished", $"Task '{id}' is held while it undoes its work, and needs its content for that. Try again after: agentnet retry {id}");
+            }
 
-            var id = Tenant.Current.Leave(held.Request.Id);
-            throw new AgentNetException(
-                "undo-unfinished", $"Task '{id}' is held while it undoes its work, and needs its content for that. Try again after: agentnet retry {id}");
+            if (await FindQuestionOfUndoAsync(task, cancellationToken) is { } question)
+            {
+                var id = Tenant.Current.Leave(task.Request.Id);
+                throw new AgentNetException(
+                    "undo-unfinished",
+                    $"Task '{id}' undoes its work, and waits for the consent or answer of a person: see `agentnet inbox {question}`. "
+                    + $"Try again after the answer, or leave the work done with: agentnet retry {id} --give-up");
+            }
         }
+    }
+
+    /// <summary>The questions of the work itself are cancelled before its undos begin, so they do not count.</summary>
+    private async Task<string?> FindQuestionOfUndoAsync(TaskInfo task, CancellationToken cancellationToken)
+    {
+        var below = new FindTasks { BelowIds = { task.Request.Id }, Limit = int.MaxValue };
+        var tree = task.Undo.HasBegun ? [task] : await tasks.FindAsync(below, cancellationToken);
+        var begun = tree.Where(one => one is { EndedAt: 0, IsUndoing: true, Undo.HasBegun: true }).Select(one => one.Request.Id).ToList();
+        if (begun.Count == 0) return null;
+
+        var questions = new FindTasks { BelowIds = { begun }, Capability = Question.Capability, States = { TaskState.Pending }, Limit = 1 };
+        return await tasks.FindAsync(questions, cancellationToken) is [var question] ? question.Request.Id : null;
     }
 
     private async Task<IReadOnlyList<TaskInfo>> FindOpenAsync(string conversation, CancellationToken cancellationToken) =>
