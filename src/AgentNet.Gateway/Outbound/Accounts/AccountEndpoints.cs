@@ -63,15 +63,22 @@ internal sealed class AccountEndpoints(OAuthAccounts accounts, InboxClient inbox
         var code = query["code"] is [{ Length: > 0 } given] ? given : null;
         try
         {
-            await accounts.EndConsentAsync(account, $"{query["state"]}", code);
+            await accounts.EndConsentAsync(account, $"{query["state"]}", code, query["iss"]);
         }
         catch (HttpRequestException failure)
         {
             throw Report(failure.Message);
         }
 
+        // Entra ID also says access_denied if an administrator must approve the application.
+        if (code is null && OAuthError.Clean(query["error_description"]) is { } description)
+            logger.LogWarning("The OAuth provider of '{Name}' has ended a consent without a code: {Description}", name, description);
+
         if (code is null && query["error"] != "access_denied")
-            throw Report($"The OAuth provider of '{name}' has returned '{Uri.EscapeDataString($"{query["error"]}")}' instead of a code. Check the Scopes.");
+        {
+            var error = Uri.EscapeDataString($"{query["error"]}");
+            throw Report($"The OAuth provider of '{name}' has returned '{error}' instead of a code. Check the Scopes and the Resource.");
+        }
 
         if (code is not null) Record("accounts.connect", name);
         await AnswerAsync(account, code is null ? AccessTokenFinder.Cancel : AccessTokenFinder.Done);

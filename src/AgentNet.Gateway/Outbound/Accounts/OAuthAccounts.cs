@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using AgentNet.Common;
 using AgentNet.Gateway.Connections;
+using AgentNet.Gateway.Outbound.Connections;
 using AgentNet.People;
 using AgentNet.Tasks.People;
 using Duende.IdentityModel.Client;
@@ -12,17 +13,18 @@ namespace AgentNet.Gateway.Outbound.Accounts;
 
 /// <summary>Connects, refreshes and disconnects the accounts of people. It keeps nothing in memory, so any node can do the next step.</summary>
 internal sealed class OAuthAccounts(
-    IConfiguration configuration, AgentNetOptions node, IServiceProviderIsService services, AccountStore store, TimeProvider clock,
-    IHostApplicationLifetime lifetime, ILogger<OAuthAccounts> logger) : IOAuthAccounts
+    IConfiguration configuration, AgentNetOptions node, IServiceProviderIsService services, AccountStore store, ConnectionStore providers,
+    PrivateNetworkGuard guard, TimeProvider clock, IHostApplicationLifetime lifetime, ILogger<OAuthAccounts> logger) : IOAuthAccounts
 {
     private static readonly TimeSpan ConsentLifetime = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan RefreshMargin = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    // Long enough for discovery, the provider's keys and the refresh itself.
-    private static readonly TimeSpan RefreshLease = (3 * OAuthClient.RequestTimeout) + TimeSpan.FromSeconds(5);
+    // Long enough for the provider's metadata, the refresh itself, and a slow store.
+    private static readonly TimeSpan RefreshLease = (3 * OAuthHttp.RequestTimeout) + TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<string, OAuthClient> _clients = CreateClients(configuration, node, services.IsService(typeof(IAccessTokenSource)));
+    private readonly Dictionary<string, OAuthClient> _clients = ReadSettings(configuration, node, services.IsService(typeof(IAccessTokenSource))).ToDictionary(
+        one => one.Key, one => new OAuthClient(one.Key, one.Value, node, providers, guard, clock, logger), StringComparer.OrdinalIgnoreCase);
 
     public IEnumerable<string> Names => _clients.Keys.Order(StringComparer.Ordinal);
 
@@ -49,35 +51,61 @@ internal sealed class OAuthAccounts(
         return null;
     }
 
+    public async Task<bool> DemandScopesAsync(AccessTokenRequest request, IReadOnlyList<string> scopes, CancellationToken cancellationToken)
+    {
+        var isNew = true;
+        await ChangeDemandedScopesAsync(
+            request,
+            grant =>
+            {
+                var added = scopes.Except((grant.Details ?? ClientOf(request).Configured).Scopes).ToList();
+                isNew = added.Count > 0;
+                return [.. (grant.DemandedScopes ?? []).Union(added).TakeLast(BearerChallenge.MaxScopes)];
+            },
+            cancellationToken);
+        return isNew;
+    }
+
     public async Task<bool> IsConnectedAsync(AccessTokenRequest account, CancellationToken cancellationToken) =>
         await FindGrantAsync(account, cancellationToken) is not null;
 
     /// <summary>Returns the address of the provider's page. An earlier consent that is still open ends, so a person has at most one row for it.</summary>
     public async Task<string> BeginConsentAsync(AccessTokenRequest account, CancellationToken cancellationToken)
     {
-        var consent = new Consent(CreateSecret(), CreateSecret(), clock.GetUtcNow() + ConsentLifetime);
-        var address = await ClientOf(account).CreateAuthorizeUrlAsync(consent.State, consent.Verifier);
+        // The new tokens replace the old ones, so they need their scopes too.
+        var (client, grant) = (ClientOf(account), (await FindReadableGrantAsync(account, cancellationToken))?.Grant);
+        var details = await client.PrepareConsentAsync([.. grant?.Details?.Scopes ?? [], .. grant?.DemandedScopes ?? []], cancellationToken);
+        var consent = new Consent(CreateSecret(), CreateSecret(), clock.GetUtcNow() + ConsentLifetime, client.Terms, details);
+        var address = await client.CreateAuthorizeUrlAsync(details, consent.State, consent.Verifier);
         await store.SaveAsync(CreateRow(account, consent), cancellationToken);
         return address;
     }
 
     /// <summary>Uses up a state, and stores the tokens for the code. The state is looked up among the rows of this person, so no other can use it.</summary>
     /// <param name="code">Null if the provider has returned an error.</param>
-    public async Task EndConsentAsync(AccessTokenRequest account, string state, string? code)
+    /// <param name="issuer">Null if the provider has not named itself.</param>
+    public async Task EndConsentAsync(AccessTokenRequest account, string state, string? code, string? issuer)
     {
         var (client, stop) = (ClientOf(account), lifetime.ApplicationStopping);
         var row = await store.FindAsync(account.Tenant, account.Person, NameOf<Consent>(account), stop) ?? throw Invalid();
         var consent = row.Read<Consent>();
         var isOpen = CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(state), Encoding.UTF8.GetBytes(consent.State))
-            && clock.GetUtcNow() < consent.ExpiresAt;
+            && clock.GetUtcNow() < consent.ExpiresAt
+            && (consent.Terms is null ? !client.NeedsDetails : consent.Terms == client.Terms);
 
         // The row stays until the tokens replace it, so they are not stored if the person is forgotten meanwhile.
         var used = CreateRow(account, consent with { ExpiresAt = DateTimeOffset.MinValue });
         if (!isOpen || !await store.TryReplaceAsync(row, used, stop)) throw Invalid();
-        if (code is null) return;
+        if (code is null)
+        {
+            // A scope that the person or the provider refuses would also spoil each later consent.
+            await ChangeDemandedScopesAsync(account, _ => [], stop);
+            return;
+        }
 
-        var tokens = await client.RedeemAsync(code, consent.Verifier) ?? throw Invalid();
-        if (!await store.TryReplaceAsync(used, CreateRow(account, ToGrant(client, tokens, refreshToken: null)), stop)) throw Invalid();
+        var (tokens, details) = await client.RedeemAsync(consent.Details ?? client.Configured, code, consent.Verifier, issuer) ?? throw Invalid();
+        var grant = Renew(new Grant(client.Terms, "", RefreshToken: null, RefreshAt: default) { Details = details }, tokens);
+        if (!await store.TryReplaceAsync(used, CreateRow(account, grant), stop)) throw Invalid();
 
         static AgentNetException Invalid() =>
             new("consent-invalid", "This sign-in has expired, was used already, or was begun by another user. Open the link again.");
@@ -90,7 +118,8 @@ internal sealed class OAuthAccounts(
         await store.DeleteAsync(account.Tenant, account.Person, [NameOf<Consent>(account), NameOf<Grant>(account)], cancellationToken);
         try
         {
-            if (found is var (_, grant)) await ClientOf(account).RevokeAsync(grant.RefreshToken ?? grant.AccessToken);
+            var client = ClientOf(account);
+            if (found is var (_, grant)) await client.RevokeAsync(grant.Details ?? client.Configured, grant.RefreshToken ?? grant.AccessToken);
         }
         catch (HttpRequestException failure)
         {
@@ -98,12 +127,11 @@ internal sealed class OAuthAccounts(
         }
     }
 
-    private static Dictionary<string, OAuthClient> CreateClients(IConfiguration configuration, AgentNetOptions node, bool hasSource)
+    private static IEnumerable<KeyValuePair<string, ConnectionOptions>> ReadSettings(IConfiguration configuration, AgentNetOptions node, bool hasSource)
     {
         var all = AgentNetOptions.ReadEach<ConnectionOptions>(configuration, ConnectionOptions.Section);
         foreach (var (name, settings) in all) OAuthSettings.Check(name, settings, node, hasSource);
-        return all.Where(one => one.Value.ClientId is not null)
-            .ToDictionary(one => one.Key, one => new OAuthClient(one.Key, one.Value), StringComparer.OrdinalIgnoreCase);
+        return all.Where(one => one.Value.RedirectUrl is not null);
     }
 
     private static string CreateSecret() => Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32));
@@ -121,7 +149,7 @@ internal sealed class OAuthAccounts(
         var next = grant;
         try
         {
-            next = await client.RefreshAsync(grant.RefreshToken!) is { } tokens ? ToGrant(client, tokens, grant.RefreshToken) : null;
+            next = await client.RefreshAsync(grant.Details ?? client.Configured, grant.RefreshToken!) is { } tokens ? Renew(grant, tokens) : null;
         }
         finally
         {
@@ -132,17 +160,44 @@ internal sealed class OAuthAccounts(
         return next?.AccessToken;
     }
 
+    /// <summary>Waits for a running refresh, which would lose its new tokens if the row changed.</summary>
+    private async Task ChangeDemandedScopesAsync(AccessTokenRequest account, Func<Grant, string[]> change, CancellationToken cancellationToken)
+    {
+        while (await FindReadableGrantAsync(account, cancellationToken) is var (row, grant))
+        {
+            var scopes = change(grant);
+            if (scopes.SequenceEqual(grant.DemandedScopes ?? [])) return;
+
+            if (clock.GetUtcNow() < grant.LeasedUntil) await Task.Delay(PollInterval, cancellationToken);
+            else if (await store.TryReplaceAsync(row, CreateRow(account, grant with { DemandedScopes = scopes }), cancellationToken)) return;
+        }
+    }
+
+    /// <summary>A new consent must be able to replace a grant whose key is gone.</summary>
+    private async Task<(AccountStore.Row Row, Grant Grant)?> FindReadableGrantAsync(AccessTokenRequest account, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await FindGrantAsync(account, cancellationToken);
+        }
+        catch (AgentNetException unreadable) when (unreadable.Code == "payload-sealed")
+        {
+            return null;
+        }
+    }
+
     private async Task<(AccountStore.Row Row, Grant Grant)?> FindGrantAsync(AccessTokenRequest account, CancellationToken cancellationToken) =>
         _clients.TryGetValue(account.Connection, out var client)
         && await store.FindAsync(account.Tenant, account.Person, NameOf<Grant>(account), cancellationToken) is { } row
         && row.Read<Grant>() is var grant && grant.Terms == client.Terms ? (row, grant) : null;
 
-    /// <param name="refreshToken">Stays valid if the provider sends no new one.</param>
-    private Grant ToGrant(OAuthClient client, TokenResponse tokens, string? refreshToken)
+    /// <summary>The refresh token stays valid if the provider sends no new one.</summary>
+    private Grant Renew(Grant grant, TokenResponse tokens)
     {
         var life = TimeSpan.FromSeconds(tokens.ExpiresIn);
         var refreshAt = life <= TimeSpan.Zero ? DateTimeOffset.MaxValue : clock.GetUtcNow() + (life > 2 * RefreshMargin ? life - RefreshMargin : life / 2);
-        return new Grant(client.Terms, tokens.AccessToken!, tokens.RefreshToken is { Length: > 0 } rotated ? rotated : refreshToken, refreshAt);
+        var refreshToken = tokens.RefreshToken is { Length: > 0 } rotated ? rotated : grant.RefreshToken;
+        return grant with { AccessToken = tokens.AccessToken!, RefreshToken = refreshToken, RefreshAt = refreshAt, LeasedUntil = default };
     }
 
     private OAuthClient ClientOf(AccessTokenRequest account) => _clients.GetValueOrDefault(account.Connection)
@@ -152,9 +207,15 @@ internal sealed class OAuthAccounts(
 
     private string NameOf<T>(AccessTokenRequest account) => $"{(typeof(T) == typeof(Grant) ? "grant" : "consent")} {ClientOf(account).Name}";
 
-    /// <summary>A consent for which the person is at the provider's page.</summary>
-    private sealed record Consent(string State, string Verifier, DateTimeOffset ExpiresAt);
+    /// <summary>A consent for which the person is at the provider's page. Release 0.3 stores neither terms nor details.</summary>
+    private sealed record Consent(string State, string Verifier, DateTimeOffset ExpiresAt, string? Terms = null, GrantDetails? Details = null);
 
     /// <param name="LeasedUntil">Until this time, a node is refreshing the tokens.</param>
-    private sealed record Grant(string Terms, string AccessToken, string? RefreshToken, DateTimeOffset RefreshAt, DateTimeOffset LeasedUntil = default);
+    private sealed record Grant(string Terms, string AccessToken, string? RefreshToken, DateTimeOffset RefreshAt, DateTimeOffset LeasedUntil = default)
+    {
+        public GrantDetails? Details { get; init; }
+
+        /// <summary>The scopes that the server has missed in a call. The next consent asks for them.</summary>
+        public string[]? DemandedScopes { get; init; }
+    }
 }

@@ -1,114 +1,211 @@
 using System.Buffers.Text;
-using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using AgentNet.Gateway.Connections;
 using Duende.IdentityModel.Client;
+using Microsoft.Extensions.Logging;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
 namespace AgentNet.Gateway.Outbound.Accounts;
 
 /// <summary>Speaks OAuth with the provider of one connection: the authorization code flow with PKCE, refresh and revocation.</summary>
-internal sealed class OAuthClient(string name, ConnectionOptions settings)
+internal sealed class OAuthClient
 {
-    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
+    private readonly ConnectionOptions _settings;
+    private readonly ILogger _logger;
+    private readonly OAuthHttp _http;
+    private readonly ProviderMetadata _metadata;
+    private readonly ServerDiscovery _discovery;
+    private readonly ClientRegistration _registration;
+    private readonly string? _defaultResource;
+    private int _hasWarned;
 
-    // All people share this client, so it keeps no cookies. A redirect would pass on secrets.
-    private static readonly HttpClient Http =
-        new(new SocketsHttpHandler { UseCookies = false, AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
-        {
-            Timeout = RequestTimeout,
-            MaxResponseContentBufferSize = 1 << 20,
-        };
+    public OAuthClient(
+        string name, ConnectionOptions settings, AgentNetOptions node, ConnectionStore store, PrivateNetworkGuard guard, TimeProvider clock, ILogger logger)
+    {
+        Name = name;
+        _settings = settings;
+        _logger = logger;
+        _http = new OAuthHttp(name, settings, guard);
+        _metadata = new ProviderMetadata(_http, clock);
+        _discovery = new ServerDiscovery(name, settings, _http, _metadata, store, logger);
+        _registration = new ClientRegistration(_http, RedirectUrl, clock);
+        _defaultResource = node.HasDefaultsOf("0.4") || settings.ClientId is null ? settings.Url?.GetLeftPart(UriPartial.Path) : null;
+        Configured = new GrantDetails(SendsNoResource ? null : settings.Resource, [.. settings.Scopes.SelectMany(SplitScopes)]);
+        var scopes = string.Join(' ', settings.Scopes.Order());
+        Terms = $"{settings.Url} {settings.Authority} {settings.TokenUrl} {settings.ClientId} {Configured.Resource} {scopes}";
+    }
 
-    // Entra ID and Google have endpoints on other paths or hosts. The node never reads a token, so it needs neither issuer nor keys.
-    private readonly DiscoveryCache? _discovery = settings.Authority is null ? null : new(
-        settings.Authority.OriginalString, () => Http, new DiscoveryPolicy { ValidateEndpoints = false, ValidateIssuerName = false, RequireKeySet = false });
+    public string Name { get; }
 
-    public string Name => name;
-
-    public Uri RedirectUrl => settings.RedirectUrl!;
+    public Uri RedirectUrl => _settings.RedirectUrl!;
 
     /// <summary>What a person consents to. Tokens from other settings are not used, since they would go to another server or lack a scope.</summary>
-    public string Terms { get; } =
-        $"{settings.Url} {settings.Authority} {settings.TokenUrl} {settings.ClientId} {settings.Resource} {string.Join(' ', settings.Scopes.Order())}";
+    public string Terms { get; }
 
-    public async Task<string> CreateAuthorizeUrlAsync(string state, string verifier)
+    /// <summary>The details that the settings name. They apply to the consents and grants of release 0.3, which stored none.</summary>
+    public GrantDetails Configured { get; }
+
+    /// <summary>Whether the settings leave the provider or the client open.</summary>
+    public bool NeedsDetails => OAuthSettings.IsDiscovered(_settings) || _settings.ClientId is null;
+
+    private bool SendsNoResource => string.Equals(_settings.Resource, "none", StringComparison.OrdinalIgnoreCase);
+
+    /// <param name="moreScopes">The scopes that the server has demanded of this person.</param>
+    public async Task<GrantDetails> PrepareConsentAsync(IEnumerable<string> moreScopes, CancellationToken cancellationToken)
     {
-        var address = settings.AuthorizeUrl?.OriginalString ?? Require((await DiscoverAsync())!.AuthorizeEndpoint);
-        return new RequestUrl(address).CreateAuthorizeUrl(
-            settings.ClientId!,
+        var found = OAuthSettings.IsDiscovered(_settings) ? await _discovery.DiscoverAsync(cancellationToken) : new GrantDetails(_defaultResource, []);
+        var details = found with
+        {
+            Resource = SendsNoResource ? null : _settings.Resource ?? found.Resource,
+            Scopes = [.. (Configured.Scopes.Length > 0 ? Configured : found).Scopes.Union(moreScopes)],
+        };
+        return _settings.ClientId is null ? details with { Client = await _registration.GetAsync(await ReadMetadataAsync(details), details.Scopes) } : details;
+    }
+
+    public async Task<string> CreateAuthorizeUrlAsync(GrantDetails details, string state, string verifier) =>
+        new RequestUrl(await FindAuthorizeUrlAsync(details)).CreateAuthorizeUrl(
+            details.Client?.Id ?? _settings.ClientId!,
             responseType: "code",
-            scope: string.Join(' ', settings.Scopes),
+            scope: string.Join(' ', details.Scopes),
             redirectUri: RedirectUrl.OriginalString,
             state: state,
             codeChallenge: Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes(verifier))),
             codeChallengeMethod: "S256",
-            extra: settings.Resource is null ? null : new Parameters { { "resource", settings.Resource } });
-    }
+            extra: details.Resource is null ? null : new Parameters { { "resource", details.Resource } });
 
-    /// <summary>Returns null if the provider refuses the code.</summary>
-    public async Task<TokenResponse?> RedeemAsync(string code, string verifier)
+    /// <summary>
+    /// Returns null if the provider refuses the code. Metadata names the forms of the secret that any client may use, and not the one of ours. So this
+    /// tries each, which a refresh must not do: a provider that misses the secret may call the grant invalid.
+    /// </summary>
+    /// <param name="issuer">The parameter iss of the provider's return (RFC 9207).</param>
+    public async Task<(TokenResponse Tokens, GrantDetails Details)?> RedeemAsync(GrantDetails details, string code, string verifier, string? issuer)
     {
-        using var request = new AuthorizationCodeTokenRequest { Code = code, CodeVerifier = verifier, RedirectUri = RedirectUrl.OriginalString };
-        if (settings.Resource is { } resource) request.Resource.Add(resource);
-        var response = await Http.RequestAuthorizationCodeTokenAsync(Complete(request, await FindTokenUrlAsync()));
-        return Check(response) ?? (ErrorOf(response) == "invalid_grant" ? null : throw Fail(response));
+        await CheckIssuerAsync(details, issuer);
+        var (address, forms) = await FindTokenEndpointAsync(details);
+        var errors = new List<OAuthError>();
+        foreach (var form in forms)
+        {
+            using var request = new AuthorizationCodeTokenRequest { Code = code, CodeVerifier = verifier, RedirectUri = RedirectUrl.OriginalString };
+            if (details.Resource is { } resource) request.Resource.Add(resource);
+            Complete(request, address, details, form);
+            var response = await _http.SendAsync(address, (client, _) => client.RequestAuthorizationCodeTokenAsync(request));
+            if (HasToken(response))
+            {
+                await WarnWithoutRefreshTokenAsync(response, details);
+                return (response, details with { Form = form });
+            }
+
+            errors.Add(OAuthError.Of(response, request.ClientSecret, code, verifier));
+            if (!errors[^1].MayLackSecret) break;
+        }
+
+        _logger.LogWarning("The OAuth provider of '{Name}' has refused the code of a consent: {Error}", Name, string.Join("; then ", errors.Distinct()));
+        if (details.Client is { } registered && errors[0].RefusesClient) _registration.Forget(registered);
+        return errors[^1].EndsGrant ? null : throw _http.Fail(errors[0].Summary);
     }
 
     /// <summary>Returns null if the refresh token was revoked or has expired.</summary>
-    public async Task<TokenResponse?> RefreshAsync(string refreshToken)
+    public async Task<TokenResponse?> RefreshAsync(GrantDetails details, string refreshToken)
     {
+        var (address, forms) = await FindTokenEndpointAsync(details);
         using var request = new RefreshTokenRequest { RefreshToken = refreshToken };
-        if (settings.Resource is { } resource) request.Resource.Add(resource);
-        return Check(await Http.RequestRefreshTokenAsync(Complete(request, await FindTokenUrlAsync())));
+        if (details.Resource is { } resource) request.Resource.Add(resource);
+        Complete(request, address, details, ChooseForm(details, forms));
+        var response = await _http.SendAsync(address, (client, _) => client.RequestRefreshTokenAsync(request));
+        if (HasToken(response)) return response;
+
+        // A registered client belongs to its grant, and no operator can correct its secret.
+        var error = OAuthError.Of(response, request.ClientSecret, refreshToken);
+        var hasLostClient = details.Client is not null && error.RefusesClient;
+        if (hasLostClient) _registration.Forget(details.Client!);
+        if (error.EndsGrant || hasLostClient)
+        {
+            _logger.LogInformation("The grant of a person for '{Name}' has ended, so they are asked again: {Error}", Name, error);
+            return null;
+        }
+
+        _logger.LogWarning("The OAuth provider of '{Name}' has not refreshed a token, and the person keeps their grant: {Error}", Name, error);
+        throw _http.Fail(
+            error.Summary, $"If that lasts, check {_http.Section}. If it affects one person only, they can connect again at {new Uri(RedirectUrl, "connect")}");
     }
 
     /// <summary>Does nothing if the provider names no endpoint for it.</summary>
-    public async Task RevokeAsync(string token)
+    public async Task RevokeAsync(GrantDetails details, string token)
     {
-        if ((await DiscoverAsync())?.RevocationEndpoint is not { } address) return;
+        if (details.Provider is null && _settings.Authority is null) return;
+        if (await ReadMetadataAsync(details) is not { RevocationEndpoint: { Length: > 0 } address } metadata) return;
 
         using var request = new TokenRevocationRequest { Token = token };
-        if (await Http.RevokeTokenAsync(Complete(request, Require(address))) is { IsError: true } failed) throw Fail(failed);
+        Complete(request, address, details, ChooseForm(details, FormsOf(details, metadata.TokenEndpointAuthMethodsSupported)));
+        if (await _http.SendAsync(address, (client, _) => client.RevokeTokenAsync(request)) is { IsError: true } failed)
+            throw _http.Fail($"{OAuthError.Of(failed, request.ClientSecret, token)}");
     }
 
-    private static string? ErrorOf(ProtocolResponse response) =>
-        response.Json is { ValueKind: JsonValueKind.Object } json && json.TryGetProperty("error", out var error) ? $"{error}" : null;
+    private static string[] SplitScopes(string scopes) => scopes.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    private T Complete<T>(T request, string address)
-        where T : ProtocolRequest
+    private static bool HasToken(TokenResponse response) => response is { Json.ValueKind: JsonValueKind.Object, IsError: false, AccessToken.Length: > 0 };
+
+    private static SecretForm ChooseForm(GrantDetails details, SecretForm[] allowed) => allowed.Contains(details.Form) ? details.Form : allowed[0];
+
+    /// <summary>Returns the forms that the settings or else the provider allow, the most likely one first.</summary>
+    private SecretForm[] FormsOf(GrantDetails details, ICollection<string> methods)
     {
+        if (details.Client is { } registered) methods = [registered.Method];
+        var (basic, post) = (methods.Contains("client_secret_basic"), methods.Contains("client_secret_post"));
+        var place = _settings.ClientSecretIn is not ClientSecretPlace.Auto ? _settings.ClientSecretIn
+            : basic == post ? ClientSecretPlace.Auto
+            : basic ? ClientSecretPlace.Header : ClientSecretPlace.Body;
+        return SecretOf(details) is null || place == ClientSecretPlace.Body ? [SecretForm.Body]
+            : place == ClientSecretPlace.Header ? [SecretForm.Header, SecretForm.HeaderAndId]
+            : [SecretForm.Header, SecretForm.Body, SecretForm.HeaderAndId];
+    }
+
+    private string? SecretOf(GrantDetails details) => details.Client is { } registered ? registered.Secret : _settings.ClientSecret;
+
+    /// <summary>Each request with a secret or token passes here, so this also checks its address.</summary>
+    private void Complete(ProtocolRequest request, string address, GrantDetails details, SecretForm form)
+    {
+        var origin = ServerDiscovery.OriginOf(_http.Require(address));
+        if (details.Provider is { } provider && !provider.Origins.Contains(origin))
+            throw _http.Fail($"it has moved an endpoint to {origin}", $"If you trust that address, set {_http.Section}:Authority to {provider.Issuer}");
+
         request.Address = address;
-        request.ClientId = settings.ClientId!;
-        request.ClientSecret = settings.ClientSecret;
-        request.ClientCredentialStyle = settings.ClientSecret is null ? ClientCredentialStyle.PostBody : ClientCredentialStyle.AuthorizationHeader;
-        return request;
+        request.ClientId = details.Client?.Id ?? _settings.ClientId!;
+        request.ClientSecret = SecretOf(details);
+        request.ClientCredentialStyle = form == SecretForm.Body ? ClientCredentialStyle.PostBody : ClientCredentialStyle.AuthorizationHeader;
+        if (form == SecretForm.HeaderAndId) request.Parameters.Add("client_id", request.ClientId);
     }
 
-    /// <summary>Providers have many codes for a grant that has ended. An outage or a wrong secret must not cost all people their tokens.</summary>
-    private TokenResponse? Check(TokenResponse response) => ErrorOf(response) switch
+    private async Task CheckIssuerAsync(GrantDetails details, string? issuer)
     {
-        null when response is { IsError: false, Json.ValueKind: JsonValueKind.Object, AccessToken.Length: > 0 } => response,
-        null or "invalid_client" or "incorrect_client_credentials" or "temporarily_unavailable" or "server_error" => throw Fail(response),
-        _ => response.HttpStatusCode >= HttpStatusCode.TooManyRequests ? throw Fail(response) : null,
-    };
-
-    private async Task<string> FindTokenUrlAsync() => settings.TokenUrl?.OriginalString ?? Require((await DiscoverAsync())!.TokenEndpoint);
-
-    private async Task<DiscoveryDocumentResponse?> DiscoverAsync()
-    {
-        var document = _discovery is null ? null : await _discovery.GetAsync();
-        return document is { IsError: true } ? throw Fail(document.Error) : document;
+        if (details.Provider is not { Issuer: var expected }) return;
+        if (issuer is null ? (await ReadMetadataAsync(details)).AuthorizationResponseIssParameterSupported : !ProviderMetadata.IsSameIssuer(issuer, expected))
+            throw _http.Fail($"a person has returned from the issuer '{OAuthError.Clean(issuer)}' instead of '{OAuthError.Clean(expected)}'");
     }
 
-    private string Require(string? endpoint) => Uri.TryCreate(endpoint, UriKind.Absolute, out var address) && OAuthSettings.IsEncrypted(address)
-        ? endpoint
-        : throw Fail("its discovery document lacks an endpoint with HTTPS");
+    /// <summary>Warns once, since the cause is the same for all people.</summary>
+    private async Task WarnWithoutRefreshTokenAsync(TokenResponse tokens, GrantDetails details)
+    {
+        if (tokens.RefreshToken is { Length: > 0 } || tokens.ExpiresIn <= 0 || Interlocked.Exchange(ref _hasWarned, 1) == 1) return;
 
-    /// <summary>Leaves out the body of the answer, which may contain a token.</summary>
-    private HttpRequestException Fail(ProtocolResponse response) =>
-        Fail(response.HttpResponse is null ? response.Error : $"HTTP {(int)response.HttpStatusCode} {ErrorOf(response)}".TrimEnd());
+        _logger.LogWarning(
+            "The OAuth provider of '{Name}' has issued no refresh token, so people must consent again every {Minutes:0} minutes. Most providers need "
+            + "offline_access in {Section}:Scopes. For Google, set AuthorizeUrl to {Page}?access_type=offline&prompt=consent instead.",
+            Name, Math.Ceiling(tokens.ExpiresIn / 60.0), _http.Section, (await FindAuthorizeUrlAsync(details)).Split('?')[0]);
+    }
 
-    private HttpRequestException Fail(string? reason) =>
-        new($"The OAuth provider of '{name}' has failed: {reason?.TrimEnd('.')}. If that lasts, check {ConnectionOptions.Section}:{name}.");
+    private async Task<string> FindAuthorizeUrlAsync(GrantDetails details) =>
+        (_settings.AuthorizeUrl ?? _http.Require((await ReadMetadataAsync(details)).AuthorizationEndpoint)).OriginalString;
+
+    private async Task<(string Address, SecretForm[] Forms)> FindTokenEndpointAsync(GrantDetails details)
+    {
+        if (_settings.TokenUrl is { } configured) return (configured.OriginalString, FormsOf(details, []));
+
+        var metadata = await ReadMetadataAsync(details);
+        return (metadata.TokenEndpoint, FormsOf(details, metadata.TokenEndpointAuthMethodsSupported));
+    }
+
+    private Task<OpenIdConnectConfiguration> ReadMetadataAsync(GrantDetails details) =>
+        _metadata.ReadAsync(details.Provider?.Issuer ?? _settings.Authority!.OriginalString, isConfigured: details.Provider is null);
 }

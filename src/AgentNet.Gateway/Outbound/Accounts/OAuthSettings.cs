@@ -7,6 +7,9 @@ internal static class OAuthSettings
 {
     public static bool IsEncrypted(Uri address) => address.IsAbsoluteUri && address is { Scheme: "https" } or { Scheme: "http", IsLoopback: true };
 
+    /// <summary>Whether the MCP server names the provider, instead of the settings.</summary>
+    public static bool IsDiscovered(ConnectionOptions settings) => settings is { Authority: null, TokenUrl: null };
+
     /// <param name="hasSource">Whether the application supplies tokens itself.</param>
     /// <exception cref="AgentNetException">The settings are incomplete or unsafe.</exception>
     public static void Check(string name, ConnectionOptions settings, AgentNetOptions node, bool hasSource)
@@ -25,9 +28,13 @@ internal static class OAuthSettings
         if (settings.Command is not null) return "cannot have both As=person and a Command, since all people would share the program. Set a Url.";
         if (addresses.Append(settings.Url).FirstOrDefault(address => address is not null && !IsEncrypted(address)) is { } plain)
             return $"would send tokens or codes to '{plain}' without encryption. Use HTTPS.";
-        if (!hasOAuth) return hasSource ? null : "has no source of tokens. Set Authority, ClientId and RedirectUrl, or add an IAccessTokenSource.";
-        if (string.IsNullOrEmpty(settings.ClientId)) return "needs the ClientId that the OAuth provider has given this application.";
-        if (settings.Authority is null && (settings.AuthorizeUrl is null || settings.TokenUrl is null)) return "needs Authority, or AuthorizeUrl and TokenUrl.";
+        if (!hasOAuth) return hasSource ? null : "has no source of tokens. Set the RedirectUrl for OAuth, or add an IAccessTokenSource.";
+        if (settings is { Authority: null } and ({ TokenUrl: null, Url: null } or { TokenUrl: not null, AuthorizeUrl: null }))
+            return "needs Authority, or AuthorizeUrl and TokenUrl. With the Url of an MCP server, leave out all three.";
+
+        // Without a ClientId, the node registers a client at an address from the provider's metadata.
+        if (settings is { ClientId: "" } or { ClientId: null, ClientSecret: not null } or { ClientId: null, Authority: null, TokenUrl: not null })
+            return "needs the ClientId that the OAuth provider has given this application.";
 
         // With an address for each connection, one provider cannot get the code of another.
         var path = $"/{Uri.EscapeDataString(name)}/callback";

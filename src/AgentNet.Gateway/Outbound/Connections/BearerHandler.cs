@@ -8,7 +8,7 @@ using AgentNet.Tasks.People;
 
 namespace AgentNet.Gateway.Outbound.Connections;
 
-/// <summary>Sends the requests of one session with a person's token. After a 401 it repeats only that request, since the tool may be running already.</summary>
+/// <summary>Sends the requests of one session with a person's token. It repeats only a refused request, since the tool may be running already.</summary>
 internal sealed class BearerHandler(HttpMessageHandler inner, AccessTokenFinder tokens, AccessTokenRequest account, string first) : DelegatingHandler(inner)
 {
     // The last one is current.
@@ -35,16 +35,38 @@ internal sealed class BearerHandler(HttpMessageHandler inner, AccessTokenFinder 
             // Other methods only open a stream or end the session.
             if (request.Method != HttpMethod.Post || response.StatusCode is not (HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)) return response;
 
-            var status = response.StatusCode;
+            var (status, challenge) = (response.StatusCode, BearerChallenge.Of(response));
             response.Dispose();
-            if (status == HttpStatusCode.Forbidden)
-                Refusal = new PermanentTaskException("tool-failed", $"'{account.Connection}' does not allow this for the person's account (HTTP 403).");
-            else if (isRepeated)
-                Refusal = new PermanentTaskException("connection-failed", $"'{account.Connection}' also refuses a new token. Check its Scopes and Resource.");
-            else if (await tokens.FindAsync(account with { Rejected = token }, cancellationToken) is { } next)
-                _used = _used.Add(next);
-            else
-                Refusal = new ConsentNeededException(account);
+            try
+            {
+                _used = _used.Add(challenge.LacksScope
+                    ? await FindWiderTokenAsync(token, challenge.Scopes, isRepeated, cancellationToken)
+                    : await FindNewTokenAsync(token, status, isRepeated, cancellationToken));
+            }
+            catch (Exception failure) when (failure is not OperationCanceledException)
+            {
+                Refusal = failure;
+            }
         }
     }
+
+    private async Task<string> FindNewTokenAsync(string rejected, HttpStatusCode status, bool isRepeated, CancellationToken cancellationToken)
+    {
+        if (status == HttpStatusCode.Forbidden) throw Forbidden();
+        if (isRepeated)
+            throw new PermanentTaskException("connection-failed", $"'{account.Connection}' also refuses a new token. Check its Scopes and Resource.");
+
+        return await tokens.FindAsync(account with { Rejected = rejected }, cancellationToken) ?? throw new ConsentNeededException(account);
+    }
+
+    /// <summary>The person may have consented since this session began. Otherwise they are asked, and their token stays, since it serves other tools.</summary>
+    private async Task<string> FindWiderTokenAsync(string token, string[] scopes, bool isRepeated, CancellationToken cancellationToken)
+    {
+        if (!isRepeated && await tokens.FindOtherAsync(account, token, cancellationToken) is { } other) return other;
+        if (tokens.FindLink(account) is null) throw Forbidden();
+
+        throw new ConsentNeededException(account) { Scopes = scopes };
+    }
+
+    private PermanentTaskException Forbidden() => new("tool-failed", $"'{account.Connection}' does not allow this for the person's account (HTTP 403).");
 }

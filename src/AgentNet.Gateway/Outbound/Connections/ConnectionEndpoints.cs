@@ -10,7 +10,8 @@ namespace AgentNet.Gateway.Connections;
 internal static class ConnectionEndpoints
 {
     public static void AddToolConnections(this IServiceCollection services) => services
-        .AddWithInternalConstructor<ConnectionClient>().AddSingleton<ConsentWait>().AddSingleton<ServiceClient>().AddHostedService<ConnectionHost>();
+        .AddWithInternalConstructor<ConnectionClient>().AddSingleton<ConsentWait>().AddSingleton<ServiceClient>()
+        .AddSingleton<ConnectionStore>().AddSingleton<LastToolLists>().AddHostedService<ConnectionHost>();
 
     public static void MapConnections(this IEndpointRouteBuilder routes)
     {

@@ -8,8 +8,8 @@ namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>Fetches the tasks of connected servers and services, and sends them there. Every node does so, so that the others continue when one dies.</summary>
 internal sealed class ConnectionHost(
-    ConnectionClient connections, ServiceClient services, WorkerClient workers, PayloadStore payloads, ConsentWait consent, ILogger<ConnectionHost> logger,
-    IHost host) : BackgroundService
+    ConnectionClient connections, ServiceClient services, WorkerClient workers, PayloadStore payloads, ConsentWait consent, LastToolLists lists,
+    ILogger<ConnectionHost> logger, IHost host) : BackgroundService
 {
     // After this time, the list of tools is read again.
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(15);
@@ -77,7 +77,9 @@ internal sealed class ConnectionHost(
             var server = session.Server;
             while (true)
             {
-                var listed = await ConnectionClient.ListToolsAsync(name, server, stop);
+                var listed = server is PersonalServer personal
+                    ? await lists.ListAsync(name, personal, stop)
+                    : await ConnectionClient.ListToolsAsync(name, server, stop);
                 var tools = ConnectedTool.NameCapabilities(listed, name).ToDictionary(one => one.Value, one => one.Key);
                 var agents = await connections.OfferAsync(name, server.Kind, listed, stop);
                 Call call = (run, input, end) => CallAsync(name, server, tools.GetValueOrDefault(run.Task.Capability), run, input, end);
@@ -149,7 +151,7 @@ internal sealed class ConnectionHost(
         }
         catch (ConsentNeededException needed)
         {
-            await consent.BeginAsync(run, needed.Request, end.Token);
+            await consent.BeginAsync(run, needed, end.Token);
         }
         catch (TaskDeclinedException declined)
         {

@@ -15,25 +15,28 @@ public sealed class ConnectionOptions
     /// <summary>As whom the tools are called. With person, each task uses the OAuth token of its person, and the key only lists the tools.</summary>
     public ConnectionIdentity As { get; set; }
 
-    /// <summary>The OpenID provider at which people consent, such as https://login.example.com.</summary>
+    /// <summary>The OAuth provider at which people consent, such as https://login.example.com. Without it, the MCP server names its provider.</summary>
     public Uri? Authority { get; set; }
 
-    /// <summary>The page at which people consent, for a provider without OpenID discovery. It may have parameters.</summary>
+    /// <summary>The page at which people consent, instead of the one in the provider's metadata. It may have parameters.</summary>
     public Uri? AuthorizeUrl { get; set; }
 
-    /// <summary>The token endpoint of a provider without OpenID discovery.</summary>
+    /// <summary>The token endpoint of a provider that publishes no metadata.</summary>
     public Uri? TokenUrl { get; set; }
 
-    /// <summary>The id of this application at the provider.</summary>
+    /// <summary>The id of this application at the provider. Without it, the node registers a client there.</summary>
     public string? ClientId { get; set; }
 
     /// <summary>The secret of this application at the provider, if it has one.</summary>
     public string? ClientSecret { get; set; }
 
-    /// <summary>The scopes to which people consent. Most providers issue refresh tokens only with offline_access.</summary>
+    /// <summary>The part of a request that has the secret. With auto, the node follows the provider's metadata.</summary>
+    public ClientSecretPlace ClientSecretIn { get; set; }
+
+    /// <summary>The scopes to which people consent, instead of the MCP server's. Most providers issue refresh tokens only with offline_access.</summary>
     public string[] Scopes { get; set; } = [];
 
-    /// <summary>The server for which tokens are requested (RFC 8707). MCP requires the address of the server here, and some providers refuse it.</summary>
+    /// <summary>The server for which tokens are requested (RFC 8707), instead of the Url. Write none for a provider that refuses this parameter.</summary>
     public string? Resource { get; set; }
 
     /// <summary>The public address to which the provider returns: the prefix of MapAgentAccounts, then /NAME/callback.</summary>

@@ -14,9 +14,12 @@ internal sealed class PersonalServer(string name, ConnectionOptions settings, Ac
     private static readonly SocketsHttpHandler Sockets =
         new() { UseCookies = false, AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
 
-    private IReadOnlyList<Tool> _tools = [];
-
     public AgentKind Kind => AgentKind.Tool;
+
+    public Uri Url => settings.Url!;
+
+    /// <summary>The last list, which a call needs because its session lists nothing.</summary>
+    public IReadOnlyList<Tool> Tools { get; set; } = [];
 
     public async Task<IReadOnlyList<Tool>> ListToolsAsync(CancellationToken cancellationToken)
     {
@@ -25,23 +28,26 @@ internal sealed class PersonalServer(string name, ConnectionOptions settings, Ac
             if (settings.ListAs is { } person)
             {
                 var account = new AccessTokenRequest(name, settings.ListAsTenant ?? "", person);
-                return _tools = await UseAsync(account, (session, _) => session.ListToolsAsync(cancellationToken), cancellationToken);
+                return Tools = await UseAsync(account, (session, _) => session.ListToolsAsync(cancellationToken), cancellationToken);
             }
 
             using var http = CreateClient(new KeyRefusals(Sockets));
             if (settings.Key is { } key) http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key);
             await using var shared = await McpConnection.OpenAsync(settings.Url!, http, cancellationToken);
-            return _tools = await shared.ListToolsAsync(cancellationToken);
+            return Tools = await shared.ListToolsAsync(cancellationToken);
         }
         catch (Exception failure) when (failure is not (AgentNetException or OperationCanceledException))
         {
-            var advice = failure is ConsentNeededException { Request: var request }
-                ? $"'{name}' lists its tools with the account of '{request.Person}', which is not connected. {tokens.FindLink(request)}".TrimEnd()
+            if (failure is ConsentNeededException { Scopes: { } scopes } lack) await tokens.DemandScopesAsync(lack.Request, scopes, cancellationToken);
+
+            var advice = failure is ConsentNeededException { Request: var request } needed
+                ? $"'{name}' lists its tools with the account of '{request.Person}', which {(needed.Scopes is null ? "is not connected" : "lacks a scope")}. "
+                    + tokens.FindLink(request)
                 : KeyRefusals.Describe(failure, name) is null ? null
                 : $"'{name}' refuses to list its tools. Set {ConnectionOptions.Section}:{name}:ListAs to the id of a person, or set a valid Key.";
             throw new AgentNetException(
                 "connection-failed",
-                advice ?? $"'{name}' does not answer as an MCP server: {failure.Message}",
+                advice ?? $"The tools of '{name}' cannot be listed: {failure.Message}",
                 advice is null ? failure : new KeyRefusals.KeyRefusedException(advice));
         }
     }
@@ -51,7 +57,7 @@ internal sealed class PersonalServer(string name, ConnectionOptions settings, Ac
         AccessTokenFinder.RequestOf(new TaskRequest { Id = call.TaskId, Person = call.Person }, name),
         async (session, bearer) =>
         {
-            session.Remember([.. _tools.Where(known => known.Name == tool)]);
+            session.Remember([.. Tools.Where(known => known.Name == tool)]);
             var answer = await session.CallAsync(tool, call, cancellationToken);
             return new ToolAnswer(Hide(answer.Result), answer.Parts is null ? null : Hide(answer.Parts));
 

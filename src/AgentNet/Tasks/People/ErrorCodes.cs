@@ -11,4 +11,4 @@ using AgentNet;
 [assembly: ErrorCode("consent-declined", 200, "The person has declined to connect the account that a task needs",
     "A new task asks them again.")]
 [assembly: ErrorCode("token-missing", 200, "A task needs the access token of its person, and cannot ask for one",
-    "Set Authority, ClientId and RedirectUrl of Connections:NAME in a web application, or supply the token from an IAccessTokenSource.")]
+    "Add the OAuth settings to Connections:NAME in a web application, or supply the token from an IAccessTokenSource.")]

@@ -125,6 +125,24 @@ public sealed class AccountTests(ShopNetwork shop) : IClassFixture<ShopNetwork>
         (tries, Tickets.Refreshes).ShouldBe((2, before + 1));
     }
 
+    [Fact]
+    public async Task A_grant_that_an_earlier_release_has_stored_is_refreshed()
+    {
+        await shop.ConnectAsync(_ada);
+        var store = shop.First.Services.GetRequiredService<AccountStore>();
+        var grant = new
+        {
+            Terms = $"{Tickets.Url}/mcp {Tickets.Url}/  shop {TicketService.Resource} tickets offline_access",
+            AccessToken = "expired",
+            RefreshToken = Tickets.Tokens.Last(),
+            RefreshAt = DateTimeOffset.UnixEpoch,
+        };
+
+        await store.SaveAsync(store.Create("acme", _ada.Split('.')[1], "grant tickets", grant), default);
+
+        (await CallAsync(_ada, "tickets.mine")).ShouldBe($"Tickets of {_ada}");
+    }
+
     [Theory]
     [InlineData("tickets.mine", null, "Tickets")]
     [InlineData("me", "tickets", "Profile")]

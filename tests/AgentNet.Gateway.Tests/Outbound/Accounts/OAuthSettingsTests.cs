@@ -13,6 +13,7 @@ public sealed class OAuthSettingsTests
         ("Connections:tickets:As", "person"),
         ("Connections:tickets:Authority", "https://login.test"),
         ("Connections:tickets:ClientId", "shop"),
+        ("Connections:tickets:ClientSecret", "secret"),
         ("Connections:tickets:RedirectUrl", "https://shop.test/accounts/tickets/callback"),
     ];
 
@@ -23,6 +24,7 @@ public sealed class OAuthSettingsTests
     [InlineData("Authority", "http://login.test", "without encryption")]
     [InlineData("Authority", null, "needs Authority, or AuthorizeUrl and TokenUrl")]
     [InlineData("ClientId", null, "needs the ClientId")]
+    [InlineData("ClientId", "", "needs the ClientId")]
     [InlineData("RedirectUrl", "https://shop.test/callback", "/accounts/tickets/callback")]
     [InlineData("RedirectUrl", "accounts/tickets/callback", "Use HTTPS")]
     public void Unsafe_or_incomplete_settings_are_refused(string name, string? value, string advice)
