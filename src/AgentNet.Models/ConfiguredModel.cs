@@ -6,7 +6,8 @@ namespace AgentNet.Models;
 
 /// <summary>Applies the settings of a model to its client, and gives callers access to them and to the size of its context.</summary>
 /// <param name="ownsClient">Whether the client is disposed with this one.</param>
-internal sealed class ConfiguredModel(IChatClient client, ModelOptions settings, ContextWindow window, bool ownsClient = true) : DelegatingChatClient(client)
+internal sealed class ConfiguredModel(IChatClient client, ModelOptions settings, ContextWindow window, bool ownsClient = true)
+    : DelegatingChatClient(GeminiModel.Over(client))
 {
     private readonly ReasoningEffort? _effort = settings.ReasoningEffort switch
     {

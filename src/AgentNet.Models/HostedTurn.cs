@@ -95,7 +95,7 @@ internal sealed class HostedTurn(
         var updates = new AgentStream(agent, host, context).RunAsync(messages, session.Session, options);
         var answer = await collector.CollectAsync(declared.Watch(updates), isJson: chat.ResponseFormat is ChatResponseFormatJson);
         shapes.CheckWay();
-        if (answer == "" && !collector.HasFile && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
+        if (answer == "" && !collector.HasFile && !collector.EndsEmpty && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
         if (savesSession) await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
         return answer;
     }

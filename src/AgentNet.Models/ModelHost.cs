@@ -49,7 +49,7 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     /// <summary>Whether any model has written text.</summary>
     public bool HasSpoken { get; set; }
 
-    /// <summary>Whether any model has called a function.</summary>
+    /// <summary>Whether any model has called a function, or a tool of its provider.</summary>
     public bool HasCalled { get; set; }
 
     public Member? FindMember(AIAgent agent) => members.Find(agent);

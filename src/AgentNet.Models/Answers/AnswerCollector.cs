@@ -25,6 +25,9 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
 
     public bool HasFile { get; private set; }
 
+    /// <summary>Whether the agent's own model has ended with an empty answer. That is stored only if it is an ordinary ending.</summary>
+    public bool EndsEmpty { get; private set; }
+
     /// <summary>Returns the text of the answer.</summary>
     /// <param name="isJson">Whether only the last message counts, since text before a function call would break the JSON.</param>
     public async Task<string> CollectAsync(IAsyncEnumerable<AgentResponseUpdate> updates, bool isJson)
@@ -51,6 +54,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
 
     public void Answered(ModelRun run, string messageId, ChatResponse answer)
     {
+        if (run.Policy.AnswersTask) EndsEmpty = EmptyAnswers.Is(answer);
         if (run.Policy.WritesTranscript) context.Exchange?.IsCutOff = answer.FinishReason == ChatFinishReason.Length;
         if (run is { Prefix: not "", Policy.WritesTranscript: true } && run.Agent?.Agent.Id != agent.Id) _ = DeliverAsync(messageId, answer);
     }

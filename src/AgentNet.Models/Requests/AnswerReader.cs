@@ -12,8 +12,8 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.Models.Requests;
 
 /// <summary>
-/// Makes the answers of all chat clients alike: separates the model's thinking from its answer, marks function calls whose arguments cannot be
-/// read, and counts the used tokens only once. In requests, it marks the results of calls that have failed.
+/// Makes the answers of all chat clients alike: separates the model's thinking from its answer, gives function calls an id, marks those whose
+/// arguments cannot be read, and counts the used tokens only once. In requests, it marks the results of calls that have failed.
 /// </summary>
 internal sealed partial class AnswerReader : DelegatingChatClient
 {
@@ -137,6 +137,6 @@ internal sealed partial class AnswerReader : DelegatingChatClient
         // Marked here, since the exception is lost when the answer is stored. From other clients than OpenAI's, a call without arguments is valid.
         if (call.Exception is not null || (_isOpenAI && call.Arguments is null)) (call.AdditionalProperties ??= [])[ModelCall.Unreadable] = true;
         call.Arguments ??= new Dictionary<string, object?>();
-        return [call];
+        return [call.InformationalOnly ? call : CallIds.WithId(call)];
     }
 }

@@ -45,7 +45,7 @@ internal static class ModelFailure
     /// <summary>Throws if an answer is cut off, declined or empty.</summary>
     /// <param name="isOfMember">Whether other agents go on from the answer, which may then be short or empty.</param>
     /// <param name="mayContinue">Whether a later message can ask for the rest of a text that is cut off.</param>
-    public static void Check(ChatResponse answer, bool endsWithReason, bool isOfMember = false, bool mayContinue = false)
+    public static void Check(ChatResponse answer, bool endsWithReason, bool isOfMember = false, bool mayContinue = false, bool mayBeEmpty = false)
     {
         // A call in such an answer may lack a part of its arguments.
         var isUsable = isOfMember || (mayContinue && answer.Text != "" && !ContentsOf(answer).Any(content => content is FunctionCallContent));
@@ -53,8 +53,7 @@ internal static class ModelFailure
             throw new PermanentTaskException("answer-cut-off", "The language model's answer was cut off: it is longer than the model may write. Ask for a shorter one, or raise the limit.");
         if (FindDeclined(answer) is { } declined) throw declined;
         if (answer.FinishReason is null && endsWithReason) throw Temporary("the connection broke before its answer was complete");
-        if (!isOfMember && ContentsOf(answer).All(content => content is TextContent { Text: "" } or TextReasoningContent or UsageContent or ErrorContent))
-            throw Temporary("its answer was empty");
+        if (!isOfMember && !mayBeEmpty && EmptyAnswers.Is(answer)) throw Temporary("its answer was empty");
     }
 
     /// <summary>Returns the failure if the model has declined to answer, or a filter has stopped its answer.</summary>

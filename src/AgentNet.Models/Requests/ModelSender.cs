@@ -23,6 +23,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
     private IReadOnlyList<ChatMessage>? _fitted;
     private ContextFit? _unaccepted;
     private IDisposable? _memory;
+    private object? _ending;
 
     public override bool CutsOffAnswers => true;
 
@@ -34,6 +35,10 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
         if (request.Run.Prefix != "" || request.Run.Resumed is not null) return [];
 
         _conversation = host.View.AddPaused(_conversation);
+
+        // Nothing may follow a paused answer, whose provider has not finished its own calls.
+        if (request.Pauses > 0) return [];
+
         var steering = await host.View.SteerAsync(request.Number, isAnswered: request.Known is not null);
         _conversation.AddRange(steering);
         return steering;
@@ -52,7 +57,8 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
     {
         var fit = _unaccepted = meter!.Fallback is { } fallback ? run.FitFor(fallback) : run.Fit;
         var recorded = new RecordedRequest(context, request, meter, run.Files);
-        return ResendAsync(recorded, fit, fit == run.Fit ? _fitted : null, limit, isNearlyUsed, cancellationToken);
+        var reasoning = new ReasoningFit(meter.Fallback ?? request.Client, request.Run.MemberName);
+        return ResendAsync(recorded, reasoning, fit, fit == run.Fit ? _fitted : null, limit, isNearlyUsed, cancellationToken);
     }
 
     public override ValueTask ReceiveAsync(ChatResponseUpdate update)
@@ -64,6 +70,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
             run.Refused.Accept();
         }
 
+        if (update.FinishReason is not null) _ending ??= update.RawRepresentation;
         return Policy.AnswersTask ? run.Files.StoreAsync(update.Contents) : default;
     }
 
@@ -86,7 +93,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
     public override ChatResponseUpdate Show(ChatResponseUpdate update)
     {
         if (!host.HasSpoken && update.Text != "") host.HasSpoken = true;
-        if (!host.HasCalled && update.Contents.Any(content => content is FunctionCallContent)) host.HasCalled = true;
+        if (!host.HasCalled && update.Contents.Any(content => content is ToolCallContent)) host.HasCalled = true;
 
         // Some servers use the same id for all answers, or a new one for each word. Both would garble the history.
         update.Role = update.Role == ChatRole.Tool ? update.Role : ChatRole.Assistant;
@@ -98,10 +105,15 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
     {
         try
         {
+            var model = meter.Fallback ?? request.Client;
+            if (GeminiModel.HasBrokenCall(model, answer)) throw ModelFailure.Temporary("it wrote a call that cannot be read");
+
             // These providers always say why an answer ends.
-            var endsWithReason = (meter.Fallback ?? request.Client).GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
+            var endsWithReason = model.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
             var mayContinue = AgentId.IsConversation(context.AgentId) && request.Options?.ResponseFormat is not ChatResponseFormatJson;
-            ModelFailure.Check(answer, endsWithReason && (Policy.AnswersTask || request.IsStreaming), isOfMember: !Policy.AnswersTask, mayContinue);
+            var mayBeEmpty = EmptyAnswers.IsEnding(answer, _conversation, request.Options, _ending);
+            ModelFailure.Check(
+                answer, endsWithReason && (Policy.AnswersTask || request.IsStreaming), isOfMember: !Policy.AnswersTask, mayContinue, mayBeEmpty);
         }
         catch (Exception error)
         {
@@ -131,6 +143,7 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
     /// <param name="fitted">The conversation with its files, shortened to fit. Null if that is still to be done.</param>
     private async IAsyncEnumerable<ChatResponseUpdate> ResendAsync(
         RecordedRequest recorded,
+        ReasoningFit reasoning,
         ContextFit fit,
         IReadOnlyList<ChatMessage>? fitted,
         int? limit,
@@ -144,22 +157,25 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
         var messages = fitted ?? await fit.FitAsync(conversation, options, run.Files);
         var (sentLimit, hasEarlierFiles) = (limit, run.Files.HasEarlier(conversation));
         var updates = Resend.StreamAsync(
-            () => recorded.SendAsync(AddNotes(run.Refused.LeaveOut(messages)), Prepare(options, sentLimit, isNearlyUsed), cancellationToken),
+            () => recorded.SendAsync(AddNotes(LeaveOutRefused()), Prepare(options, sentLimit, isNearlyUsed), cancellationToken),
             ChangeAsync,
             cancellationToken);
-        await foreach (var update in updates) yield return update;
+        await foreach (var update in updates)
+        {
+            reasoning.Note(update);
+            yield return update;
+        }
+
+        if (reasoning.End() is { } last) yield return last;
+
+        IReadOnlyList<ChatMessage> LeaveOutRefused() => run.Refused.LeaveOut(reasoning.LeaveOut(messages));
 
         // Fitting would leave out the index as the oldest message.
         IReadOnlyList<ChatMessage> AddNotes(IReadOnlyList<ChatMessage> sent) => Policy.WritesTranscript ? host.View.AddNotes(sent, options) : sent;
 
         async ValueTask<bool> ChangeAsync(Exception error, Refusal refusal)
         {
-            // Thinking without a valid signature is that of another model. Anthropic refuses it.
-            if (refusal.Kind == RefusalKind.Invalid && refusal.Mentions("signature", "redacted_thinking") && messages.Any(Attachments.HasThinking))
-            {
-                messages = [.. messages.Select(Attachments.Remove)];
-                return true;
-            }
+            if (reasoning.TryLeaveOutAll(messages, refusal)) return true;
 
             // The budget may allow more than the model can write, the context can hold or the account can pay. The server's own limit is lower then.
             if (sentLimit is not null && options?.MaxOutputTokens is null && MayBeAboutLimit(refusal))

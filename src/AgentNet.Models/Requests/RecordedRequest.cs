@@ -42,7 +42,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
     /// <summary>These layers adapt a request to its provider. The recorded prompt is the same for all providers.</summary>
     private static IChatClient Adapt(IChatClient model, StoredRequest request, TaskContext context)
     {
-        model = new CallIds(AnswerReader.Over(new PacedTokens(model, TokenPace.OfProcess, TimeProvider.System)));
+        model = new CallIds(AnswerReader.Over(new PacedTokens(GeminiModel.Over(model), TokenPace.OfProcess, TimeProvider.System)));
         model = PromptCache.Over(model, model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>(), context);
         return request.Run.Policy.AnswersTask && context.Exchange?.Input.ResultSchema is not null ? new StructuredOutput(model) : model;
     }

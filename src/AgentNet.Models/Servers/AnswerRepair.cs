@@ -19,14 +19,15 @@ internal sealed class AnswerRepair
 
     private readonly List<Call> _calls = [];
     private readonly AttachedFields _attached = new();
-    private readonly JsonArray _citations = [];
+    private readonly AnswerSources _sources = new();
     private string? _finishReason;
 
     /// <summary>Corrects an answer that came in one piece.</summary>
     public JsonObject RepairWhole(JsonObject answer)
     {
         ThrowIfFailed(answer);
-        var message = ReadMessage(answer);
+        _sources.AddListed(answer);
+        var message = ReadMessage(answer, isWhole: true);
         foreach (var call in _calls) call.Complete((message["tool_calls"]![call.Index] as JsonObject)!);
         return Attach(Wrap(answer, new JsonObject { ["index"] = 0, ["message"] = message, ["finish_reason"] = FinishReason }));
     }
@@ -35,8 +36,9 @@ internal sealed class AnswerRepair
     public JsonObject RepairPart(JsonObject part)
     {
         ThrowIfFailed(part);
+        _sources.AddListed(part);
         return part["choices"] is JsonArray { Count: > 0 }
-            ? Wrap(part, new JsonObject { ["index"] = 0, ["delta"] = ReadMessage(part), ["finish_reason"] = null })
+            ? Wrap(part, new JsonObject { ["index"] = 0, ["delta"] = ReadMessage(part, isWhole: false), ["finish_reason"] = null })
             : Wrap(part);
     }
 
@@ -62,7 +64,7 @@ internal sealed class AnswerRepair
     private JsonObject Attach(JsonObject answer)
     {
         if (_attached.ToJson() is { } fields) answer[Attachments.Name] = fields;
-        if (_citations.Count > 0) answer[CitationsField] = _citations.ToJsonString();
+        if (_sources.ToJson() is { } citations) answer[CitationsField] = citations;
         return answer;
     }
 
@@ -82,17 +84,18 @@ internal sealed class AnswerRepair
         return wrapped;
     }
 
-    private JsonObject ReadMessage(JsonObject answer)
+    private JsonObject ReadMessage(JsonObject answer, bool isWhole)
     {
         var choice = (answer["choices"] as JsonArray)?.FirstOrDefault() as JsonObject ?? [];
         _finishReason ??= ReadFinishReason(TextOf(choice["finish_reason"]));
 
-        // Some servers send a whole message in an event that should have only a part of it.
-        var message = choice["delta"] as JsonObject ?? choice["message"] as JsonObject ?? [];
+        // Some servers send a whole message in an event that should have only a part of it. Perplexity sends both, with all text so far in the message.
+        var (delta, whole) = (choice["delta"] as JsonObject, choice["message"] as JsonObject);
+        isWhole |= whole is not null && _finishReason is not null && _attached.IsEmpty && TextOf(delta?["content"]) == "" && delta?["tool_calls"] is null;
+        var message = (isWhole ? whole ?? delta : delta ?? whole) ?? [];
         var (text, thinking) = ReadContent(message["content"]);
         _attached.Add(message, text, thinking);
-        foreach (var annotation in (message["annotations"] as JsonArray ?? []).OfType<JsonObject>())
-            if (annotation["url_citation"] is JsonObject citation) _citations.Add(citation.DeepClone());
+        _sources.AddAnnotated(message);
         foreach (var name in (string[])["reasoning_content", "reasoning"])
             if (thinking == "") thinking = TextOf(message[name]);
 

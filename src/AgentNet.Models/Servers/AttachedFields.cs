@@ -23,6 +23,9 @@ internal sealed class AttachedFields
     private readonly StringBuilder _content = new();
     private readonly StringBuilder _thinkingInContent = new();
 
+    /// <summary>Whether no text, thinking or call has arrived yet.</summary>
+    public bool IsEmpty => _content.Length == 0 && _thinkingInContent.Length == 0 && _texts.Count == 0 && _calls.Count == 0;
+
     /// <summary>Replaces the field <see cref="Attachments.Name"/> of a message in a request by the fields that it holds.</summary>
     public static void Restore(JsonObject message)
     {

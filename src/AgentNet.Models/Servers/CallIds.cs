@@ -13,6 +13,15 @@ internal sealed partial class CallIds(IChatClient model) : DelegatingChatClient(
 {
     private bool _replaces = model.GetService<ChatClientMetadata>()?.ProviderName == "anthropic";
 
+    /// <summary>Returns an id for a call that its server has given none.</summary>
+    public static string Create() => $"call_{Guid.NewGuid():n}";
+
+    /// <summary>Handoffs, approvals and the transcript pair a call with its result by the id.</summary>
+    public static FunctionCallContent WithId(FunctionCallContent call) => call.CallId != "" ? call : new(Create(), call.Name, call.Arguments)
+    {
+        AdditionalProperties = call.AdditionalProperties, Exception = call.Exception,
+    };
+
     public static bool IsAboutIds(Refusal refusal) => refusal.Kind == RefusalKind.Invalid
         && (refusal.Mentions("tool_use.id", "tool_use_id", "toolUseId", "ids must be unique") || IdField().IsMatch(refusal.Param ?? ""));
 

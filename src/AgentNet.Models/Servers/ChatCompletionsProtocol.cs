@@ -34,6 +34,7 @@ internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
             response.Messages[^1].AdditionalProperties = Keep(attached, options) ?? response.Messages[^1].AdditionalProperties;
         if (response.RawRepresentation is ChatCompletion whole && whole.Patch.TryGetValue(CitationsPath, out string? cited))
             response.Messages[^1].Contents.Add(ReadCitations(cited!));
+        if (style.OmitsAttachments) response.Messages[^1].AdditionalProperties = Attachments.MarkStart(response.Messages[^1].AdditionalProperties, Origin);
         return response;
     }
 
@@ -49,6 +50,8 @@ internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
                 update.AdditionalProperties = Keep(attached, options);
             if (update.RawRepresentation is StreamingChatCompletionUpdate last && last.Patch.TryGetValue(CitationsPath, out string? cited))
                 update.Contents.Add(ReadCitations(cited!));
+            if (style.OmitsAttachments && update.FinishReason is not null)
+                update.AdditionalProperties = Attachments.MarkStart(update.AdditionalProperties, Origin);
             yield return update;
         }
     }
@@ -68,7 +71,9 @@ internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
         {
             Url = Uri.TryCreate($"{cited!["url"]}", UriKind.Absolute, out var url) ? url : null,
             Title = cited["title"]?.ToString(),
-            AnnotatedRegions = [new TextSpanAnnotatedRegion { StartIndex = IndexOf(cited["start_index"]), EndIndex = IndexOf(cited["end_index"]) }],
+            AnnotatedRegions = IndexOf(cited["end_index"]) is { } end
+                ? [new TextSpanAnnotatedRegion { StartIndex = IndexOf(cited["start_index"]), EndIndex = end }]
+                : null,
         }));
 
         static int? IndexOf(JsonNode? node) => node is JsonValue value && value.TryGetValue<int>(out var index) ? index : null;
@@ -78,11 +83,17 @@ internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
     private AdditionalPropertiesDictionary? Keep(string? attached, ChatOptions? options) =>
         attached is not null && options is { Tools.Count: > 0 } ? Attachments.Create(Origin, JsonNode.Parse(attached)!) : null;
 
-    private IEnumerable<ChatMessage> Prepare(List<ChatMessage> messages, RequestStyle style) => messages.Select(message =>
+    private IEnumerable<ChatMessage> Prepare(List<ChatMessage> messages, RequestStyle style)
     {
-        if (message.Role != ChatRole.Assistant || style.OmitsAttachments) return message;
+        if (style.OmitsAttachments) return messages;
 
-        var fields = Attachments.Find(message, Origin);
+        var start = Attachments.FindStart(messages, Origin);
+        return messages.Select((message, index) => message.Role == ChatRole.Assistant ? Prepare(message, style, isRefused: index < start) : message);
+    }
+
+    private ChatMessage Prepare(ChatMessage message, RequestStyle style, bool isRefused)
+    {
+        var fields = isRefused ? null : Attachments.Find(message, Origin);
         if (style.FillsInThinking)
         {
             // Kimi takes an empty text for a missing one.
@@ -95,5 +106,5 @@ internal sealed class ChatCompletionsProtocol(IChatClient client, string model)
         var raw = new[] { message }.AsOpenAIChatMessages().Single();
         raw.Patch.Set(Path, fields.ToJsonString());
         return new ChatMessage(message.Role, message.Contents) { RawRepresentation = raw };
-    });
+    }
 }

@@ -18,7 +18,10 @@ internal sealed record RequestStyle
     public bool FillsInThinking { get; init; }
 
     /// <summary>Whether attachments are left out, since the server does not accept them: the key belongs to another account now, for example.</summary>
-    public bool OmitsAttachments { get; init; }
+    public bool OmitsAttachments { get => field || RefusesThinkingFields; init; }
+
+    /// <summary>Whether the server takes no thinking back at all, so that no conversation needs to try.</summary>
+    public bool RefusesThinkingFields { get; init; }
 
     /// <summary>Whether a refusal only says that the model needs another style.</summary>
     public static bool IsAboutStyle(Refusal refusal) => WantsResponses(refusal) || WantsNoEncryptedReasoning(refusal) || WantsThinking(refusal);
@@ -39,7 +42,9 @@ internal sealed record RequestStyle
         {
             if (mayChangeProtocol && WantsResponses(refusal)) yield return new RequestStyle { UsesResponses = true };
             if (mayDisableReasoning && refusal.Mentions("reasoning_effort")) yield return this with { DisablesReasoning = true };
-            if (WantsThinking(refusal) && !OmitsAttachments) yield return this with { FillsInThinking = true };
+            if (hasAttachments && WantsNoThinking(refusal)) yield return this with { RefusesThinkingFields = true, FillsInThinking = false };
+            if (WantsThinking(refusal) && (RefusesThinkingFields || !OmitsAttachments))
+                yield return this with { FillsInThinking = true, RefusesThinkingFields = false };
         }
 
         if ((hasAttachments || FillsInThinking) && refusal.Status is 400 or 404 or 422)
@@ -52,6 +57,9 @@ internal sealed record RequestStyle
     private static bool WantsResponses(Refusal refusal) => refusal.Mentions("v1/responses", "Responses API", "chatCompletion operation does not work");
 
     private static bool WantsNoEncryptedReasoning(Refusal refusal) => refusal.Param == "include" || refusal.Mentions("Encrypted content is not supported");
+
+    private static bool WantsNoThinking(Refusal refusal) => refusal.Mentions("reasoning_content", "reasoning_details", "thinking_blocks")
+        && refusal.Mentions("unsupported", "not permitted", "extra_forbidden", "unknown field", "unrecognized");
 
     private static bool WantsThinking(Refusal refusal) => refusal.Mentions("reasoning_content");
 }

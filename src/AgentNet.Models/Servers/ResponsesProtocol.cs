@@ -36,7 +36,7 @@ internal sealed class ResponsesProtocol(OpenAIClient server, string model)
         var contents = response.Messages.SelectMany((message, index) => index == 0 ? message.Contents : message.Contents.Prepend(new TextContent("\n\n")));
         var answer = new ChatMessage(ChatRole.Assistant, [.. contents.Select(Detach)]) { MessageId = response.ResponseId };
         if (result.Status == ResponseStatus.Incomplete) response.FinishReason ??= ChatFinishReason.Length;
-        else answer.AdditionalProperties = Keep(result.OutputItems);
+        else answer.AdditionalProperties = Keep(result.OutputItems, style);
         response.FinishReason ??= answer.Contents.Any(content => content is FunctionCallContent) ? ChatFinishReason.ToolCalls : ChatFinishReason.Stop;
         response.Messages = [answer];
         return response;
@@ -56,12 +56,13 @@ internal sealed class ResponsesProtocol(OpenAIClient server, string model)
                 case StreamingResponseOutputItemAddedUpdate { Item: MessageResponseItem } when items.Any(item => item is MessageResponseItem):
                     update.Contents.Add(new TextContent("\n\n"));
                     break;
-                case StreamingResponseOutputItemDoneUpdate done:
+                // Microsoft.Extensions.AI makes two updates of the event that ends a search.
+                case StreamingResponseOutputItemDoneUpdate done when !items.Contains(done.Item):
                     items.Add(done.Item);
                     break;
                 case StreamingResponseCompletedUpdate completed:
                     AddCacheWrites(update.Contents.OfType<UsageContent>().FirstOrDefault()?.Details, completed.Response);
-                    update.AdditionalProperties = Keep(items);
+                    update.AdditionalProperties = Keep(items, style);
                     break;
                 case StreamingResponseIncompleteUpdate { Response: var result }:
                     var isFiltered = result.IncompleteStatusDetails?.Reason == ResponseIncompleteStatusReason.ContentFilter;
@@ -126,16 +127,28 @@ internal sealed class ResponsesProtocol(OpenAIClient server, string model)
         return prepared;
     }
 
-    private AdditionalPropertiesDictionary Keep(IEnumerable<ResponseItem> items) => Attachments.Create(Origin, new JsonArray([.. items.Select(ToJson)]));
+    /// <summary>Earlier releases have stored each search twice, and the server refuses an id that repeats.</summary>
+    private static IEnumerable<AIContent> Restore(JsonArray items) => items.Select(item => item!.ToJsonString()).Distinct()
+        .Select(item => new AIContent { RawRepresentation = ModelReaderWriter.Read<ResponseItem>(BinaryData.FromString(item)) });
 
-    private IEnumerable<ChatMessage> Prepare(List<ChatMessage> messages, RequestStyle style) => messages.Select(message =>
+    private AdditionalPropertiesDictionary Keep(IEnumerable<ResponseItem> items, RequestStyle style)
     {
-        if (message.Role != ChatRole.Assistant) return message;
+        var properties = Attachments.Create(Origin, new JsonArray([.. items.Select(ToJson)]));
+        return style.OmitsAttachments ? Attachments.MarkStart(properties, Origin) : properties;
+    }
 
-        // The server refuses reasoning that it has not written itself.
-        var contents = !style.OmitsAttachments && Attachments.Find(message, Origin) is JsonArray { Count: > 0 } items
-            ? items.Select(item => new AIContent { RawRepresentation = ModelReaderWriter.Read<ResponseItem>(BinaryData.FromString(item!.ToJsonString())) })
-            : message.Contents.Where(content => content is not (TextReasoningContent or TextContent { Text: "" }));
-        return new ChatMessage(message.Role, [.. contents]);
-    });
+    private IEnumerable<ChatMessage> Prepare(List<ChatMessage> messages, RequestStyle style)
+    {
+        var start = style.OmitsAttachments ? messages.Count : Attachments.FindStart(messages, Origin);
+        return messages.Select((message, index) =>
+        {
+            if (message.Role != ChatRole.Assistant) return message;
+
+            // The server refuses reasoning that it has not written itself.
+            var contents = index >= start && Attachments.Find(message, Origin) is JsonArray { Count: > 0 } items
+                ? Restore(items)
+                : message.Contents.Where(content => content is not (TextReasoningContent or TextContent { Text: "" }));
+            return new ChatMessage(message.Role, [.. contents]);
+        });
+    }
 }

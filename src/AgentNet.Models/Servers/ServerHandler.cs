@@ -20,7 +20,10 @@ internal sealed class ServerHandler(ServerDialect dialect, HttpMessageHandler ne
         {
             if (request.Content is { } content && RequestFiles.AreInUse)
                 request.Content = new ContentWithFiles(await content.ReadAsByteArrayAsync(cancellationToken), content.Headers.ContentType);
-            return await base.SendAsync(request, cancellationToken);
+            var answer = await base.SendAsync(request, cancellationToken);
+            if (answer.IsSuccessStatusCode && !dialect.IsOriginal && request.RequestUri!.AbsolutePath.EndsWith("/responses", StringComparison.Ordinal))
+                answer.Content = await ResponsesRepair.RepairAsync(answer.Content, cancellationToken);
+            return answer;
         }
 
         var question = JsonNode.Parse(await request.Content.ReadAsStreamAsync(cancellationToken))!.AsObject();

@@ -12,15 +12,21 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.AI.Requests;
 
 /// <summary>One request to a model. Its answer is stored before any of its functions runs, and a replay gets that answer.</summary>
-internal sealed class StoredRequest(TaskModels models, DurableChatClient client, IReadOnlyList<ChatMessage> messages, ChatOptions? options, bool isStreaming)
+/// <param name="paused">The request whose answer this one continues.</param>
+internal sealed class StoredRequest(
+    TaskModels models, DurableChatClient client, IReadOnlyList<ChatMessage> messages, ChatOptions? options, bool isStreaming, StoredRequest? paused = null)
 {
     private static readonly AsyncLocal<TaskContext?> Sending = new();
 
     private readonly TaskContext _context = models.Context;
+    private IReadOnlyList<ChatMessage> _steering = [];
     private ChatResponse? _answer;
     private RequestFailures? _failures;
 
-    public ModelRun Run { get; } = models.Runs.Find(client, messages, options);
+    public ModelRun Run { get; } = paused?.Run ?? models.Runs.Find(client, messages, options);
+
+    /// <summary>How often the provider has paused the answer that this request continues.</summary>
+    public int Pauses { get; } = paused?.Pauses + 1 ?? 0;
 
     public DurableChatClient Client => client;
 
@@ -52,7 +58,7 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
     public async Task<ChatResponse> GetAsync(CancellationToken cancellationToken)
     {
         var joined = await StreamAsync(cancellationToken).ToChatResponseAsync(cancellationToken);
-        return Run.Policy.IsHosted ? joined : _answer ?? joined;
+        return Run.Policy.IsHosted || _answer is null || PausedAnswers.Continues(_answer) ? joined : _answer;
     }
 
     public async IAsyncEnumerable<ChatResponseUpdate> StreamAsync([EnumeratorCancellation] CancellationToken cancellationToken)
@@ -81,15 +87,18 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
 
         if (_answer is not null) await DeliverAsync(_answer);
         if (_context.TaskHistory.Pause is not null) await _context.TaskHistory.HaltIfEndedAsync();
+        if (_answer is null || !PausedAnswers.Continues(_answer)) yield break;
+
+        var written = Known is null ? _answer.Messages : PausedAnswers.Restore(Known, client.Model);
+        var continuation = new StoredRequest(models, client, [.. messages, .. _steering, .. written], options, isStreaming, this);
+        await foreach (var update in continuation.StreamAsync(cancellationToken)) yield return update;
     }
 
     /// <param name="sent">The messages, if they were fitted to the model.</param>
     public ModelMeter CreateMeter(IReadOnlyList<ChatMessage>? sent = null)
     {
-        var meter = new ModelMeter(_context, client.Model, client.Entry, sent ?? messages, Options, Run.Agent is null ? Run.Prefix[..^1] : Step)
-        {
-            IsStored = Run.IsStored,
-        };
+        var name = Run.Agent is null && paused is null ? Run.Prefix[..^1] : Step;
+        var meter = new ModelMeter(_context, client.Model, client.Entry, sent ?? messages, Options, name) { IsStored = Run.IsStored };
         meter.Step.Member = Run.MemberName;
         meter.Step.InstructionsHash = PromptRecorder.HashOf(Options?.Instructions);
         return meter;
@@ -181,7 +190,8 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
 
         // The loop above adds what it gets from here to the conversation, also a message of the user.
         using var sender = Run.Host?.CreateSender(this) ?? new PlainSender(client.Model, messages, Options, isStreaming, RecordAsync);
-        foreach (var steering in await sender.SteerAsync()) yield return new(ChatRole.User, steering.Contents) { MessageId = steering.MessageId };
+        _steering = await sender.SteerAsync();
+        foreach (var steering in _steering) yield return new(ChatRole.User, steering.Contents) { MessageId = steering.MessageId };
 
         if (Known is not null)
         {
@@ -216,7 +226,12 @@ internal sealed class StoredRequest(TaskModels models, DurableChatClient client,
             if (isWithReader && !Run.Policy.IsHosted) await LeaveAsync(updates.ToChatResponse());
         }
 
-        if (!request.IsStopped) await KeepAsync(sender.Whole ?? updates.ToChatResponse(), sender, meter);
+        if (request.IsStopped) yield break;
+
+        var whole = sender.Whole ?? updates.ToChatResponse();
+        var isCutOff = PausedAnswers.MarkOrCutOff(whole, Pauses);
+        await KeepAsync(whole, sender, meter);
+        if (isCutOff) yield return sender.Show(new ChatResponseUpdate { FinishReason = ChatFinishReason.Length });
     }
 
     private async ValueTask<ModelMeter> RecordAsync()

@@ -46,7 +46,9 @@ internal static class Answers
         + Event("message_delta", "delta", $$"""{"stop_reason":"{{stopReason}}"},"usage":{"input_tokens":100,"output_tokens":300}""")
         + Event("message_stop", "more", "null");
 
-    public static string AnthropicText(string text) => Anthropic("end_turn", ["""{"type":"text","text":""}""", $$"""{"type":"text_delta","text":"{{text}}"}"""]);
+    public static string AnthropicText(string text) => Anthropic("end_turn", AnthropicBlock(text));
+
+    public static string[] AnthropicBlock(string text) => ["""{"type":"text","text":""}""", $$"""{"type":"text_delta","text":"{{text}}"}"""];
 
     private static string Text(string text) => $$"""{"type":"output_text","text":"{{text}}","annotations":[],"logprobs":[]}""";
 

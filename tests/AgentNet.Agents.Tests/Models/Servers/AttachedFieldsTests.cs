@@ -85,7 +85,35 @@ public sealed class AttachedFieldsTests
         var conversation = new Conversation();
         await conversation.ContinueAsync(client);
 
-        (await conversation.ContinueAsync(client)).Calls().ShouldHaveSingleItem();
+        for (var time = 0; time < 3; time++) (await conversation.ContinueAsync(client)).Calls().ShouldHaveSingleItem();
+
+        server.Requests.Count.ShouldBe(5);
+    }
+
+    [Theory]
+    [InlineData("chat-completions", true)]
+    [InlineData("chat-completions", false)]
+    [InlineData("responses", true)]
+    public async Task Thinking_of_another_account_is_refused_once_and_later_thinking_goes_back(string protocol, bool isStreamed)
+    {
+        var account = "first-account";
+        var server = new FakeServer(Answer) { Responses = Answer };
+        var conversation = new Conversation();
+        await conversation.ContinueAsync(server.CreateClient(protocol: protocol), isStreamed);
+        account = "second-account";
+
+        for (var time = 0; time < 3; time++) await conversation.ContinueAsync(server.CreateClient(protocol: protocol), isStreamed);
+
+        server.Requests.Count.ShouldBe(5);
+        server.Requests[^1].ToJsonString().ShouldContain(account);
+
+        HttpResponseMessage Answer(JsonObject request)
+        {
+            var message = $$"""{"reasoning_opaque":"{{account}}",{{Call[1..]}}""";
+            return request.ToJsonString().Contains("first-account") ? FakeServer.Refuse("The encrypted content could not be verified.")
+                : protocol == "responses" ? FakeServer.Events(Answers.Responses(Answers.Reasoning.Replace("gAAA", account), Answers.Call("calculate")))
+                : FakeServer.Reply(200, $$"""{"choices":[{"message":{{message}}}]}""");
+        }
     }
 
     [Fact]
