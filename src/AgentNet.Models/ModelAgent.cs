@@ -3,6 +3,7 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.AI.Traces;
 using AgentNet.Common;
 using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
@@ -13,6 +14,7 @@ using AgentNet.Models.Servers;
 using AgentNet.Models.Teams;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
+using AgentNet.Telemetry;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
@@ -24,7 +26,24 @@ namespace AgentNet.Models;
 /// <summary>Lets an agent of Microsoft Agent Framework answer once, or take one turn in a conversation.</summary>
 internal sealed class ModelAgent(AIAgent agent, AIAgentOptions settings, TaskClient tasks, IServiceProvider services, ILoggerFactory loggers)
 {
-    public async Task<string> AnswerAsync(string message, TaskContext context)
+    public Task<string> AnswerAsync(string message, TaskContext context) =>
+        Tracing.Source.HasListeners() ? TraceAsync(message, context) : RunAsync(message, context);
+
+    private async Task<string> TraceAsync(string message, TaskContext context)
+    {
+        using var span = GenAISpans.StartAgent(agent, context.Capability, hasOwnTelemetry: agent.GetService<OpenTelemetryAgent>() is not null);
+        try
+        {
+            return await RunAsync(message, context);
+        }
+        catch (Exception error) when (span is not null && context.TaskHistory.Pause is null && error is not (TaskSleepsException or TaskPostponedException))
+        {
+            span.NoteFailure(error);
+            throw;
+        }
+    }
+
+    private async Task<string> RunAsync(string message, TaskContext context)
     {
         if (context.Exchange?.JoinedTo is { } joined) return await GetAnswerOfAsync(joined, context);
 

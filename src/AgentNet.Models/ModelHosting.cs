@@ -2,12 +2,12 @@ using System.ClientModel;
 using System.ClientModel.Primitives;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
+using AgentNet.AI.Traces;
 using AgentNet.Common;
 using AgentNet.Models.Clients;
 using AgentNet.Models.Requests;
 using AgentNet.Models.Servers;
 using AgentNet.ReadyAgents.Models;
-using AgentNet.Telemetry;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -90,8 +90,7 @@ internal static class ModelHosting
         var client = protocol?.CreateClient(options, key, fields.AddTo(new IdleTimeout(options.Timeout, network)))
             ?? CreateOpenAIClient(options, key, fields.AddTo(new ServerHandler(ServerDialect.Of(options.Endpoint!), network)), tokens);
         var window = new ContextWindow(options, tokens is null && protocol is null ? network : null, key);
-        client = client.AsBuilder().UseOpenTelemetry(sourceName: AgentNetMetrics.Name).Build();
-        return new ConfiguredModel(client, options, window) { OutputTokens = fields.OutputTokens };
+        return new ConfiguredModel(new TracedChatClient(client) { IsAlwaysMeasured = true }, options, window) { OutputTokens = fields.OutputTokens };
     }
 
     /// <summary>A redirect would take the headers, and the keys among them, to another server.</summary>

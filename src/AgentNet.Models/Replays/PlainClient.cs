@@ -1,5 +1,6 @@
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
+using AgentNet.AI.Traces;
 using AgentNet.Models.Requests;
 using AgentNet.Models.Servers;
 using AgentNet.ReadyAgents.Models;
@@ -19,7 +20,7 @@ internal static class PlainClient
     public static IChatClient Of(IChatClient client)
     {
         var plain = client;
-        while (IsOfFramework(plain) || plain is DurableChatClient || plain.GetService<FunctionInvokingChatClient>() is not null)
+        while (IsOfFramework(plain) || plain is DurableChatClient or TracedChatClient || plain.GetService<FunctionInvokingChatClient>() is not null)
         {
             // Another layer may do what the request must not go without, such as removing personal data.
             plain = plain is DelegatingChatClient layer && (IsOfFramework(layer) || IsDispensable(layer))
@@ -36,5 +37,5 @@ internal static class PlainClient
     private static bool IsOfFramework(IChatClient client) => client.GetType().Assembly == typeof(ChatClientAgent).Assembly;
 
     private static bool IsDispensable(IChatClient layer) =>
-        layer is FunctionInvokingChatClient or MeteredChatClient or ConfiguredModel or LoggingChatClient or OpenTelemetryChatClient;
+        layer is FunctionInvokingChatClient or MeteredChatClient or ConfiguredModel or LoggingChatClient or OpenTelemetryChatClient or TracedChatClient;
 }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests.Tools;
+using AgentNet.AI.Traces;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests;
@@ -15,7 +16,7 @@ internal sealed class DurableChatClient : MeteredChatClient
     private static readonly ConditionalWeakTable<FunctionInvokingChatClient, DurableChatClient> Inserted = [];
 
     private DurableChatClient(IChatClient model, ModelPrice? entry, bool ownsClient)
-        : base(model, entry ?? model.GetService<MeteredChatClient>()?.Entry, ownsClient) => Pipeline = model;
+        : base(new TracedChatClient(model), entry ?? model.GetService<MeteredChatClient>()?.Entry, ownsClient) => Pipeline = model;
 
     public IChatClient Model => InnerClient;
 

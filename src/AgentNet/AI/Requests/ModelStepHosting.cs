@@ -1,4 +1,5 @@
 using AgentNet.AI.Metering;
+using AgentNet.AI.Traces;
 using AgentNet.Common;
 using AgentNet.Durable.Scheduling;
 using Microsoft.Extensions.AI;
@@ -21,6 +22,7 @@ internal static class ModelStepHosting
         services.AddStartCheck(provider => routes.Ignored.ForEach(mistake => provider.GetRequiredService<ILogger<ModelRoutes>>()
             .LogWarning("{Mistake} Until then, this model has no fallback and no quota.", mistake)));
         services.AddSingleton<Sealer.OpeningHandler>(() => CodeScope.Current?.HasOpenedSealedValue = true);
+        ConversationTags.AddTo(services);
         if (!options.WrapChatClients) return services;
 
         for (var index = 0; index < services.Count; index++)

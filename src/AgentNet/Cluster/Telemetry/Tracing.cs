@@ -6,7 +6,7 @@ namespace AgentNet.Telemetry;
 /// <summary>Traces a request through all nodes: it carries the id of the span that it comes from, and each node that works on it adds child spans.</summary>
 internal static class Tracing
 {
-    private static readonly ActivitySource Source = new(AgentNetMetrics.Name);
+    public static readonly ActivitySource Source = new(AgentNetMetrics.Name);
 
     /// <summary>Starts a child of the span that came with the request, or else of the current one.</summary>
     public static Activity? Start(string verb, string what, ActivityKind kind, string traceParent = "", long at = 0)

@@ -1,4 +1,6 @@
 using AgentNet.AI.Inspection;
+using AgentNet.AI.Traces;
+using AgentNet.Telemetry;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;
@@ -33,8 +35,14 @@ internal sealed class FunctionHook(FunctionInvokingChatClient loop)
         if (Hooked.Value == invocation) return await RunAsync(invocation, cancellationToken);
 
         Hooked.Value = invocation;
-        return await (TaskModels.Find([invocation.CallContent]) is { } models
-            ? new FunctionRunner(models, models.Runs.TakeCall(invocation, loop), invocation, this).InvokeAsync(cancellationToken)
-            : UnrecordedCalls.Current?.InvokeAsync(invocation, this, cancellationToken) ?? RunAsync(invocation, cancellationToken));
+        return await (Tracing.Source.HasListeners() ? TraceAsync(invocation, cancellationToken) : GuardAsync(invocation, cancellationToken));
     }
+
+    private ValueTask<object?> TraceAsync(FunctionInvocationContext invocation, CancellationToken cancellationToken) =>
+        GenAISpans.TraceToolAsync(invocation, () => GuardAsync(invocation, cancellationToken));
+
+    private ValueTask<object?> GuardAsync(FunctionInvocationContext invocation, CancellationToken cancellationToken) =>
+        TaskModels.Find([invocation.CallContent]) is { } models
+            ? new FunctionRunner(models, models.Runs.TakeCall(invocation, loop), invocation, this).InvokeAsync(cancellationToken)
+            : UnrecordedCalls.Current?.InvokeAsync(invocation, this, cancellationToken) ?? RunAsync(invocation, cancellationToken);
 }

@@ -1,6 +1,7 @@
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
+using AgentNet.AI.Traces;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -50,6 +51,7 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
 
             models.Logger.LogWarning(error, "The function {Function} failed. The failure is reported to the language model.", invocation.Function.Name);
             HasFailed = true;
+            GenAISpans.CurrentTool?.NoteFailure(error);
             History.ReportFailure(error);
 
             // Only these exceptions have a text that is written for the caller.

@@ -1,6 +1,7 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Inspection;
+using AgentNet.AI.Traces;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Warnings;
@@ -75,6 +76,7 @@ internal sealed class StoredFunction(
 
     private async Task<object?> RecallAsync(FunctionOutcome outcome, CancellationToken cancellationToken)
     {
+        GenAISpans.CurrentTool?.SetTag("agentnet.replayed", true);
         call.Amendment = outcome.Amendment;
         await new DroppedCall(_context, call).RecallAsync();
         if (!MayRunAgain(invocation.Function) && History.Finder is null && History.HasUndoIn(call.Step))
