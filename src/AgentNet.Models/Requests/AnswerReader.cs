@@ -34,7 +34,6 @@ internal sealed partial class AnswerReader : DelegatingChatClient
     public override async Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
         var response = await base.GetResponseAsync(MarkErrors(messages), options, cancellationToken);
-        response.FinishReason ??= GeminiFilter.FindReason(response.RawRepresentation, response.Messages is [var only] ? only.Contents : []);
         foreach (var message in response.Messages)
         {
             var thinking = new ThinkingSplitter(mayLackBeginning: true);
@@ -54,7 +53,6 @@ internal sealed partial class AnswerReader : DelegatingChatClient
         await foreach (var update in base.GetStreamingResponseAsync(MarkErrors(messages), options, cancellationToken))
         {
             last = update;
-            update.FinishReason ??= GeminiFilter.FindReason(update.RawRepresentation, update.Contents);
             foreach (var content in update.Contents)
             {
                 if (content is TextContent text) text.Text = split.Join(text.Text);

@@ -41,7 +41,7 @@ internal sealed class GeminiModel : DelegatingChatClient
         HashSet<Uri> cited = [];
         await foreach (var update in base.GetStreamingResponseAsync(messages.Where(HasParts), options, cancellationToken))
         {
-            if (update.Contents.Count == 0) update.FinishReason ??= FindReason(update.RawRepresentation);
+            if (update.Contents is [] or [ErrorContent]) update.FinishReason ??= FindReason(update.RawRepresentation);
             else Complete(update.Contents, cited);
             yield return update;
         }
@@ -70,9 +70,10 @@ internal sealed class GeminiModel : DelegatingChatClient
            select new CitationAnnotation { Url = page.Uri, Title = page.AdditionalProperties?.GetValueOrDefault("title") as string },
     ];
 
-    /// <summary>Google's client drops the reason of an answer without content, as when a filter has stopped it.</summary>
+    /// <summary>Google's client drops the reason of an answer without content, as when a filter has stopped it or its prompt.</summary>
     private static ChatFinishReason? FindReason(object? response)
     {
+        if (Read(Read(response, "PromptFeedback"), "BlockReason") is not null) return ChatFinishReason.ContentFilter;
         if (Read(response, "Candidates") is not IList { Count: > 0 } candidates) return null;
 
         return $"{Read(candidates[0], "FinishReason")}" switch

@@ -1,3 +1,5 @@
+using AgentNet.AI.Metering;
+
 namespace AgentNet.Models.Servers;
 
 /// <summary>
@@ -46,14 +48,13 @@ internal sealed record ServerDialect
 
     public bool NeedsSignatures { get; private init; }
 
-    public static ServerDialect Of(Uri endpoint) => endpoint.Host.ToLowerInvariant() switch
+    public static ServerDialect Of(Uri endpoint) => Provider.Of(endpoint)?.Dialect switch
     {
-        "api.openai.com" => OpenAI,
-        var host when host.EndsWith(".api.openai.com", StringComparison.Ordinal) || host.EndsWith(".openai.azure.com", StringComparison.Ordinal) => OpenAI,
-        var host when host.EndsWith(".azure.com", StringComparison.Ordinal)
+        RequestDialect.OpenAI => OpenAI,
+        RequestDialect.Mistral => Mistral,
+        RequestDialect.Gemini => Gemini,
+        _ when endpoint.Host.EndsWith(".azure.com", StringComparison.OrdinalIgnoreCase)
             && endpoint.AbsolutePath.TrimEnd('/').EndsWith("/openai/v1", StringComparison.Ordinal) => Foundry,
-        "api.mistral.ai" => Mistral,
-        var host when host.EndsWith("googleapis.com", StringComparison.Ordinal) => Gemini,
         _ => Other,
     };
 }

@@ -21,6 +21,7 @@ internal sealed partial record Provider
         },
         new("openai", "api.openai.com")
         {
+            Dialect = RequestDialect.OpenAI,
             NoCredit = "insufficient_quota|billing_hard_limit|billing_not_active",
             Filtered = "invalid_prompt|cyber_policy",
             TooLong = "string_above_max_length",
@@ -33,6 +34,7 @@ internal sealed partial record Provider
         },
         new("azure.ai.openai", "openai.azure.com")
         {
+            Dialect = RequestDialect.OpenAI,
             NoModel = "DeploymentNotFound|ModelDeprecated",
             Filtered = "ResponsibleAIPolicyViolation",
         },
@@ -52,6 +54,8 @@ internal sealed partial record Provider
         },
         new("gcp.gemini", "generativelanguage.googleapis.com")
         {
+            Dialect = RequestDialect.Gemini,
+
             // Its "exceeded your current quota" is a limit for one minute or day.
             NoCredit = "credits are depleted|spending cap",
             Filtered = "PROHIBITED_CONTENT",
@@ -60,6 +64,7 @@ internal sealed partial record Provider
         },
         new("gcp.vertex_ai", "googleapis.com")
         {
+            Dialect = RequestDialect.Gemini,
             NoCredit = "BILLING_DISABLED|requires billing to be enabled",
         },
         new("aws.bedrock", "amazonaws.com", "api.aws")
@@ -105,9 +110,9 @@ internal sealed partial record Provider
         },
         new("mistral_ai", "api.mistral.ai")
         {
+            Dialect = RequestDialect.Mistral,
             TooLong = "too large for model",
             BeforeContextSize = "model with ",
-            CacheReads = ["num_cached_tokens"],
         },
         new("groq", "api.groq.com")
         {

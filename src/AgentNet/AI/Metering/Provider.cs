@@ -13,6 +13,8 @@ internal sealed partial record Provider(string Name, params string[] Hosts)
 {
     private static readonly ConcurrentDictionary<string, string[]> Paths = [];
 
+    public RequestDialect Dialect { get; init; }
+
     // The words are regular expressions that ignore case. They get each text of an error as a line, after the line "code CODE".
 
     public string? WrongKey { get; init; }
@@ -51,8 +53,19 @@ internal sealed partial record Provider(string Name, params string[] Hosts)
     public string[] Searches { get; init; } = [];
 
     /// <summary>Returns null for an unknown host, such as this machine or a proxy.</summary>
-    public static Provider? Of(Uri endpoint) =>
-        Array.Find(All, provider => provider.Hosts.Any(host => $".{endpoint.Host}".EndsWith($".{host}", StringComparison.OrdinalIgnoreCase)));
+    public static Provider? Of(Uri endpoint)
+    {
+        foreach (var provider in All)
+        {
+            foreach (var host in provider.Hosts)
+            {
+                if (endpoint.Host.EndsWith(host, StringComparison.OrdinalIgnoreCase) && endpoint.Host.AsSpan()[..^host.Length] is [] or [.., '.'])
+                    return provider;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Returns an expression that matches the words of any provider.</summary>
     public static Regex Join(Func<Provider, string?> words, string following = "") => new(
