@@ -82,6 +82,7 @@ public sealed class MakersNode : NodeFixture
                 });
             }
 
+            net.AddAgent("steered", services => Create(services, "claude", "steered"), options => options.OnNewMessage = NewMessageBehavior.Steer);
             net.AddAgent<Researcher>();
         });
         return builder.Build();

@@ -58,6 +58,23 @@ public sealed class PausedAnswerTests(MakersNode node) : IClassFixture<MakersNod
     }
 
     [Fact]
+    public async Task A_new_message_does_not_come_between_the_parts()
+    {
+        var second = "";
+        node.Claude.Answer(SendAndPauseAsync, Rest, ModelServer.Reply(200, Answers.AnthropicText("Fine.")));
+
+        (await node.AskAsync("steered@ada")).ShouldBe("I search.\n\nIt costs 42.");
+
+        (await node.ReadAsync(await node.EndAsync(second))).ShouldBe("Fine.");
+
+        async Task SendAndPauseAsync(HttpContext http)
+        {
+            second = await node.SubmitAsync("steered@ada");
+            await Pause(http);
+        }
+    }
+
+    [Fact]
     public async Task A_budget_stops_the_continuations()
     {
         node.Claude.Answer(Pause);
