@@ -20,7 +20,7 @@ public sealed class DeskTests : IAsyncLifetime
         var answer = await AskForRefundAsync(Ada, orderId: 1);
         Assert.DoesNotContain("Refunded.", await ada.GetStringAsync("/"));
 
-        await sam.SubmitAsync("/staff", ("answer", "yes"));
+        await sam.AnswerAsync("yes");
 
         await answer.ResultAsync();
         Assert.Contains("Refunded.", await ada.GetStringAsync("/"));
@@ -33,11 +33,11 @@ public sealed class DeskTests : IAsyncLifetime
     {
         var sam = await _desk.SignInAsync(Sam);
         await AskForRefundAsync(Ada, orderId: 1);
-        await sam.SubmitAsync("/staff", ("answer", decision));
+        await sam.AnswerAsync(decision);
 
         await AskForRefundAsync(Ada, orderId: 1);
 
-        Assert.Equal(isAskedAgain, (await sam.GetStringAsync("/staff")).Contains("Refund order 1"));
+        Assert.Equal(isAskedAgain, (await sam.GetStringAsync("/inbox/questions")).Contains("Refund order 1"));
     }
 
     [Fact]
@@ -69,6 +69,7 @@ public sealed class DeskTests : IAsyncLifetime
         var (ada, sam) = (await _desk.SignInAsync(Ada), await _desk.SignInAsync(Sam));
 
         Assert.Equal("/login", (await ada.GetAsync("/staff")).RequestMessage!.RequestUri!.AbsolutePath);
+        Assert.Equal(HttpStatusCode.Forbidden, (await ada.GetAsync("/inbox/questions")).StatusCode);
         Assert.Equal(HttpStatusCode.BadRequest, (await sam.PostAsync("/staff?handler=Ship&id=1", null)).StatusCode);
     }
 

@@ -18,6 +18,9 @@ internal sealed partial class MappedRoutes
 
     public bool HasWebhooks { get; set; }
 
+    /// <summary>The agents and capabilities with a chat that hides the calls of tools.</summary>
+    public HashSet<string> AgentsWithHiddenCalls { get; } = [];
+
     public static MappedRoutes Of(HttpContext http) => http.RequestServices.GetRequiredService<MappedRoutes>();
 
     public RouteGroupBuilder Begin(WebApplication app, string prefix, AgentNetRoutes parts)

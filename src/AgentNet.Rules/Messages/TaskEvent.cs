@@ -1,4 +1,5 @@
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 
 namespace AgentNet.Messages;
 
@@ -9,4 +10,10 @@ public sealed partial class TaskEvent
 
     /// <summary>Whether only the coordinator needs the event, since nothing has happened to the task. Streams leave it out.</summary>
     internal bool IsBookkeeping => HasTreeStored || Woken is { StillSleeps: true } || Started is { HasPlaceAgain: true };
+
+    /// <summary>The name under which readers of the feed wait for the task that this event submits: its conversation, or the questions of its tenant.</summary>
+    internal string? Receiver => Submitted is { IsQuestion: true } ? QuestionsOf(TenantId.TenantOf(TaskId)) : Submitted?.Agent;
+
+    /// <summary>The space keeps this name apart from the ids of tasks.</summary>
+    internal static string QuestionsOf(string tenant) => $"questions {tenant}";
 }

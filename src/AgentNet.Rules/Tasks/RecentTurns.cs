@@ -120,6 +120,6 @@ public sealed class RecentTurns
         }
 
         private static string[] IdsOf(TaskEvent happened) =>
-            happened.Submitted is { } request ? [happened.TaskId, request.ParentId, request.Agent] : [happened.TaskId];
+            happened.Submitted is { } request ? [happened.TaskId, request.ParentId, happened.Receiver!] : [happened.TaskId];
     }
 }

@@ -27,4 +27,5 @@ app.Use((http, next) =>
 app.UseStaticFiles();
 app.MapRazorPages().RequireAuthorization();
 app.MapAgentChat("/chat", "support").RequireAuthorization();
+app.MapAgentInbox("/inbox", inbox => inbox.FindName = DemoAccounts.FindNameAsync).RequireAuthorization(policy => policy.RequireRole("staff"));
 app.Run();

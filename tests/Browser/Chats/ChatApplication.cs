@@ -22,7 +22,7 @@ internal sealed class ChatApplication : IAsyncDisposable
         :root { color-scheme: light dark; font: 1rem/1.45 system-ui, sans-serif; }
         body { max-width: 44rem; margin: auto; }
         h1 { margin: 0; padding: 0 1rem; font-size: 1.1rem; line-height: 3rem; }
-        agent-chat { height: calc(100dvh - 3rem); }
+        agent-chat, agent-inbox { height: calc(100dvh - 3rem); }
         agent-chat[thread] { --agent-chat-accent: rgb(0, 110, 90); --agent-chat-on-accent: white; }
         """;
 
@@ -73,12 +73,16 @@ internal sealed class ChatApplication : IAsyncDisposable
         _app = builder.Build();
         _app.Use((http, next) =>
         {
-            if (http.Request.Cookies["person"] is { } person) http.User = new ClaimsPrincipal(new ClaimsIdentity([new Claim("sub", person)], "test"));
+            // The person "manager" has the role of that name.
+            if (http.Request.Cookies["person"] is { } person)
+                http.User = new ClaimsPrincipal(new ClaimsIdentity([new Claim("sub", person), new Claim(ClaimTypes.Role, person)], "test"));
             return next(http);
         });
         _app.MapGet("/", (HttpContext http) => Page(http, origin: "", "/chat/component/agent-chat.js", attributes: ""));
         _app.MapGet("/site.css", () => Results.Text(Styles, "text/css"));
         _app.MapAgentChat("/chat", "support", chat => chat.MaxTextLength = 500);
+        _app.MapGet("/approvals", (HttpContext http) => Page(http, origin: "", "/inbox/component/agent-inbox.js", attributes: "", "agent-inbox"));
+        _app.MapAgentInbox("/inbox", inbox => inbox.FindName = (person, _) => Task.FromResult<string?>($"{char.ToUpperInvariant(person[0])}{person[1..]}"));
         _app.MapAgentAccounts("/accounts");
         _app.MapAgentNet();
         _app.MapAgentNetDashboard();
@@ -93,6 +97,8 @@ internal sealed class ChatApplication : IAsyncDisposable
     public ModelServer Model { get; } = new();
 
     public List<decimal> Refunds { get; } = [];
+
+    public List<string> Orders { get; } = [];
 
     public Uri Url => new(_app.Urls.Single());
 
@@ -116,13 +122,13 @@ internal sealed class ChatApplication : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    private static IResult Page(HttpContext http, string origin, string script, string attributes)
+    private static IResult Page(HttpContext http, string origin, string script, string attributes, string element = "agent-chat")
     {
         http.Response.Headers.ContentSecurityPolicy = Policy.Replace("{0}", origin, StringComparison.Ordinal);
         return Results.Text(
             $"""
             <!DOCTYPE html><html lang="en"><meta name="viewport" content="width=device-width"><title>Help</title><link rel="stylesheet" href="/site.css">
-            <script type="module" src="{script}"></script><main><h1>Help</h1><agent-chat {attributes}></agent-chat></main></html>
+            <script type="module" src="{script}"></script><main><h1>Help</h1><{element} {attributes}></{element}></main></html>
             """,
             "text/html; charset=utf-8");
     }
@@ -135,6 +141,7 @@ internal sealed class ChatApplication : IAsyncDisposable
             AIFunctionFactory.Create(() => "Shipped on Monday.", "find_order"),
             AIFunctionFactory.Create(string () => throw new InvalidOperationException("no such column"), "find_parcel"),
             AIFunctionFactory.Create(Refund, "refund").ApprovedBy(Addressee.Person, "Shall I refund this amount?", editable: "amount"),
+            AIFunctionFactory.Create(Order, "order").ApprovedBy(Addressee.Role("manager"), "Order {item} for {amount} EUR?", "amount", "costCenter"),
             AIFunctionFactory.Create(async () => $"{await task.ApproveAsync(Addressee.Role("staff"), "Replace the lamp?")}", "replace"),
             AIFunctionFactory.Create(async () => $"{(await task.AskPersonAsync(Addressee.Person, "Which color?", "Teal", "Sand")).Text}", "ask_color"),
             AIFunctionFactory.Create(async () => $"{(await task.AskPersonAsync<Return>(Addressee.Person, "What do you send back?")).Value}", "ask_return"),
@@ -146,6 +153,12 @@ internal sealed class ChatApplication : IAsyncDisposable
     {
         Refunds.Add(amount);
         return "Refunded.";
+    }
+
+    private string Order(string item, decimal amount, [RegularExpression("^K-[0-9]+$")] string costCenter)
+    {
+        Orders.Add($"{item} {amount} {costCenter}");
+        return "Ordered.";
     }
 
     private sealed record Return([Range(1, 5)] int ItemCount, Way Way, string? Note = null);

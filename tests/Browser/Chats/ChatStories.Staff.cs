@@ -17,7 +17,7 @@ internal sealed partial class ChatStories
         Model.Answer(ModelServer.Call("ask_color", new { }), ModelServer.Call("replace", new { }, "Let me ask our staff."));
         await chat.SendAsync("The shade of my lamp is cracked.");
         await chat.ClickAsync("Teal");
-        await chat.SeeAsync("Waiting for a decision or an event.");
+        await chat.SeeAsync("Waiting for a decision by staff.");
         Model.Answer(ModelServer.Call("refund", new { amount = 49 }));
         await chat.SendAsync("Or can I have my money back?");
         await chat.SeeAsync("Shall I refund this amount?");

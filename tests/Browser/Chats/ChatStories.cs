@@ -28,6 +28,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         ("a chat asks questions", AnswerQuestionsAsync),
         ("a chat asks to connect an account", ConnectAccountAsync),
         ("an approval in a chat has an edit or a reason", ApproveAsync),
+        ("a manager decides about the requests of two people", DecideAsync),
         ("another site uses a chat with a token, its colors and its texts", UseTokenAsync),
         ("a chat shows what its agent writes first", WriteFirstAsync),
         ("a chat tries again, regenerates, edits and continues", TryAgainAsync),
@@ -117,6 +118,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         Model.Answer(ModelServer.Call("file_memory_write", note), ModelServer.Say("Noted."));
         await chat.SendAsync("I like teal.");
         await chat.SeeAnswerAsync("Noted.");
+        await chat.SeeAsync("Updating notes about you: done");
         await chat.ClickAsync("Chats");
         await chat.Page.GetByText("What the assistant remembers").ClickAsync();
         await chat.Page.Locator(".note", new() { HasText = note.content }).WaitForAsync();
@@ -140,7 +142,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         // A message that was not sent returns to the field.
         await chat.Page.Context.SetOfflineAsync(true);
         await chat.SendAsync("Hello?");
-        await chat.SeeAsync("The chat cannot be reached.");
+        await chat.SeeAsync("The service cannot be reached.");
         Expect(await chat.Field.InputValueAsync() == "Hello?", "The message is lost.");
         mayFinish.SetResult();
         await chat.Page.Context.SetOfflineAsync(false);
@@ -197,7 +199,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         // The customer does not see the question for the staff, and the page goes on by itself after their answer.
         var inbox = App.Get<InboxClient>();
         var asked = await Wait.UntilAsync(() => inbox.GetAsync(), open => open.Any(question => question.Text == "Replace the lamp?"));
-        await chat.SeeAsync("Waiting for a decision or an event.");
+        await chat.SeeAsync("Waiting for a decision by staff.");
         await chat.SeeNoneOfAsync("Replace the lamp?");
         await inbox.AnswerAsync(asked.Single(question => question.Person == "quinn").Id, "yes");
         await chat.SeeAnswerAsync("Done.");
@@ -273,9 +275,12 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         return chat;
     }
 
-    private Task CheckAsync(ChatWindow chat, string name)
+    private async Task CheckAsync(ChatWindow chat, string name)
     {
         Expect(chat.Faults.Count == 0, string.Join('\n', chat.Faults));
-        return visitor.CheckAsync(pictures, name);
+        await visitor.CheckAsync(pictures, name);
+
+        // The check itself adds styles, which the page's policy refuses.
+        chat.Faults.Clear();
     }
 }

@@ -51,7 +51,7 @@ internal class ChatWindow
     /// <summary>Checks the markup of the page and of the component.</summary>
     public async Task SeeNoneOfAsync(params string[] texts)
     {
-        var content = await Page.ContentAsync() + await Page.Locator(".log").EvaluateAllAsync<string>("logs => logs.map(log => log.innerHTML).join()");
+        var content = await Page.ContentAsync() + await Page.Locator(".log, .opened").EvaluateAllAsync<string>("logs => logs.map(log => log.innerHTML).join()");
         if (Array.Find(texts, content.Contains) is { } found) throw new InvalidOperationException($"{Page.Url} contains '{found}'.");
     }
 

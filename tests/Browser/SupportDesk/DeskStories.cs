@@ -51,7 +51,8 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
             await visitor.TakePictureAsync(Path.Combine(pictures, "support-desk.png"));
         }
 
-        await sam.ReloadUntilAsync("Refund order 1, Desk lamp?");
+        await sam.OpenQuestionAsync("Refund order 1, Desk lamp?");
+        await sam.SeePictureAsync("lamp.png");
         Expect(ada.Faults.Count == 0, string.Join('\n', ada.Faults));
         var violations = (await Task.WhenAll(Accessibility.CheckAsync(ada.Page), Accessibility.CheckAsync(sam.Page))).SelectMany(found => found).ToList();
         await ada.SendAsync("Thank you.");
@@ -63,11 +64,10 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         // Both pages show the markup as text. Stopping the answer also withdraws its question.
         await ada.SendAsync("Refund order 3 <b>now</b>");
         await ada.SeeAsync("Refund order 3 <b>now</b>");
-        await sam.ReloadUntilAsync("Refund order 3 <b>now</b>");
+        await sam.SeeAsync("Refund order 3 <b>now</b>");
         await ada.ClickAsync("Stop");
         await ada.SeeAsync("Stopped.");
-        await sam.Page.ReloadAsync();
-        await sam.SeeNoneOfAsync("Refund order");
+        await sam.SeeAsync("No questions are waiting for you.");
 
         await ada.SendAsync("Here is the bill.", new FilePayload { Name = "bill.zip", MimeType = "application/zip", Buffer = [1, 2, 3] });
         await ada.Page.GetByRole(AriaRole.Alert).GetByText("bill.zip").WaitForAsync();
@@ -111,7 +111,7 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         var refund = ModelServer.Call("refund", new { orderId = 1, reason = "Cracked." }, "One moment.");
         model.Answer(refund, WriteHalfAsync, WriteAgainAsync);
         await ada.SendAsync("The shade is cracked.", photo);
-        await sam.ReloadUntilAsync("Refund order 1, Desk lamp?");
+        await sam.OpenQuestionAsync("Refund order 1, Desk lamp?");
         await sam.ClickAsync("Approve");
         await ada.SeeAsync(Half);
 
@@ -133,8 +133,7 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         await ada.SeeAnswerAsync("One moment.", "It is refunded.");
         Expect(nodes.Query("SELECT group_concat(Id) FROM Payouts") is "1", "There was not exactly one refund.");
         await sam.Page.GotoAsync(new Uri(survivors[0], "staff").ToString());
-        await sam.SeeAsync("Refunds to approve");
-        await sam.SeeNoneOfAsync("Refund order");
+        await sam.SeeAsync("No questions are waiting for you.");
 
         await bob.Page.ReloadAsync();
         await bob.SeeAnswerAsync("Your order is the teapot.");

@@ -16,7 +16,9 @@ internal sealed class DeskWindow(IPage page) : ChatWindow(page)
         return window;
     }
 
-    /// <summary>Reloads the page until it shows a text, since only the chat updates itself.</summary>
+    public Task OpenQuestionAsync(string text) => Page.Locator("agent-inbox .thread", new() { HasText = text }).ClickAsync();
+
+    /// <summary>Reloads the page until it shows a text, since only the chat and the inbox update themselves.</summary>
     public Task ReloadUntilAsync(string text) => Wait.UntilAsync(
         async () =>
         {

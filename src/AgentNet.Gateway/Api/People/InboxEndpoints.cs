@@ -31,7 +31,7 @@ internal static class InboxEndpoints
         return await inbox.ListAsync(query.Number("after", 0), query.PageSize(int.MaxValue), http.RequestAborted);
     }
 
-    private static async Task<Answer> AnswerAsync(string id, HttpContext http, InboxClient inbox, GatewayOptions options)
+    internal static async Task<Answer> AnswerAsync(string id, HttpContext http, InboxClient inbox, GatewayOptions options)
     {
         var wait = Query.OfAny(http).Wait(options);
         var body = await GatewayJson.ReadAsync<AnswerBody>(http);

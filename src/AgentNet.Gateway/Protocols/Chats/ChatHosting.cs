@@ -31,6 +31,7 @@ public static class ChatHosting
         var options = new AgentChatOptions();
         configure?.Invoke(options);
         options.Validate();
+        if (!options.ShowToolCalls) app.ServiceProvider.GetRequiredService<MappedRoutes>().AgentsWithHiddenCalls.Add(agent);
 
         var group = app.MapForPeople(prefix).AuditOnlyRefusals();
         var routes = new ChatRoutes(group, agent, options);

@@ -13,7 +13,7 @@ internal sealed class ChatRoutes(RouteGroupBuilder group, string agent, AgentCha
     {
         var depth = path.Count(character => character == '/');
         group.MapMethods(path, [method], AnswerAsync)
-            .WithMetadata(new ProblemFormat((http, problem, status) => (refuse ?? AsDetails)(http, ForPeople(http, problem, status), status)))
+            .WithMetadata(new ProblemFormat((http, problem, status) => (refuse ?? AsDetails)(http, ForPeople(http, problem, status, "chat"), status)))
             .ExcludeFromDescription();
 
         async Task<IResult> AnswerAsync(HttpContext http, CancellationToken stop)
@@ -34,14 +34,14 @@ internal sealed class ChatRoutes(RouteGroupBuilder group, string agent, AgentCha
     private static IResult AsDetails(HttpContext http, Problem problem, int status) => ProblemFilter.ToDetails(problem);
 
     // The messages of server errors and of a tenant's limit are for operators, and may quote an exception.
-    private static Problem ForPeople(HttpContext http, Problem problem, int status)
+    internal static Problem ForPeople(HttpContext http, Problem problem, int status, string service)
     {
         http.Response.Headers["AgentNet-Error"] = problem.Code;
         if (status < StatusCodes.Status500InternalServerError && problem.Code != "tenant-full") return problem;
 
         http.RequestServices.GetRequiredService<ILogger<ChatRoutes>>()
-            .LogWarning("Request {Request} to a chat was refused with {Code}: {Reason}", http.TraceIdentifier, problem.Code, problem.Message);
-        return new Problem(problem.Code, $"The chat is not available at the moment. Try again later. (Request {http.TraceIdentifier})");
+            .LogWarning("Request {Request} to the {Service} was refused with {Code}: {Reason}", http.TraceIdentifier, service, problem.Code, problem.Message);
+        return new Problem(problem.Code, $"The {service} is not available at the moment. Try again later. (Request {http.TraceIdentifier})");
     }
 
     private async Task<ChatRequest> OpenAsync(HttpContext http, int depth, CancellationToken cancellationToken)

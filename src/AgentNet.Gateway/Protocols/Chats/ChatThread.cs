@@ -60,6 +60,14 @@ internal sealed partial class ChatThread
         return [.. found.Select(one => (one.Id[start.Length..], one.LastAt))];
     }
 
+    /// <summary>Returns the stored names of the person's threads in which an answer is paused.</summary>
+    public static async Task<HashSet<string>> FindWaitingAsync(ChatRequest request)
+    {
+        var query = Tenant.Current.Enter(new FindTasks { Agent = request.Pool, Limit = MaxOpenTasks });
+        var found = await request.Get<TaskClient>().AskAsync<TasksFound>(query, request.Aborted);
+        return [.. found.Tasks.Where(task => task is { EndedAt: 0, PausedSince: > 0 }).Select(task => task.Request.Agent)];
+    }
+
     /// <summary>Sends a message outside of all threads, for which the agent gets no tools.</summary>
     public static async Task<AnswerRun> SendAsideAsync(ChatRequest request, ChatMessage message)
     {
@@ -106,6 +114,7 @@ internal sealed partial class ChatThread
         var waits = _request.Get<ExchangeQuestions>();
         view.Ask(await waits.FindAsync(exchange.TaskId, exchange.Calls, Aborted));
         view.IsHeld = await waits.IsHeldAsync(exchange.TaskId, Aborted) ? true : null;
+        view.WaitsForRoles = await FindDecidingRolesAsync(exchange) is [_, ..] roles ? roles : null;
         return view;
     }
 
@@ -225,6 +234,16 @@ internal sealed partial class ChatThread
         var asked = await _request.Get<ExchangeQuestions>().FindAsync(exchange.TaskId, exchange.Calls, Aborted);
         var (question, callId) = asked.FirstOrDefault(open => open.Question.Id == answer.Question);
         return EchoedArguments.FindEdits(answer.Echo, calls.LastOrDefault(call => call.CallId == callId), question?.Edit);
+    }
+
+    private async Task<List<string>> FindDecidingRolesAsync(Exchange exchange)
+    {
+        var query = new FindTasks { Capability = Question.Capability, States = { TaskState.Pending }, Person = Tenant.Current.Person, Limit = MaxAnswers };
+        query.BelowIds.Add(await Tasks.ResolveAsync(exchange.TaskId, Aborted));
+        using var scope = Tenant.Current.WithoutPerson();
+        var addressees = (await Tasks.FindAsync(query, Aborted)).Select(question => question.Request.Addressee);
+        var roles = addressees.Where(to => to.StartsWith(TaskRequest.ToRole, StringComparison.Ordinal)).Select(to => to[TaskRequest.ToRole.Length..]);
+        return [.. roles.Distinct().Order(StringComparer.Ordinal)];
     }
 
     private ExchangeView CreateView(string exchangeId) => new(exchangeId, $"{_request.Root}/threads/{Id}", _request.Options);

@@ -35,6 +35,9 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
     /// <summary>True if the answer is paused until an operator or an update lets it go on, and otherwise null.</summary>
     public bool? IsHeld { get; set; }
 
+    /// <summary>The roles for whose answers a paused exchange waits, or null. The person does not see those questions.</summary>
+    public IReadOnlyList<string>? WaitsForRoles { get; set; }
+
     public string? ReplacedBy { get; private set; }
 
     /// <summary>Null if the person has sent nothing, since the agent writes first.</summary>

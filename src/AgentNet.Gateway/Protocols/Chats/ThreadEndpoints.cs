@@ -33,9 +33,12 @@ internal static class ThreadEndpoints
 
         var found = await (isNewestFirst ? ListNewestAsync(request, token, size + 1) : ChatThread.ListAsync(request, token, size + 1));
         var titles = await request.Get<TranscriptClient>().FindTitlesAsync(found.Take(size).Select(thread => $"{request.Pool}@{thread.Id}"), request.Aborted);
-        var threads = found.Zip(titles, (thread, title) => new { thread.Id, thread.LastAt, title });
+        var waiting = await ChatThread.FindWaitingAsync(request);
+        var threads = found.Zip(titles, (thread, title) => new { thread.Id, thread.LastAt, title, isWaiting = IsWaiting(thread.Id) }).ToList();
         var nextPageToken = found.Count <= size ? null : isNewestFirst ? ConversationPageToken.Of(found[size - 1]) : found[size - 1].Id;
         return GatewayJson.Answer(new { threads, nextPageToken });
+
+        bool? IsWaiting(string id) => waiting.Contains(TranscriptClient.OwnerOf($"{request.Pool}@{id}")) ? true : null;
     }
 
     private static async Task<List<(string Id, DateTimeOffset LastAt)>> ListNewestAsync(ChatRequest request, string token, int limit)

@@ -12,8 +12,8 @@ internal sealed record ThreadPage(IReadOnlyList<ExchangeView> Exchanges, IReadOn
     private static readonly TimeSpan MaxPollDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Changes with the exchanges, their states and their questions, but not while an answer is being written.</summary>
-    public string Version => ChatThread.Hash(string.Join(
-        '\n', Exchanges.Select(exchange => $"{exchange.Id} {exchange.State} {string.Join(' ', exchange.Questions.Select(question => question.Id))}")));
+    public string Version => ChatThread.Hash(string.Join('\n', Exchanges.Select(exchange =>
+        $"{exchange.Id} {exchange.State} {string.Join(' ', exchange.Questions.Select(question => question.Id).Concat(exchange.WaitsForRoles ?? []))}")));
 
     public static async Task<ThreadPage> ReadAsync(ChatThread thread, long before, int size)
     {

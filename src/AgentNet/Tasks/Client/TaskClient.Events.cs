@@ -94,6 +94,19 @@ public sealed partial class TaskClient
             : storedIds.Contains(happened.TaskId) && happened is { Ended: not null } or { Slept: not null } or { Woken: not null } or { Started: not null };
     }
 
+    /// <summary>Returns the next turn in which a wanted question is asked in a tenant, or one of these questions ends.</summary>
+    internal async Task<long> WaitForQuestionsAsync(
+        string tenant, Func<TaskRequest, bool> isWanted, HashSet<string> storedIds, long after, CancellationToken cancellationToken)
+    {
+        var receiver = TaskEvent.QuestionsOf(tenant);
+        await using var next = turns.FollowAsync(after, new TaskTree([receiver, .. storedIds]), cancellationToken).GetAsyncEnumerator(cancellationToken);
+        while (await next.MoveNextAsync() && !next.Current.Events.Any(IsChange)) continue;
+        return next.Current.Sequence;
+
+        bool IsChange(TaskEvent happened) =>
+            happened.Ended is null ? happened.Receiver == receiver && isWanted(happened.Submitted) : storedIds.Contains(happened.TaskId);
+    }
+
     /// <summary>Returns the turns in which a conversation gets new tasks.</summary>
     internal async IAsyncEnumerable<Turn> FollowSubmissionsAsync(string storedAgentId, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using AgentNet.Agents;
 using AgentNet.Common.Schemas;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -16,6 +17,22 @@ public sealed partial class TaskClient
     /// <summary>Returns the stored id of a task. For a person, that of any task that they do not see becomes one that does not exist.</summary>
     internal async ValueTask<string> ResolveAsync(string taskId, CancellationToken cancellationToken) =>
         Tenant.Current.IsRestricted && taskId != "" ? (await ResolveAllAsync([taskId], cancellationToken))[0] : Tenant.Current.Enter(taskId);
+
+    /// <summary>Returns the outermost task of a person that is in a conversation, among a task and those above it. It stays in the current tenant.</summary>
+    /// <param name="person">Empty for tasks without a person.</param>
+    internal async Task<TaskInfo?> FindThreadTaskAsync(string taskId, string person, CancellationToken cancellationToken)
+    {
+        TaskInfo? outermost = null;
+        while (taskId != "")
+        {
+            var query = new FindTasks { Ids = { taskId }, WithoutTenant = Tenant.Current.Name == "", Limit = 1 };
+            if (await FindAsync(query, cancellationToken) is not [var task] || task.Request.Person != person) break;
+            if (AgentId.IsConversation(task.Request.Agent)) outermost = task;
+            taskId = task.Request.ParentId;
+        }
+
+        return outermost;
+    }
 
     private async Task<List<string>> ResolveAllAsync(IReadOnlyCollection<string> taskIds, CancellationToken cancellationToken)
     {

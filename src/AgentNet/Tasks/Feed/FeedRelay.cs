@@ -56,7 +56,7 @@ internal sealed class FeedRelay : ReceiveActor
         var excerpt = new TurnExcerpt { Sequence = turn.Sequence };
         foreach (var (index, happened) in turn.Events.Index())
         {
-            var isWanted = tree is null || tree.Contains(happened) || (happened.Submitted is { } request && tree.Contains(request.Agent));
+            var isWanted = tree is null || tree.Contains(happened) || (happened.Receiver is { } receiver && tree.Contains(receiver));
             if (!isWanted) continue;
 
             excerpt.Events.Add(happened);

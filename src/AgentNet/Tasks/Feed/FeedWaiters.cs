@@ -18,7 +18,7 @@ internal sealed class FeedWaiters
 
     /// <summary>Removes and returns the readers whose task has an event in a turn, or whose task or conversation gets a new task in it.</summary>
     public List<Waiter> Take(Turn turn) => _byTask.Count == 0 ? [] : Remove(turn.Events.SelectMany(happened =>
-        Find(happened.TaskId).Concat(Find(happened.Submitted?.ParentId)).Concat(Find(happened.Submitted?.Agent))));
+        Find(happened.TaskId).Concat(Find(happened.Submitted?.ParentId)).Concat(Find(happened.Receiver))));
 
     public List<Waiter> Take(Func<Waiter, bool> isDue) => Remove(_byTask.Values.SelectMany(waiters => waiters).Where(isDue));
 

@@ -1,4 +1,4 @@
-// The requests of a chat. docs/ai/chat.md describes them.
+// The requests of a chat and of an inbox. docs/ai/chat.md and docs/ai/inbox.md describe them.
 
 /**
  * @typedef {{ url: string, mediaType: string, name?: string }} ChatFile
@@ -12,12 +12,26 @@
  * @typedef {{ id: string, text: string, choices?: string[], isApproval: boolean, answerUntil?: string, link?: string, schema?: Schema,
  *   edit?: { arguments: Record<string, unknown>, schema: Schema } }} Question
  * @typedef {{ id: string, state: "running" | "paused" | "completed" | "stopped" | "failed", message?: Message, steps: Step[], questions: Question[],
- *   error?: { code: string, message: string }, isCutOff?: boolean, replacedBy?: string, isDelayed?: boolean, isHeld?: boolean }} Exchange
+ *   error?: { code: string, message: string }, isCutOff?: boolean, replacedBy?: string, isDelayed?: boolean, isHeld?: boolean,
+ *   waitsForRoles?: string[] }} Exchange
  * @typedef {() => string | Promise<string>} TokenSource
  */
 
 // A node sends a comment every 15 s. A connection that is silent for longer is dead, which a browser may not notice.
 const maxSilence = 45_000;
+
+// A waiting request whose connection has died would never end.
+export const maxWait = 90_000;
+
+/** @type {(failures: number) => number} */
+export const retryDelay = failures => Math.min(1000 * 2 ** Math.max(0, failures - 1), 10_000);
+
+/** @type {(milliseconds: number, signal: AbortSignal) => Promise<unknown>} */
+export const delay = (milliseconds, signal) => new Promise(resolve => {
+  if (signal.aborted) return resolve(undefined);
+  signal.addEventListener("abort", resolve, { once: true });
+  if (milliseconds < Infinity) setTimeout(resolve, milliseconds);
+});
 
 /** A request that has failed. Its status is 0 if no answer has arrived. */
 export class Refusal extends Error {
@@ -53,7 +67,7 @@ export class ChatApi {
   #root;
   #token;
 
-  /** @param {URL} root The prefix of MapAgentChat, with a slash at its end. @param {TokenSource} [token] */
+  /** @param {URL} root The prefix of MapAgentChat or MapAgentInbox, with a slash at its end. @param {TokenSource} [token] */
   constructor(root, token) {
     this.#root = root;
     this.#token = token;

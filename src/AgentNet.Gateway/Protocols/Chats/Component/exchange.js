@@ -2,7 +2,8 @@
 import { button, create, link, patch } from "./dom.js";
 import { showMarkdown } from "./markdown.js";
 import { createQuestion } from "./question.js";
-import { explain, fill } from "./texts.js";
+import { explain, fill, lookUp } from "./texts.js";
+import { createVotes } from "./votes.js";
 
 /** @import { Call, ChatApi, ChatFile, Exchange, Message, Source, Step } from "./api.js" */
 /** @import { Part } from "./dom.js" */
@@ -26,9 +27,9 @@ const pictureTypes = ["image/png", "image/jpeg", "image/gif", "image/webp"];
 const shownTexts = new WeakMap();
 
 /** @type {(value: unknown) => string} */
-const format = value => typeof value === "string" ? value : JSON.stringify(value, null, 2);
+export const format = value => typeof value === "string" ? value : JSON.stringify(value, null, 2);
 
-/** @param {Chat} chat @param {ChatFile} file */
+/** @param {Pick<Chat, "api" | "texts" | "attempt">} chat @param {ChatFile} file */
 function createFile({ api, texts, attempt }, file) {
   const name = file.name || texts.file;
   const download = button(name, () => attempt(async () => create("a", { href: await api.addressOf(file), download: name }).click()), "file");
@@ -41,8 +42,8 @@ function createFile({ api, texts, attempt }, file) {
   return download;
 }
 
-/** @type {(chat: Chat, files: ChatFile[]) => Element} */
-const createFiles = (chat, files) => create("div", { class: "row" }, ...files.map(file => createFile(chat, file)));
+/** @type {(chat: Pick<Chat, "api" | "texts" | "attempt">, files: ChatFile[]) => Element} */
+export const createFiles = (chat, files) => create("div", { class: "row" }, ...files.map(file => createFile(chat, file)));
 
 /** @type {(chat: Chat, message: Pick<Message, "text" | "files">) => Element} */
 export const createMessage = (chat, { text, files }) => create("div", { class: "message", part: "message" },
@@ -54,11 +55,17 @@ const createSources = (texts, sources) => create("ol", { class: "sources", "aria
   return create("li", { title: source.snippet }, link(source.url, source.title || host), source.title && host && ` · ${host}`);
 }));
 
+/** Returns the words for a tool. People need not know the names of the tools that the framework adds. @param {Texts} texts @param {string} name */
+export function nameOfTool(texts, name) {
+  const memory = /^file_memory_(read|ls|grep)$/.test(name) ? texts.readMemory : texts.changeMemory;
+  return lookUp(texts.tools, name) ?? (name.startsWith("handoff_to_") ? texts.handoff : name.startsWith("file_memory_") ? memory : name);
+}
+
 /** The element stays when the call ends, so that it stays open. @param {Chat} chat @param {Call} call @returns {(Part | undefined)[]} */
 function partsOfCall(chat, call) {
   // During an update, a node of the last release may answer. Its calls have no state.
   const state = call.state ?? (call.result === undefined ? "pending" : "completed");
-  const title = fill(chat.texts.call, { name: call.name, state: chat.texts.callStates[state] });
+  const title = fill(chat.texts.call, { name: nameOfTool(chat.texts, call.name), state: chat.texts.callStates[state] });
   const values = [call.arguments, call.result].filter(value => value !== undefined && value !== null).map(format).filter(text => text !== "{}");
   const update = (/** @type {Element} */ details) => {
     details.className = `call ${state}`;
@@ -89,11 +96,16 @@ function partsOfStep(chat, { member, reasoning, text, files, sources = [], calls
   ];
 }
 
+/** @param {Texts} texts @param {Exchange} exchange */
+function explainPause(texts, { waitsForRoles }) {
+  return waitsForRoles ? fill(texts.waitingForRole, { role: waitsForRoles.map(role => lookUp(texts.roles, role) ?? role).join(", ") }) : texts.paused;
+}
+
 /** Says what has become of an answer. It is empty if the answer speaks for itself. @param {Texts} texts @param {Exchange} exchange */
 export function statusOf(texts, exchange) {
   switch (exchange.state) {
     case "running": return exchange.isDelayed ? texts.waitingForModel : texts.writing;
-    case "paused": return exchange.questions.length > 0 ? "" : exchange.isHeld ? texts.held : texts.paused;
+    case "paused": return exchange.questions.length > 0 ? "" : exchange.isHeld ? texts.held : explainPause(texts, exchange);
     case "stopped": return texts.stopped;
     case "failed": return exchange.error ? explain(texts, exchange.error) : texts.failed;
     default: return exchange.isCutOff ? texts.cutOff : "";
@@ -113,6 +125,7 @@ function actionsOf({ texts, thread, attempt, say, edit }, exchange, isLast) {
     isLast && exchange.isCutOff && action(texts.continue, () => say(texts.continueMessage)),
     changeable && action(state === "completed" ? texts.regenerate : texts.retry, () => attempt(() => thread.regenerate(exchange))),
     changeable && action(texts.edit, () => edit(changeable)),
+    isLast && state === "completed" && ["votes", () => createVotes(texts, thread, exchange, attempt)],
   ];
 }
 

@@ -1,13 +1,13 @@
 // The form of a question: an approval, a link to connect an account, a choice, a text, or the fields of a JSON Schema.
 import { button, create, link } from "./dom.js";
-import { explain, fill } from "./texts.js";
+import { explain, fill, formatTime } from "./texts.js";
 
 /** @import { Question, Schema } from "./api.js" */
 /** @import { Texts } from "./texts.js" */
 /** @typedef {{ name: string, label: Element, read: () => unknown }} Field */
 
 /** @type {(name: string) => string} */
-const toWords = name => name.replace(/_|(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase().replace(/^./, first => first.toUpperCase());
+export const toWords = name => name.replace(/_|(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase().replace(/^./, first => first.toUpperCase());
 
 /**
  * Returns a control for a value, and a function that reads it. The value of an empty control is undefined.
@@ -64,7 +64,7 @@ const createFields = (texts, schema, values = {}) => Object.entries(schema?.prop
  */
 export function createQuestion(texts, question, answer) {
   const error = create("p", { class: "error", role: "alert" });
-  const until = question.answerUntil && new Date(question.answerUntil).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
+  const until = question.answerUntil && formatTime(question.answerUntil);
   const form = create("form", { class: "question", part: "question", onsubmit: event => event.preventDefault() });
   const text = question.link ? question.text.replace(`: ${question.link}`, ".") : question.text;
   const content = question.link ? consent() : question.isApproval ? approval() : question.choices?.length ? choice(question.choices) : fields();

@@ -9,6 +9,7 @@ export const defaultTexts = {
 
   threads: "Chats",
   newThread: "New chat",
+  threadWaits: "Waiting",
   untitled: "Chat without a title",
   noThreads: "There are no chats yet.",
   moreThreads: "Show older chats",
@@ -32,6 +33,7 @@ export const defaultTexts = {
   writing: "Writing …",
   waitingForModel: "The assistant is not available at the moment. Your message is kept, and will be answered when it is back.",
   paused: "Waiting for a decision or an event. You can keep writing.",
+  waitingForRole: "Waiting for a decision by {role}. You can keep writing.",
   held: "This answer cannot go on until the operators of this service have looked at it. You can keep writing.",
   stopped: "Stopped.",
   failed: "The answer has failed.",
@@ -43,10 +45,15 @@ export const defaultTexts = {
   edit: "Edit",
   continue: "Continue",
   continueMessage: "Please continue.",
+  voteUp: "Helpful",
+  voteDown: "Not helpful",
 
   reasoning: "Reasoning",
   sources: "Sources",
   call: "{name}: {state}",
+  handoff: "Handoff to another assistant",
+  readMemory: "Reading notes about you",
+  changeMemory: "Updating notes about you",
   callStates: { pending: "in progress", completed: "done", failed: "failed", denied: "declined", undone: "undone", interrupted: "interrupted" },
 
   approve: "Approve",
@@ -60,11 +67,35 @@ export const defaultTexts = {
   yes: "Yes",
   no: "No",
 
+  inbox: "Open questions",
+  inboxCount: "Open questions: {count}",
+  inboxEmpty: "No questions are waiting for you.",
+  laterQuestions: "Show later questions",
+  firstQuestions: "Show the oldest questions",
+  allQuestions: "All questions",
+  question: "Question",
+  requester: "Requested by",
+  askingAgent: "Assistant",
+  askedAt: "Asked",
+  waitingCall: "The call that waits: {name}",
+  background: "From the chat",
+  speaker: "{name}:",
+  unknownRequester: "Requester",
+  answerSent: "Your answer is stored.",
+  answerHeld: "Your answer is stored, but the work cannot go on until the operators of this service have looked at it.",
+  questionClosed: "This question is no longer open. It was answered or withdrawn, or it has expired.",
+
   reconnecting: "The connection is lost. Trying again …",
+
+  /** The words for a tool, by its name. @type {Record<string, string>} */
+  tools: {},
+
+  /** The words for a role, by its name. @type {Record<string, string>} */
+  roles: {},
 
   /** By the code of an error. Other errors show the message of the server. @type {Record<string, string>} */
   errors: {
-    "unreachable": "The chat cannot be reached. Check your connection, and try again.",
+    "unreachable": "The service cannot be reached. Check your connection, and try again.",
     "unreadable-file": "A file cannot be read. Attach it again.",
     "person-required": "You are signed out. Sign in again to continue.",
     "token-expired": "You are signed out. Sign in again to continue.",
@@ -80,3 +111,9 @@ export const fill = (text, values) => text.replace(/\{(\w+)\}/g, (whole, name) =
 
 /** @type {(texts: Texts, error: { code?: string, message: string }) => string} */
 export const explain = (texts, error) => texts.errors[error.code ?? ""] ?? error.message;
+
+/** Returns the page's words for a name, which may come from a model. @type {(words: Record<string, string>, name: string) => string | undefined} */
+export const lookUp = (words, name) => Object.hasOwn(words, name) ? words[name] : undefined;
+
+/** @type {(time: string) => string} */
+export const formatTime = time => new Date(time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });

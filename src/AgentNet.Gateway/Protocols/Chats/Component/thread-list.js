@@ -1,11 +1,11 @@
 import { button, create, patch } from "./dom.js";
 import { NoteList } from "./note-list.js";
-import { fill } from "./texts.js";
+import { fill, formatTime } from "./texts.js";
 
 /** @import { ChatApi } from "./api.js" */
 /** @import { Part } from "./dom.js" */
 /** @import { Texts } from "./texts.js" */
-/** @typedef {{ id: string, lastAt: string, title?: string }} ThreadSummary */
+/** @typedef {{ id: string, lastAt: string, title?: string, isWaiting?: boolean }} ThreadSummary */
 
 const pageSize = 20;
 
@@ -53,8 +53,8 @@ export class ThreadList {
   }
 
   /** @param {ThreadSummary} thread */
-  #createRow({ id, lastAt, title = this.#texts.untitled }) {
-    const time = create("small", {}, new Date(lastAt).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" }));
+  #createRow({ id, lastAt, isWaiting, title = this.#texts.untitled }) {
+    const time = create("small", {}, isWaiting && create("strong", { class: "badge" }, this.#texts.threadWaits), formatTime(lastAt));
     const remove = button(this.#texts.delete, () => confirm(this.#texts.confirmDelete) && this.#actions.attempt(() => this.#delete(id)));
     remove.ariaLabel = fill(this.#texts.deleteThread, { title });
     return create("li", {}, create("button", { type: "button", class: "thread", onclick: () => this.#actions.open(id) }, title, time), remove);

@@ -1,26 +1,15 @@
-import { Refusal } from "./api.js";
+import { delay, maxWait, Refusal, retryDelay } from "./api.js";
 
 /** @import { ChatApi, CallState, Exchange, Message, Question, Step } from "./api.js" */
 /** @typedef {{ steps: Step[], callStates: Map<string, CallState>, isDelayed: boolean }} LiveAnswer */
 
 const pageSize = 20;
-const maxRetryDelay = 10_000;
-
-// A waiting request whose connection has died would never end.
-const maxWait = 90_000;
 
 // With HTTP/1.1, a browser opens six connections to a server, for all its tabs.
 const maxStreams = 2;
 
 /** @type {Record<string, CallState>} */
 const callEndings = { "tool-output-available": "completed", "tool-output-error": "failed", "tool-output-denied": "denied" };
-
-/** @type {(milliseconds: number, signal: AbortSignal) => Promise<unknown>} */
-const delay = (milliseconds, signal) => new Promise(resolve => {
-  if (signal.aborted) return resolve(undefined);
-  signal.addEventListener("abort", resolve, { once: true });
-  if (milliseconds < Infinity) setTimeout(resolve, milliseconds);
-});
 
 /** Adds an event of the stream to an answer. @param {LiveAnswer} live @param {any} event */
 function apply(live, event) {
@@ -142,6 +131,16 @@ export class Thread {
     await this.#reload(exchange.id);
   }
 
+  /** @param {Exchange} exchange @returns {Promise<string>} */
+  async getVote(exchange) {
+    return (await this.#api.get(`${this.#path}/exchanges/${exchange.id}/vote`, this.#closed.signal)).vote;
+  }
+
+  /** @param {Exchange} exchange @param {string} vote "up", "down" or "none". */
+  async vote(exchange, vote) {
+    await this.#api.request(`${this.#path}/exchanges/${exchange.id}/vote`, { body: { vote } });
+  }
+
   /** @param {object} body */
   async #submit(body) {
     const response = await this.#api.request("ai-sdk", { body: { id: this.id, ...body } });
@@ -189,7 +188,7 @@ export class Thread {
       this.#onChange();
       for (const resolve of readers) resolve();
       if (document.hidden) await delay(Infinity, signal);
-      else if (!version) await delay(Math.min(1000 * 2 ** Math.max(0, failures - 1), maxRetryDelay), signal);
+      else if (!version) await delay(retryDelay(failures), signal);
     }
 
     for (const resolve of this.#readers) resolve();
