@@ -80,6 +80,9 @@ export function createQuestion(texts, question, answer) {
     error.textContent = "";
     await answer(body).catch(refusal => error.textContent = explain(texts, refusal));
     form.ariaBusy = null;
+
+    // The button may be the last thing that a small screen shows.
+    if (error.textContent) error.scrollIntoView({ block: "nearest" });
   }
 
   // Neither button submits the form, so Enter in a field approves nothing.
