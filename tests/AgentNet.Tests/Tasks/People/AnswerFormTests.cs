@@ -51,8 +51,8 @@ public sealed class AnswerFormTests
         Read<string>("17").ShouldBe("\"17\"");
         Read<int[]>("[1, 2]").ShouldBe("[1,2]");
         Read<Decision>("yes").ShouldBe("""{"approved":true}""");
-        StoredAnswer<bool>.Form.Choices.ShouldBe(["yes", "no"]);
-        StoredAnswer<Way>.Form.Choices.ShouldBe(["card", "voucher"]);
+        StoredAnswer<bool>.FormOf(new()).Choices.ShouldBe(["yes", "no"]);
+        StoredAnswer<Way>.FormOf(new()).Choices.ShouldBe(["card", "voucher"]);
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class AnswerFormTests
     }
 
     /// <summary>Checks that the agent can read what the form accepts.</summary>
-    private static string Read<T>(string text) => new StoredAnswer<T>(new AnswerForm(StoredAnswer<T>.Form.Schema).Read(text)).Text;
+    private static string Read<T>(string text) => new StoredAnswer<T>(new AnswerForm(StoredAnswer<T>.FormOf(new()).Schema).Read(text)).Text;
 
     private sealed record Refund([Range(1, 500)] decimal Amount, Way Way, string? Note = null, bool Urgent = false, DateOnly? Until = null);
 
