@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.AI.Evaluation.Scores;
 using AgentNet.Balancing;
+using AgentNet.Orchestration.Questions;
 using AgentNet.People;
 using AgentNet.Scores;
 using AgentNet.Storage;
@@ -127,6 +128,17 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
             throw new ArgumentException("Name the tools that may be missing at the start, such as \"crm.*\".", nameof(tools));
 
         services.AddSingleton(new OptionalTools([.. tools]));
+        return this;
+    }
+
+    /// <summary>
+    /// Adds a handler that is called at least once when any question to a person is asked, and when it is answered, has expired or
+    /// is withdrawn. If it throws, it is retried for a week. See docs/durable/approvals.md.
+    /// </summary>
+    public AgentNetBuilder AddQuestionHandler(Func<QuestionEvent, Task> handler)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        services.AddSingleton(new QuestionHandler(handler));
         return this;
     }
 

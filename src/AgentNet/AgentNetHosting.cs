@@ -22,6 +22,7 @@ using AgentNet.Node;
 using AgentNet.Node.Diagnosis;
 using AgentNet.Node.Updates;
 using AgentNet.Node.Versions;
+using AgentNet.Orchestration.Questions;
 using AgentNet.Orchestration.Resuming;
 using AgentNet.Orchestration.Schedules;
 using AgentNet.Registry;
@@ -78,6 +79,8 @@ public static class AgentNetHosting
 
         // Agents of different programs must not share a name.
         net.AddAgent<WorkflowAgent>($"{options.Service}-workflows");
+        if (builder.Services.Any(service => service.ServiceType == typeof(QuestionHandler)))
+            net.AddAgent<QuestionEventAgent>($"{options.Service}-questions");
 
         builder.Services.TryAddSingleton(TimeProvider.System);
         builder.Services

@@ -80,8 +80,9 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
     /// <summary>Returns what to write next. Null while the last write is under way, and when there is nothing to write: answers are sent at once then.</summary>
     public JournalWrite? NextWrite()
     {
-        if (IsWriting) return null;
+        if (IsWriting || tasks.WaitsForAgents) return null;
 
+        tasks.ReportQuestions();
         tasks.ReturnPlaces();
         tasks.StoreSleepingTrees();
         var (decisions, answers) = (tasks.TakeDecisions(), _answers);

@@ -167,6 +167,8 @@ public sealed partial class TaskQueue
 
     private void StartNow(OpenTask task)
     {
+        if (task.IsQuestion) _unreported.Add((task.Info, QuestionEvents.Asked));
+
         // Tasks that are already waiting come first.
         if (!task.IsQuestion && TryEnterCaps(task) && !Waiting.HasLineFor(task) && TryAssign(task)) return;
 

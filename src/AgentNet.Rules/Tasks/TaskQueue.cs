@@ -243,6 +243,7 @@ public sealed partial class TaskQueue(
         LeaveModelLines(task, forgetsFailures: true);
         LeaveMessageLine(task);
         NoteEndInTrees(task);
+        if (task.IsQuestion) NoteEndOfQuestion(task);
         if (task.Parent is { } waiting) WakeForSubTask(waiting);
     }
 

@@ -5,6 +5,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.People;
 
 namespace AgentNet.Durable;
 
@@ -16,6 +17,11 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
 {
     /// <summary>Begins the result of a call that a person has not approved.</summary>
     public const string Denied = "A person has refused this call.";
+
+    /// <summary>The result of a call whose approval has expired. All releases show a result that begins in this way as denied.</summary>
+    public const string Expired = $"Tool call invocation rejected. {ExpiredReason}";
+
+    public const string ExpiredReason = "Nobody has approved it in time.";
 
     /// <summary>The name of the values.</summary>
     public const string Name = "verdict";
@@ -39,10 +45,19 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
     public string AskReason { get; init; } = "";
 
     /// <summary>Those who must approve the call, one after the other. Null stands for clients with keys.</summary>
-    public Addressee?[] Approvers { get; init; } = [];
+    [JsonIgnore]
+    public Addressee?[] Approvers
+    {
+        get => Terms is null ? Addressees : [.. Addressees.Zip(Terms, (to, terms) => to is null ? null : to with { Terms = terms })];
+        init
+        {
+            Addressees = value;
+            Terms = Array.Exists(value, to => to?.Terms is not null) ? Array.ConvertAll(value, to => to?.Terms) : null;
+        }
+    }
 
     [JsonIgnore]
-    public bool Asks => Approvers is not [];
+    public bool Asks => Addressees is not [];
 
     /// <summary>The key of the entry which says that the call does not run after all.</summary>
     [JsonIgnore]
@@ -51,6 +66,13 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
     // As text, since the input of a capability may be null.
     [JsonInclude]
     private string? Text { get; init; }
+
+    [JsonInclude]
+    [JsonPropertyName("approvers")]
+    private Addressee?[] Addressees { get; init; } = [];
+
+    [JsonInclude]
+    private ApprovalTerms?[]? Terms { get; init; }
 
     public static StoredVerdict Of(string key, string tool, JsonElement arguments, TaskRequest task) => new(key, tool, HashOf(arguments), task.RetryOf.Count)
     {
@@ -72,15 +94,13 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
         }
     }
 
-    /// <param name="index">The position of the approver.</param>
-    public static string ApprovalIdOf(string subTaskId, int index) => TaskIds.OfCall(subTaskId, index == 0 ? ApprovalName : $"{index + 1}-{ApprovalName}", 1);
-
     /// <summary>Returns the message for the caller, or null if the person has approved.</summary>
     /// <param name="answer">Null if the question was cancelled.</param>
     public static string? FindDenial(Answer? answer) => answer switch
     {
         null => "The question about this call was cancelled.",
         { Text: Question.Yes } => null,
+        _ when answer == Answer.Expired => Expired,
         { Reason: null } => Denied,
         _ => $"{Denied} Their reason: {answer.Reason}",
     };
@@ -98,24 +118,14 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
     public JsonElement RestoreInput(JsonElement input) => Hash == HashOf(input) ? input : Arguments ?? throw new AgentNetException(
         Problem.NotAllowed, $"The input of {Tool} has changed while it waited for its approval. Compute an input of more than 16 KiB in a step.");
 
-    /// <summary>Returns a question for each approver.</summary>
-    public IEnumerable<TaskRequest> CreateQuestions(TaskRequest task, string subTaskId, JsonElement input)
+    /// <summary>Returns the text of the questions before a sub-task.</summary>
+    public string WriteQuestion(JsonElement input)
     {
         // Texts keep their quotation marks, so that one cannot pass for further arguments.
         var values = input.ValueKind == JsonValueKind.Object
             ? string.Join(", ", input.EnumerateObject().Select(field => $"{Quote(field.Name)}: {field.Value.GetRawText()}"))
             : input.ValueKind == JsonValueKind.Null ? "" : input.GetRawText();
-        var text = $"{AskReason} Approve {Tool}{(values == "" ? "" : $" ({values})")}?".TrimStart();
-        return Approvers.Select((to, index) => new TaskRequest
-        {
-            Id = ApprovalIdOf(subTaskId, index),
-            Capability = Question.Capability,
-            Input = Payload.FromObject(new Question(text, [Question.Yes, Question.No])),
-            ParentId = task.Id,
-            Person = task.Person,
-            Addressee = to is null || (to == Addressee.Person && task.Person == "") ? "" : to.ToString(),
-            TraceParent = task.TraceParent,
-        });
+        return $"{AskReason} Approve {Tool}{(values == "" ? "" : $" ({values})")}?".TrimStart();
 
         static string Quote(string name) => name.All(letter => char.IsLetterOrDigit(letter) || letter == '_') ? name : JsonSerializer.Serialize(name, Json);
     }

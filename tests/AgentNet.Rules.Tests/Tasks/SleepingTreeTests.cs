@@ -11,16 +11,16 @@ public sealed class SleepingTreeTests
 {
     private const long Day = 24 * 60 * 60 * 1000;
 
-    private readonly KnownAgents _agents =
-        new(new RegisteredAgent { Id = "shop-1", Name = "shop", Node = "a", Capabilities = { "work" }, MaxConcurrency = 1000 });
     private readonly FakeTimeProvider _clock = new();
     private readonly TaskOptions _options = new();
     private readonly List<byte[]> _journal = [];
     private readonly Dictionary<string, AttemptId> _started = [];
     private readonly Dictionary<long, TaskInfo> _rows = [];
     private readonly HashSet<long> _signalled = [];
+    private KnownAgents _agents = new(new RegisteredAgent { Id = "shop-1", Name = "shop", Node = "a", Capabilities = { "work" }, MaxConcurrency = 1000 });
     private CoordinatorLoop _loop = null!;
     private long _storedTurn;
+    private bool _knowsAgents = true;
 
     public SleepingTreeTests() => FailOver();
 
@@ -216,6 +216,51 @@ public sealed class SleepingTreeTests
         found.OutdatedNumbers.ShouldContain(Row("question").Number);
     }
 
+    [Theory]
+    [InlineData("answer")]
+    [InlineData("deadline")]
+    [InlineData("cancel")]
+    public void A_tree_with_a_reported_question_leaves_memory_and_its_end_is_reported_after_a_failover(string cause)
+    {
+        AddHandler();
+        PutToSleep(deadline: cause == "deadline" ? Now + 1000 : 0);
+        var asked = _loop.Tasks.OpenTasks.ShouldHaveSingleItem();
+        Ask(new AttemptResult { Attempt = _started[asked.Id], Node = "a", Outcome = TaskState.Completed });
+        FailOver();
+        InMemory.ShouldBeEmpty();
+
+        if (cause == "answer") Ask(new AnswerQuestion { TaskId = "question" });
+        if (cause == "cancel") ((TasksCancelled)Ask(new CancelTasks { TaskId = "order" })).Count.ShouldBe(3);
+        Pass(1000);
+        FailOver();
+
+        _loop.Tasks.OpenTasks.Count(task => task is { Request.Capability: QuestionEvents.Ended, Attempt: not null }).ShouldBe(1);
+    }
+
+    [Fact]
+    public void The_end_of_a_question_is_written_only_when_the_handlers_are_known()
+    {
+        PutToSleep(deadline: Now + 1000);
+        _knowsAgents = false;
+        FailOver();
+        var written = _journal.Count;
+
+        Pass(1000);
+        _journal.Skip(written).SelectMany(turn => Turn.Read(turn).Events).ShouldNotContain(happened => happened.Ended != null);
+        AddHandler();
+        _knowsAgents = true;
+        Pass(0);
+
+        _loop.Tasks.OpenTasks.Count(task => task.Request.Capability == QuestionEvents.Ended).ShouldBe(1);
+    }
+
+    private void AddHandler()
+    {
+        string[] events = [QuestionEvents.Asked, QuestionEvents.Ended];
+        _agents = _agents.With(new RegisteredAgent { Id = "mail-1", Name = "mail", Node = "a", Capabilities = { events }, MaxConcurrency = 9 });
+        Pass(0);
+    }
+
     private void PutToSleep(bool mayLeave = true, bool stores = true, long deadline = 0)
     {
         Submit("order", task => task.BatchId = "orders");
@@ -259,7 +304,10 @@ public sealed class SleepingTreeTests
 
     private void FailOver(bool stores = true)
     {
-        var queue = new TaskQueue(() => _agents, _options, new StrategyChoice(new BalancingOptions(), [], new Random(1)), _clock, new Random(1));
+        var queue = new TaskQueue(() => _agents, _options, new StrategyChoice(new BalancingOptions(), [], new Random(1)), _clock, new Random(1))
+        {
+            KnowsAgents = () => _knowsAgents,
+        };
         _loop = new CoordinatorLoop(queue, new UnstoredTasks(_storedTurn), run => _started[run.Task.Id] = run.Attempt);
         foreach (var turn in _journal) _loop.Replay(Turn.Read(turn)).ShouldBeEmpty();
         _loop.Start("a", _journal.Count, lastNumber: 0, clockDifference: 0);

@@ -86,7 +86,8 @@ internal sealed class TaskUpdates(TaskClient tasks, TaskView view)
             _ => null,
         };
 
-        static AnswerForm? FormOf(TaskRequest question) => question.AnswerSchema == "" ? null : new AnswerForm(question.AnswerSchema);
+        static AnswerForm? FormOf(TaskRequest question) =>
+            question.AnswerSchema == "" || FourEyes.IsDemanded(question) ? null : new AnswerForm(question.AnswerSchema);
 
         bool IsAsking() => status.StartsWith($"{(int)A2AState.InputRequired}-", StringComparison.Ordinal);
     }

@@ -52,6 +52,9 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
     /// <summary>The approval, if it has edits or a reason.</summary>
     public Answer? Amendment { get; set; }
 
+    /// <summary>The people who have approved it so far.</summary>
+    public List<string> ApprovedBy => field ??= [];
+
     /// <summary>Whether an agent inside its function has ended the attempt.</summary>
     public bool HasFailedInside { get; set; }
 

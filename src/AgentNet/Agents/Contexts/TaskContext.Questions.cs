@@ -39,7 +39,7 @@ public sealed partial class TaskContext
     /// <inheritdoc cref="AskPersonAsync(string, string[], string)"/>
     [OverloadResolutionPriority(-1)]
     public Task<Answer> AskPersonAsync(Addressee to, string question, string[]? choices = null, string? key = null) =>
-        AskForTextAsync(Require(to), question, choices, key, answer => answer);
+        AskForTextAsync(RequirePlain(to), question, choices, key, answer => answer);
 
     /// <summary>Asks a person for approval, as <see cref="AskPersonAsync(string, string[])"/> does.</summary>
     public Task<bool> ApproveAsync(string what) => AskForTextAsync(to: null, what, YesOrNo, key: null, IsYes);
@@ -48,11 +48,11 @@ public sealed partial class TaskContext
     /// <param name="key">Tells this question from the others of the task, such as "refund 17". An update may then reword it.</param>
     public Task<bool> ApproveAsync(string what, string key) => AskForTextAsync(to: null, what, YesOrNo, Require(key), IsYes);
 
-    /// <summary>Asks the person of the task or the staff with a role for approval.</summary>
-    public Task<bool> ApproveAsync(Addressee to, string what) => AskForTextAsync(Require(to), what, YesOrNo, key: null, IsYes);
+    /// <summary>Asks the person of the task or the staff with a role for approval. One that has expired counts as denied.</summary>
+    public Task<bool> ApproveAsync(Addressee to, string what) => AskForYesAsync(Require(to), what, key: null);
 
     /// <inheritdoc cref="ApproveAsync(string, string)"/>
-    public Task<bool> ApproveAsync(Addressee to, string what, string key) => AskForTextAsync(Require(to), what, YesOrNo, Require(key), IsYes);
+    public Task<bool> ApproveAsync(Addressee to, string what, string key) => AskForYesAsync(Require(to), what, Require(key));
 
     /// <summary>Asks a person to fill in a <typeparamref name="T"/>. The inbox shows a form, and accepts only an answer that fits the type.</summary>
     /// <param name="key">Tells this question from the others of the task. An update may then reword it.</param>
@@ -67,20 +67,42 @@ public sealed partial class TaskContext
 
     /// <inheritdoc cref="AskPersonAsync{T}(string, string)"/>
     public Task<Answer<T>> AskPersonAsync<T>(Addressee to, string question, string? key = null) =>
-        AskForValueAsync<T>(Require(to), question, Timeout.InfiniteTimeSpan, key)!;
+        AskForValueAsync<T>(RequirePlain(to), question, Timeout.InfiniteTimeSpan, key)!;
 
     /// <inheritdoc cref="AskPersonAsync{T}(string, TimeSpan, string)"/>
     public Task<Answer<T>?> AskPersonAsync<T>(Addressee to, string question, TimeSpan atMost, string? key = null) =>
-        AskForValueAsync<T>(Require(to), question, atMost, key);
+        AskForValueAsync<T>(RequirePlain(to), question, atMost, key);
 
     /// <summary>Asks for the approval of a call. The edit is no part of the question's identity, so an update may change what is editable.</summary>
-    internal Task<Answer> AskForApprovalAsync(Addressee? to, string what, ApprovalEdit? edit)
+    /// <param name="approvedBy">The people who have approved the same call.</param>
+    internal Task<Answer> AskForApprovalAsync(Addressee? to, string what, ApprovalEdit? edit, IEnumerable<string> approvedBy)
     {
-        Action<TaskRequest>? configure = edit is null || !_tasks.Format.TryUse(Feature.EditedApprovals)
-            ? null
-            : request => request.Input = new EditableQuestion(what, YesOrNo, edit).ToPayload();
-        return AskAsync<Answer, Answer>(to, new Question(what, YesOrNo), key: null, configure, async answer => await answer);
+        var isEditable = edit is not null && _tasks.Format.TryUse(Feature.EditedApprovals);
+        return AskAsync<Answer, Answer>(to, new Question(what, YesOrNo), key: null, isEditable || to?.Terms is not null ? Configure : null, OrExpiredAsync);
+
+        void Configure(TaskRequest request)
+        {
+            if (isEditable) request.Input = new EditableQuestion(what, YesOrNo, edit).ToPayload();
+            to?.ApplyTo(request, Clock.GetUtcNow(), approvedBy);
+        }
     }
+
+    /// <summary>Returns the answer to an approval, or <see cref="Answer.Expired"/>.</summary>
+    internal static async Task<Answer> OrExpiredAsync(Task<Answer> answer)
+    {
+        try
+        {
+            return await answer;
+        }
+        catch (SubTaskException expired) when (expired.Outcome.State == TaskState.TimedOut)
+        {
+            return Answer.Expired;
+        }
+    }
+
+    private static Addressee RequirePlain(Addressee to) => Require(to).Terms is null
+        ? to
+        : throw new ArgumentException("Within and WithFourEyes are for approvals. To let this question expire, use AskPersonAsync<T> with atMost.", nameof(to));
 
     private static bool IsYes(Answer answer) => answer.Text == Question.Yes;
 
@@ -89,6 +111,21 @@ public sealed partial class TaskContext
 
     private Task<TResult> AskForTextAsync<TResult>(Addressee? to, string text, string[]? choices, string? key, Func<Answer, TResult> convert) =>
         AskAsync<Answer, TResult>(to, new Question(text, choices is [] ? null : choices), key, configure: null, async answer => convert(await answer));
+
+    private Task<bool> AskForYesAsync(Addressee to, string what, string? key, int round = 1)
+    {
+        // Nothing tells which questions of a method are about the same thing.
+        if (to.NeedsFourEyes) throw new ArgumentException("WithFourEyes needs a call that it guards. Use it in a call rule, or in ApprovedBy.", nameof(to));
+
+        Action<TaskRequest>? configure = to.Terms is null ? null : request => to.ApplyTo(request, Clock.GetUtcNow(), approvedBy: []);
+        return AskAsync<Answer, bool>(to, new Question(what, YesOrNo), round == 1 || key is null ? key : $"{key} passed on {round}", configure, ReadAsync);
+
+        async Task<bool> ReadAsync(Task<Answer> given)
+        {
+            var answer = await OrExpiredAsync(given);
+            return answer == Answer.Expired && to.Fallback is { } fallback ? await AskForYesAsync(fallback, what, key, round + 1) : IsYes(answer);
+        }
+    }
 
     /// <param name="refusal">Why the answer of the round before was not valid.</param>
     private Task<Answer<T>?> AskForValueAsync<T>(Addressee? to, string text, TimeSpan atMost, string? key, string refusal = "", int round = 1)
@@ -139,7 +176,7 @@ public sealed partial class TaskContext
         Addressee? to, Question question, string? key, Action<TaskRequest>? configure, Func<Task<TAnswer>, Task<TResult>> finish)
     {
         CallOperation? call = null;
-        var addressee = to is null || (to == Addressee.Person && Person is null) ? "" : to.ToString();
+        var addressee = to is null || (to.IsPerson && Person is null) ? "" : to.ToString();
         var result = finish(RunCallAsync<TAnswer>(Question.Capability, question, key, configure, addressee: addressee, created: operation => call = operation));
         if (call is not null) TaskHistory.DeadQuestions.Watch(call, result);
         return result;

@@ -6,6 +6,9 @@ namespace AgentNet.People;
 /// <param name="By">The person's name, if it is known.</param>
 public sealed record Answer(string Text, string? By = null)
 {
+    /// <summary>Stands for the answer to an approval that has expired. It is never stored.</summary>
+    internal static Answer Expired { get; } = new("expired");
+
     /// <summary>Why the person has said yes or no, if they have given a reason.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Reason { get; init; }

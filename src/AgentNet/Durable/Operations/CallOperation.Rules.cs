@@ -1,6 +1,5 @@
 using AgentNet.Common;
 using AgentNet.Messages;
-using AgentNet.People;
 using AgentNet.Tenants;
 
 namespace AgentNet.Durable.Operations;
@@ -32,10 +31,12 @@ internal sealed partial class CallOperation
             if (Arguments is null && verdict.RestoreInput(input) is var asked && !JsonElement.DeepEquals(asked, input))
                 _request.Input = Payload.FromObject(input = asked);
 
-            foreach (var question in verdict.CreateQuestions(History.Run.Task, _request.Id, input))
-            {
-                if (StoredVerdict.FindDenial(await AskAsync(question)) is not { } denial) continue;
+            var round = new ApprovalRound(verdict, History.Run.Task, _request.Id, input);
+            while (round.IsOpen)
+                await round.NoteEndAsync(await AskAsync(round.CreateQuestion(Services.Clock.GetUtcNow())), Services.Payloads, token);
 
+            if (round.Denial is { } denial)
+            {
                 History.WithdrawVerdict(verdict);
                 throw new AgentNetException(Problem.NotAllowed, denial);
             }
@@ -44,8 +45,7 @@ internal sealed partial class CallOperation
         lock (History.Lock) return History.End.IsRunning && !Scope.IsWithdrawn;
     }
 
-    /// <summary>Returns null if the question was cancelled.</summary>
-    private async Task<Answer?> AskAsync(TaskRequest question)
+    private async Task<TaskEnded> AskAsync(TaskRequest question)
     {
         var token = History.CancellationToken;
         var existing = History.MayHaveRunBefore ? await Services.FindAsync(question.Id, token) : null;
@@ -57,8 +57,6 @@ internal sealed partial class CallOperation
         // From here on, the end of the question would no longer wake the task.
         lock (History.Lock) _canSleep = false;
         if (ended.ParentWaits || existing is { ParentWaits: true }) await History.WaitForPlaceAsync(this);
-        if (MeansOwnEnd(ended.Problem)) throw new AgentNetException(ended.Problem);
-
-        return ended.State == TaskState.Completed ? await Services.Payloads.ReadAsync<Answer>(ended.Result, token) : null;
+        return MeansOwnEnd(ended.Problem) ? throw new AgentNetException(ended.Problem) : ended;
     }
 }

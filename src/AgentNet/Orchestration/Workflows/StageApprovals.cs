@@ -1,6 +1,5 @@
 using AgentNet.Durable;
 using AgentNet.Messages;
-using AgentNet.People;
 using AgentNet.Storage;
 
 namespace AgentNet.Orchestration.Workflows;
@@ -31,7 +30,7 @@ internal sealed class StageApprovals(TaskContext context, PayloadStore payloads,
         {
             if (objections.GetValueOrDefault(task.Id) is not var (_, input, verdict)) next.Add(task);
             else if (verdict.Refusal is { } refusal) Refuse(stage, task, refusal);
-            else next.Add(TakeNext(new(stage, task, verdict, new(verdict.CreateQuestions(context.Request, task.Id, input)))));
+            else next.Add(await TakeNextAsync(new(stage, task, verdict, new(verdict, context.Request, task.Id, input))));
         }
 
         return next;
@@ -53,12 +52,13 @@ internal sealed class StageApprovals(TaskContext context, PayloadStore payloads,
         while (_ended.TryDequeue(out var ended))
         {
             var (approval, question) = ended;
-            var denial = question.State == TaskState.Completed
-                ? StoredVerdict.FindDenial(await payloads.ReadAsync<Answer>(question.Result, cancellationToken))
+            await approval.Round.NoteEndAsync(question, payloads, cancellationToken);
+            var denial = question.State is TaskState.Completed or TaskState.TimedOut
+                ? approval.Round.Denial
                 : $"The question about this call has no answer. {question.Problem?.Message}".TrimEnd();
             if (denial is null)
             {
-                next.Add((approval.Stage, TakeNext(approval)));
+                next.Add((approval.Stage, await TakeNextAsync(approval)));
                 continue;
             }
 
@@ -72,14 +72,18 @@ internal sealed class StageApprovals(TaskContext context, PayloadStore payloads,
     private static void Refuse(StageRun stage, TaskRequest task, string reason) =>
         stage.EndTask(task.Id, new TaskEnded { State = TaskState.Failed, Problem = new Problem(Problem.NotAllowed, reason) });
 
-    private TaskRequest TakeNext(Approval approval)
+    private async Task<TaskRequest> TakeNextAsync(Approval approval)
     {
-        if (!approval.Questions.TryDequeue(out var question)) return approval.Task;
+        if (!approval.Round.IsOpen) return approval.Task;
+
+        // A new attempt submits the question again, and the coordinator accepts only the same request.
+        var question = approval.Round.CreateQuestion(context.Clock.GetUtcNow());
+        if (question.Deadline > 0 && await context.TaskHistory.Services.FindAsync(question.Id, cancellationToken) is { } asked)
+            question.Deadline = asked.Request.Deadline;
 
         _asked.Add(question.Id, approval);
         return question;
     }
 
-    /// <param name="Questions">Those that are not asked yet.</param>
-    private sealed record Approval(StageRun Stage, TaskRequest Task, StoredVerdict Verdict, Queue<TaskRequest> Questions);
+    private sealed record Approval(StageRun Stage, TaskRequest Task, StoredVerdict Verdict, ApprovalRound Round);
 }

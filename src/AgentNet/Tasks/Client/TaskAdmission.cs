@@ -48,6 +48,10 @@ public sealed class TaskAdmission(
         BindToRegion(task);
         if (task.Capability == Question.Capability)
         {
+            // Right after the first start of a program, the coordinator does not know its handlers of questions yet.
+            if (!registry.View.Offering(QuestionEvents.Asked).Any() && catalog.Agents.Any(agent => agent.Find(QuestionEvents.Asked) is not null))
+                await registry.WaitUntilAsync(() => registry.View.Offering(QuestionEvents.Asked).Any(), TimeToStart, cancellationToken);
+
             if (task.AnswerSchema != "") format.Require(Feature.TypedQuestions);
             if (task.AnswerSchema != "" && AgentJson.TryParse(task.AnswerSchema) is not JsonObject)
                 throw new AgentNetException("invalid-request", "The schema of the answer is not a JSON object. Ask with context.AskPersonAsync<T>.");

@@ -72,7 +72,10 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         _keptEvents = options.Tasks.EventsPerSnapshot;
         var agentLimit = new AgentLimit(clock);
         _createLoop = () => new CoordinatorLoop(
-            new TaskQueue(() => registry.View, options.Tasks, strategies, clock, Random.Shared, options.Tenants) { Caps = options.Caps },
+            new TaskQueue(() => registry.View, options.Tasks, strategies, clock, Random.Shared, options.Tenants)
+            {
+                Caps = options.Caps, KnowsAgents = () => registry.IsComplete,
+            },
             new UnstoredTasks(store.GetStoredTurn()),
             _attempts.Add,
             options.Tasks.EventsPerSnapshot);
@@ -125,7 +128,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         });
 
         // Between two writes, only steps and progress are unwritten, and a query need not pay for their commit.
-        Command<FindTasks>(_ => !Loop.IsWriting, query => Sender.Tell(Loop.Find(query)));
+        Command<FindTasks>(_ => !Loop.IsWriting && !Loop.Tasks.HasUnreportedQuestions, query => Sender.Tell(Loop.Find(query)));
         Command<IMessage>(command =>
         {
             var client = Sender;

@@ -5,7 +5,7 @@ namespace AgentNet.People;
 
 /// <summary>The people who see a question and can answer it. Clients with keys see all questions.</summary>
 [JsonConverter(typeof(AsText))]
-public sealed record Addressee
+public sealed partial record Addressee
 {
     private const int MaxRoleLength = 200;
 
@@ -24,16 +24,7 @@ public sealed record Addressee
     /// <summary>Returns "person", or a role as "role:staff".</summary>
     public override string ToString() => _text;
 
-    /// <summary>Returns the approvers of a call, in order and without those whose approval another one makes needless.</summary>
-    /// <param name="wanted">Null stands for clients with keys, who can answer all questions.</param>
-    /// <param name="approved">Those who have approved the call already.</param>
-    internal static Addressee?[] Reduce(IReadOnlyList<Addressee?> wanted, params Addressee?[] approved) =>
-        [.. wanted.Distinct().Where(one => !approved.Concat(wanted.Where(other => other != one)).Any(other => Covers(other, one)))];
-
     internal static Addressee? Read(string text) => text == "" ? null : new(text);
-
-    // One role cannot approve for another.
-    private static bool Covers(Addressee? one, Addressee? other) => one is null || one == other || other == Person;
 
     /// <summary>Writes an addressee as in <see cref="ToString"/>.</summary>
     internal sealed class AsText : JsonConverter<Addressee>

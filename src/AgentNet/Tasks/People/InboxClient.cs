@@ -61,7 +61,8 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         while (found.Count < limit)
         {
             var page = await tasks.FindAsync(query, cancellationToken);
-            foreach (var some in page.Where(task => MayAnswer(caller, task)).Take(limit - found.Count).Chunk(BatchSize))
+            var addressed = page.Where(task => MayAnswer(caller, task) && !FourEyes.Excludes(task.Request, caller.Person));
+            foreach (var some in addressed.Take(limit - found.Count).Chunk(BatchSize))
                 found.AddRange(await DescribeAsync(some, cancellationToken));
             if (page.Count < query.Limit) break;
 
@@ -86,7 +87,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
     private static IEnumerable<string> StoredIdsOf(string taskId) =>
         ((string[])[Tenant.Current.Enter(taskId), TenantId.Add(Tenant.Current.Name, taskId)]).Distinct();
 
-    private async Task<OpenQuestion[]> DescribeAsync(TaskInfo[] questions, CancellationToken cancellationToken)
+    internal async Task<OpenQuestion[]> DescribeAsync(TaskInfo[] questions, CancellationToken cancellationToken)
     {
         var parents = questions.Select(question => question.Request.ParentId).Where(id => id != "").Distinct().ToList();
         var asking = parents.Count == 0
@@ -110,7 +111,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
                 IsApproval = question.Choices is [Question.Yes, Question.No],
                 Edit = question.ShowEdit(),
                 Link = EditableQuestion.Is(request.Input) ? question.Link : null,
-                Schema = request.AnswerSchema == "" ? null : JsonElement.Parse(request.AnswerSchema),
+                Schema = request.AnswerSchema == "" || FourEyes.IsDemanded(request) ? null : JsonElement.Parse(request.AnswerSchema),
             };
         }));
     }
@@ -141,7 +142,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         var task = await tasks.GetAsync(questionId, cancellationToken);
         if (task.Request.Capability != Question.Capability) throw new AgentNetException("invalid-request", $"Task '{questionId}' is not a question. See `agentnet inbox`.");
 
-        var answer = Check(task, await ReadAsync(task, cancellationToken), text) with { By = by };
+        var answer = FourEyes.Check(task, caller, Check(task, await ReadAsync(task, cancellationToken), text) with { By = by });
         try
         {
             var content = await tasks.SaveAsync(questionId, answer, cancellationToken);
@@ -204,7 +205,8 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
 
             // During an update, a denial must still be possible.
             if (answer.Reason is not null && !tasks.Format.TryUse(Feature.ApprovalReasons)) answer = answer with { Reason = null };
-            if (task.Request.AnswerSchema != "") return answer with { Text = new AnswerForm(task.Request.AnswerSchema).Read(answer.Text) };
+            if (task.Request.AnswerSchema != "" && !FourEyes.IsDemanded(task.Request))
+                return answer with { Text = new AnswerForm(task.Request.AnswerSchema).Read(answer.Text) };
         }
         catch (AgentNetException) when (task.EndedAt > 0)
         {

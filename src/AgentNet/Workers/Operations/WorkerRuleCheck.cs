@@ -19,11 +19,10 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
     {
         if (await history.UpdateAsync(workers, change => change.Stored.FindVerdict(begun.Slot), cancellationToken) is not { Asks: true } verdict) return null;
 
-        for (var index = verdict.Approvers.Length - 1; ; index--)
-        {
-            var id = StoredVerdict.ApprovalIdOf(TaskIds.OfCall(history.TaskId, begun.Slot, 1), index);
-            if (index == 0 || await Services.FindAsync(id, cancellationToken) is not null) return id;
-        }
+        var ids = ApprovalRound.ListIds(verdict, TaskIds.OfCall(history.TaskId, begun.Slot, 1)).ToList();
+        foreach (var id in ids.Skip(1).Reverse())
+            if (await Services.FindAsync(id, cancellationToken) is not null) return id;
+        return ids[0];
     }
 
     /// <summary>Returns the id of the question for which the sub-task must wait, or null. An approved one gets the input that the person has seen.</summary>
@@ -41,14 +40,15 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
         if (verdict is not { Asks: true }) return null;
 
         var asked = verdict.RestoreInput(input);
-        foreach (var request in verdict.CreateQuestions(history.Request, subTask.Id, asked))
+        for (var round = new ApprovalRound(verdict, history.Request, subTask.Id, asked); round.IsOpen;)
         {
+            var request = round.CreateQuestion(Services.Clock.GetUtcNow());
             var question = await Services.FindAsync(request.Id, cancellationToken);
-            if (question is null) await Services.Tasks.SubmitAsync(request, cancellationToken);
+            if (question is null) await AskAsync(request, cancellationToken);
             if (question is not { EndedAt: > 0 }) return request.Id;
 
-            var answer = question.State == TaskState.Completed ? await Services.Payloads.ReadAsync<Answer>(question.Result, cancellationToken) : null;
-            if (StoredVerdict.FindDenial(answer) is not { } denial) continue;
+            await round.NoteEndAsync(question.ToEnded(), Services.Payloads, cancellationToken);
+            if (round.Denial is not { } denial) continue;
 
             DeniedAt = question.EndedAt;
             await history.UpdateAsync(
@@ -64,6 +64,18 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
     {
         change.Begin(verdict.ToEntry());
         return verdict;
+    }
+
+    private async Task AskAsync(TaskRequest question, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Services.Tasks.SubmitAsync(question, cancellationToken);
+        }
+        catch (AgentNetException refused) when (refused.Code == "duplicate-id")
+        {
+            // Another request was faster, with an earlier deadline.
+        }
     }
 
     private async Task<StoredVerdict?> JudgeAsync(CallJudge judge, JsonElement input, CancellationToken cancellationToken)

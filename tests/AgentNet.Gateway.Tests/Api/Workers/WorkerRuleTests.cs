@@ -61,6 +61,24 @@ public sealed class WorkerRuleTests(WorkerRuleTests.Node node) : IClassFixture<W
         (await CallAsync(work, "Board"))["result"]!.ToString().ShouldBe("Hello, Board!");
     }
 
+    [Fact]
+    public async Task A_question_that_expires_is_passed_on_with_its_four_eyes()
+    {
+        var (work, inbox) = (await BeginAsync("passed-on"), node.Services.GetRequiredService<InboxClient>());
+        var question = (await Wait.UntilAsync(FindAsync, found => found is not null))!;
+
+        (await Should.ThrowAsync<AgentNetException>(() => inbox.AnswerAsync(question.Id, "yes"))).Code.ShouldBe("four-eyes");
+        using (CurrentPerson.Use("dan", "director")) await inbox.AnswerAsync(question.Id, "yes");
+
+        (await CallAsync(work, "Queen"))["result"]!.ToString().ShouldBe("Hello, Queen!");
+
+        async Task<OpenQuestion?> FindAsync()
+        {
+            await SendAsync(work, "Queen");
+            return (await inbox.GetAsync()).FirstOrDefault(one => one.Addressee == Addressee.Role("director"));
+        }
+    }
+
     private async Task<JsonNode> BeginAsync(string name)
     {
         await node.SendAsync("/v1/agents", new { id = $"{name}-1", capabilities = new[] { new { name } } });
@@ -86,6 +104,7 @@ public sealed class WorkerRuleTests(WorkerRuleTests.Node node) : IClassFixture<W
             {
                 "Mallory" => CallVerdict.Refuse("Not her."),
                 "Boss" or "Board" => CallVerdict.Ask(Addressee.Role("staff")),
+                "Queen" => CallVerdict.Ask(Addressee.Role("staff").Within(TimeSpan.FromMilliseconds(1), then: Addressee.Role("director")).WithFourEyes()),
                 _ => CallVerdict.Allow,
             };
         }).AddCallRule("greet", call => call.Arguments.Get<string>("name") == "Board" ? CallVerdict.Ask(Addressee.Role("legal")) : CallVerdict.Allow);

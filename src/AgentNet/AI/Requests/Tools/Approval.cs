@@ -28,27 +28,27 @@ internal static class Approval
             var question = ApprovalQuestion.Write(addressed?.Question, function, arguments);
             var edit = appliesEdits ? addressed?.CreateEdit(arguments) : null;
             var approver = FirstApproverOf(function, call?.Verdict);
-            var answer = await AskAsync(context, approver, call?.Verdict?.AskReason, Warn(context, function.Name, question), edit);
+            var answer = await AskApproverAsync(context, call, approver, call?.Verdict?.AskReason, Warn(context, function.Name, question), edit);
 
             // After an edit, the rules decide anew.
             if (answer is not { Text: Question.Yes, Arguments: null } || call?.Verdict is not { Asks: true } verdict) return answer;
-            return await AskForRuleAsync(context, verdict, function, arguments, approved: [approver]) ?? answer;
+            return await AskForRuleAsync(context, call, verdict, function, arguments, approved: [approver]) ?? answer;
         });
 
     /// <summary>Asks about a call only because a rule wants that.</summary>
     public static Task<Answer> AskForRuleAsync(TaskContext context, ModelCall call, AIFunction function, AIFunctionArguments arguments) =>
-        ObserveAsync(call, async () => (await AskForRuleAsync(context, call.Verdict!, function, arguments, approved: []))!);
+        ObserveAsync(call, async () => (await AskForRuleAsync(context, call, call.Verdict!, function, arguments, approved: []))!);
 
     /// <summary>Asks the approvers of a verdict until one refuses. Returns the last answer, or null if nobody had to be asked.</summary>
     /// <param name="approved">Those who have approved these arguments already.</param>
     public static async Task<Answer?> AskForRuleAsync(
-        TaskContext context, StoredVerdict verdict, AIFunction function, AIFunctionArguments arguments, Addressee?[] approved)
+        TaskContext context, ModelCall call, StoredVerdict verdict, AIFunction function, AIFunctionArguments arguments, Addressee?[] approved)
     {
         var question = Warn(context, function.Name, ApprovalQuestion.Write(template: null, function, arguments));
         Answer? answer = null;
         foreach (var approver in Addressee.Reduce(verdict.Approvers, approved))
         {
-            answer = await AskAsync(context, approver, verdict.AskReason, question, edit: null);
+            answer = await AskApproverAsync(context, call, approver, verdict.AskReason, question, edit: null);
             if (answer.Text != Question.Yes) break;
         }
 
@@ -65,11 +65,12 @@ internal static class Approval
         var agent = context.TaskHistory.GetValue(AgentValue, Tenant.Current.LeaveAgent(context.AgentId));
         var call = $"{tool} {JsonSerializer.Serialize(new Dictionary<string, object?>(arguments ?? []), AgentJson.Options)}";
         var question = $"{(member == "" ? agent : $"{member} of {agent}")} wants to call {call}. May it?";
-        return FindGiven(to: null) ?? context.AskForApprovalAsync(to: null, Warn(context, tool, question), edit: null);
+        return FindGiven(to: null) ?? context.AskForApprovalAsync(to: null, Warn(context, tool, question), edit: null, approvedBy: []);
     }
 
     /// <summary>Returns a sentence with the person's reason, or null if they have given none.</summary>
-    public static string? ReasonOf(Answer answer) => answer.Reason is null ? null : $"Their reason: {answer.Reason}";
+    public static string? ReasonOf(Answer answer) =>
+        answer == Answer.Expired ? StoredVerdict.ExpiredReason : answer.Reason is null ? null : $"Their reason: {answer.Reason}";
 
     /// <summary>Returns a result for the model, after a note on what the person has changed or said. It comes first, since long results are cut.</summary>
     public static object? AddNote(object? result, ModelCall call)
@@ -95,10 +96,16 @@ internal static class Approval
     private static Task<Answer>? FindGiven(Addressee? to) =>
         ModelCall.Current?.Run.Resumed?.Approvals?.GetValueOrDefault(to?.ToString() ?? "") is { } given ? Task.FromResult(given) : null;
 
-    /// <summary>A call that waits keeps its question if an update rewords it.</summary>
-    private static Task<Answer> AskAsync(TaskContext context, Addressee? to, string? reason, string question, ApprovalEdit? edit) =>
-        FindGiven(to) ?? context.AskForApprovalAsync(
-            to, context.TaskHistory.GetValue(QuestionValue, string.IsNullOrEmpty(reason) ? question : $"{reason} {question}"), edit);
+    /// <summary>Asks an approver, and their fallback if the question expires. A call that waits keeps its question if an update rewords it.</summary>
+    private static async Task<Answer> AskApproverAsync(
+        TaskContext context, ModelCall? call, Addressee? to, string? reason, string question, ApprovalEdit? edit)
+    {
+        var text = string.IsNullOrEmpty(reason) ? question : $"{reason} {question}";
+        var answer = await (FindGiven(to) ?? context.AskForApprovalAsync(to, context.TaskHistory.GetValue(QuestionValue, text), edit, call?.ApprovedBy ?? []));
+        if (answer is { Text: Question.Yes, By: { } by }) call?.ApprovedBy.Add(by);
+
+        return answer == Answer.Expired && to?.Fallback is { } fallback ? await AskApproverAsync(context, call, fallback, reason, question, edit) : answer;
+    }
 
     public static async Task<Answer> ObserveAsync(ModelCall? call, Func<Task<Answer>> ask)
     {

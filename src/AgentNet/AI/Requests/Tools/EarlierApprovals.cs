@@ -17,10 +17,15 @@ internal static class EarlierApprovals
         var history = context.TaskHistory;
         if (!history.ResumesStep) return null;
 
-        foreach (var question in ListAmong(history.ListOperationsHere()))
+        var questions = ListAmong(history.ListOperationsHere()).ToList();
+        foreach (var question in questions)
         {
             if (question.Live is not null || await history.FindSubTaskAsync(question) is not { } asked) continue;
-            var answer = await Approval.ObserveAsync(call, () => context.FinishCallAsync<Answer>(question, asked));
+            var answer = await Approval.ObserveAsync(call, () => TaskContext.OrExpiredAsync(context.FinishCallAsync<Answer>(question, asked)));
+            if (answer is { Text: Question.Yes, By: { } by }) call.ApprovedBy.Add(by);
+
+            // Only its fallback can follow a question that has expired.
+            if (answer == Answer.Expired && question != questions[^1]) continue;
             if (StoredVerdict.FindDenial(answer) is not { } denial) continue;
 
             history.WithdrawVerdict(call.Verdict);

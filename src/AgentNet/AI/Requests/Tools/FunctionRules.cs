@@ -69,7 +69,7 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
 
         // The new values may need the approval of another person.
         var editor = Approval.FirstApproverOf(function, call.Verdict);
-        var answer = verdict is { Asks: true } ? await Approval.AskForRuleAsync(context, verdict, function, edited, approved: [editor]) : null;
+        var answer = verdict is { Asks: true } ? await Approval.AskForRuleAsync(context, call, verdict, function, edited, approved: [editor]) : null;
         var refusal = answer is null ? verdict?.Refusal : StoredVerdict.FindDenial(answer);
         if (refusal is null) return null;
 

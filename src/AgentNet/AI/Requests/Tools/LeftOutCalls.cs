@@ -77,7 +77,9 @@ internal readonly struct LeftOutCalls(TaskModels models)
         var questions = EarlierApprovals.ListAmong(History.ListOperationsIn(step)).ToList();
         foreach (var question in questions)
         {
-            if (await History.FindSubTaskAsync(question) is not { State: TaskState.Completed } asked) return false;
+            var asked = await History.FindSubTaskAsync(question);
+            if (asked is { State: TaskState.TimedOut } && question != questions[^1]) continue;
+            if (asked is not { State: TaskState.Completed }) return false;
             using var awake = History.KeepAwake(endsByItself: true);
             var answer = await History.Services.Payloads.ReadAsync<Answer>(asked.Result, History.CancellationToken);
             if (StoredVerdict.FindDenial(answer!) is not null) return false;

@@ -1,0 +1,5 @@
+using AgentNet.People;
+
+namespace AgentNet.Orchestration.Questions;
+
+internal sealed record QuestionHandler(Func<QuestionEvent, Task> HandleAsync);

@@ -1,0 +1,94 @@
+using AgentNet.Messages;
+using AgentNet.Tasks.People;
+
+namespace AgentNet.People;
+
+/// <summary>Approvals that expire, or need four eyes. See docs/durable/approvals.md.</summary>
+public sealed partial record Addressee
+{
+    private static readonly TimeSpan LongestLimit = TimeSpan.FromDays(3650);
+
+    internal ApprovalTerms? Terms { get; init; }
+
+    internal bool IsPerson => _text == TaskRequest.ToPerson;
+
+    internal bool NeedsFourEyes => Terms is { NeedsFourEyes: true };
+
+    /// <summary>The addressee who is asked when the question has expired. With four eyes, that is never the person of the task.</summary>
+    internal Addressee? Fallback => Terms?.Then is not { } then || (NeedsFourEyes && then == TaskRequest.ToPerson)
+        ? null
+        : new Addressee(then) { Terms = NeedsFourEyes ? WithFourEyes(Terms.TermsOfThen) : Terms.TermsOfThen };
+
+    /// <summary>Lets an approval expire. That denies the call, or passes the question on.</summary>
+    /// <param name="limit">Counts from when the question is asked, also over restarts.</param>
+    /// <param name="then">Is asked instead after that time, and may have a limit too.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The limit is not positive, or over ten years.</exception>
+    /// <exception cref="InvalidOperationException">This addressee has a limit already, or four eyes are combined with <see cref="Person"/>.</exception>
+    public Addressee Within(TimeSpan limit, Addressee? then = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, LongestLimit);
+        if (Terms?.Limit is not null)
+            throw new InvalidOperationException($"{this} has a limit already. Nest further ones, as in a.Within(time, then: b.Within(time, then: c)).");
+
+        var limited = this with { Terms = new ApprovalTerms(limit, then?._text, then?.Terms) };
+        return NeedsFourEyes || then is { NeedsFourEyes: true } ? limited.WithFourEyes() : limited;
+    }
+
+    /// <summary>
+    /// Demands that each approval of the call comes from another person, and none from the person of the task. Clients with keys
+    /// can then only deny it.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The question goes to <see cref="Person"/>, at once or when it has expired.</exception>
+    public Addressee WithFourEyes()
+    {
+        var asksPerson = IsPerson;
+        for (var terms = Terms; terms is not null; terms = terms.TermsOfThen) asksPerson |= terms.Then == TaskRequest.ToPerson;
+        return asksPerson
+            ? throw new InvalidOperationException("With four eyes, nobody approves their own request. Use Addressee.Role instead of Addressee.Person.")
+            : this with { Terms = WithFourEyes(Terms) };
+    }
+
+    /// <summary>Returns the approvers of a call, in order and without those whose approval another one makes needless.</summary>
+    /// <param name="wanted">Null stands for clients with keys, who can answer all questions.</param>
+    /// <param name="approved">Those who have approved the call already.</param>
+    internal static Addressee?[] Reduce(IReadOnlyList<Addressee?> wanted, params Addressee?[] approved)
+    {
+        var needsFourEyes = wanted.Concat(approved).Any(one => one is { NeedsFourEyes: true });
+        var merged = wanted.GroupBy(one => one?._text).Select(same => same.Aggregate(Merge))
+            .Select(one => needsFourEyes && one is not null && one != Person ? one with { Terms = WithFourEyes(one.Terms) } : one).ToList();
+        return [.. merged.Where(one => !approved.Concat(merged.Where(other => other != one)).Any(other => Covers(other, one)))];
+    }
+
+    /// <summary>Gives a question its deadline, and excludes those who have approved its call.</summary>
+    internal void ApplyTo(TaskRequest question, DateTimeOffset now, IEnumerable<string> approvedBy)
+    {
+        if (Terms?.Limit is { } limit) question.Deadline = (now + limit).ToUnixTimeMilliseconds();
+        if (NeedsFourEyes && !IsPerson) FourEyes.Demand(question, approvedBy);
+    }
+
+    private static ApprovalTerms WithFourEyes(ApprovalTerms? terms) => (terms ?? new ApprovalTerms()) with { NeedsFourEyes = true };
+
+    /// <summary>Returns the stricter of two demands for one addressee. Another may answer instead only if both allow that.</summary>
+    private static Addressee? Merge(Addressee? one, Addressee? other)
+    {
+        if (one is null || other is null || one == other) return one;
+
+        var kept = HasFallbackOf(one, other) ? one.Terms : null;
+        var limit = ((TimeSpan?[])[one.Terms?.Limit, other.Terms?.Limit]).Min();
+        return one with { Terms = new ApprovalTerms(limit, kept?.Then, kept?.TermsOfThen, one.NeedsFourEyes || other.NeedsFourEyes) };
+    }
+
+    private static bool HasFallbackOf(Addressee one, Addressee other) =>
+        one.Terms?.Then == other.Terms?.Then && one.Terms?.TermsOfThen == other.Terms?.TermsOfThen;
+
+    // One role cannot approve for another, and terms hold only for the question to their own addressee.
+    private static bool Covers(Addressee? one, Addressee? other)
+    {
+        if (one is null) return other?.Terms is null;
+        if (other is null) return false;
+
+        return other == Person
+            || (one._text == other._text && (one.NeedsFourEyes || !other.NeedsFourEyes) && (one.Terms?.Then is null || HasFallbackOf(one, other)));
+    }
+}
