@@ -101,6 +101,12 @@ internal static class ModelHosting
     public static string? ReadKey(ModelOptions options) =>
         Environment.GetEnvironmentVariable(options.ApiKeyVariable)?.Trim() is { Length: > 0 } key ? key : null;
 
+    /// <summary>Returns the name of the key's variable for a message, unless the key itself seems to stand in its place.</summary>
+    public static string ShowKeyVariable(ModelOptions options) =>
+        ReadKey(options) is null && options.ApiKeyVariable is { Length: >= 20 } text && text.Any(char.IsAsciiDigit) && text.Any(char.IsAsciiLetterLower)
+            ? "the variable (ApiKeyVariable takes its name, not the key)"
+            : options.ApiKeyVariable;
+
     public static void Validate(string name, ModelOptions options)
     {
         if (options.Endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" } || options.Name == "")

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using AgentNet.Agents;
+using AgentNet.Models;
 using AgentNet.Models.Clients;
 using AgentNet.ReadyAgents.Models;
 using Anthropic;
@@ -30,6 +31,9 @@ internal sealed class AnthropicProtocol : ProviderProtocol
             // The node has its own span for each request.
             OpenTelemetry = false,
         };
+
+        // The library sends the key as a bearer token, which some other servers with this protocol do not read.
+        if (key != ModelHosting.NoKey) client.HttpClient.DefaultRequestHeaders.Add("x-api-key", key);
         return client.AsIChatClient(model.Name, DefaultOutputTokens);
     }
 

@@ -23,6 +23,8 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
     private readonly Dictionary<string, string?> _memberNames = new() { [agent.Id] = null };
     private readonly HashSet<string?> _passed = [];
 
+    private Task _delayedText = Task.CompletedTask;
+
     public bool HasFile { get; private set; }
 
     /// <summary>Whether the agent's own model has ended with an empty answer. That is stored only if it is an ordinary ending.</summary>
@@ -48,7 +50,7 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
         }
 
         await PassAsync(_order.EndRun);
-        await _text.SendAsync();
+        await SendTextAsync();
         return isJson ? _text.LastMessage : _text.Whole;
     }
 
@@ -137,6 +139,29 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
 
         HasFile |= update.Contents.Any(MessageFiles.IsStored);
         await _text.AddAsync(update.MessageId, member, update.Text);
+        if (_text.HasUnsent && _delayedText.IsCompleted) _delayedText = SendTextLaterAsync();
+    }
+
+    /// <summary>The model may fall silent, so the rest of a text does not wait for its next token.</summary>
+    private async Task SendTextLaterAsync()
+    {
+        const ConfigureAwaitOptions Apart = ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing;
+        await Task.Delay(AnswerText.PartInterval, context.CancellationToken).ConfigureAwait(Apart);
+        if (!context.HasEnded && !context.CancellationToken.IsCancellationRequested) await SendTextAsync().ConfigureAwait(Apart);
+    }
+
+    private async Task SendTextAsync()
+    {
+        await _passing.WaitAsync();
+        try
+        {
+            _delayedText = Task.CompletedTask;
+            await _text.SendAsync();
+        }
+        finally
+        {
+            _passing.Release();
+        }
     }
 
     private async Task EndMessageAsync()

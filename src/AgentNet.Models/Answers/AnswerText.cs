@@ -10,7 +10,7 @@ namespace AgentNet.Models.Answers;
 internal sealed class AnswerText(TaskContext context)
 {
     // Parts of an answer are sent no more often than this, since each is an event that is stored.
-    private static readonly TimeSpan PartInterval = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan PartInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly StringBuilder _text = new();
     private (string? Id, string? Member) _last;
@@ -19,6 +19,8 @@ internal sealed class AnswerText(TaskContext context)
     private long _sentAt;
 
     public bool IsEmpty => _text.Length == 0;
+
+    public bool HasUnsent => _sent < _text.Length && context.Exchange?.PublishesParts != true;
 
     public string Whole => _text.ToString();
 
@@ -37,7 +39,7 @@ internal sealed class AnswerText(TaskContext context)
 
     public async ValueTask SendAsync()
     {
-        if (_sent == _text.Length || context.Exchange?.PublishesParts == true) return;
+        if (!HasUnsent) return;
 
         await context.PartialAsync(_text.ToString(_sent, _text.Length - _sent), _last.Member);
         _sent = _text.Length;

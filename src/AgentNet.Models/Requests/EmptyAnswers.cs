@@ -22,6 +22,15 @@ internal static class EmptyAnswers
             || options?.StopSequences is { Count: > 0 } || NamesStopSequence(ending);
     }
 
+    /// <summary>A team gives one member's answer to the others as a user's message. Gemini and Kimi refuse one that is empty.</summary>
+    public static IReadOnlyList<ChatMessage> RemoveForwarded(IReadOnlyList<ChatMessage> messages)
+    {
+        return messages.Any(IsForwarded) ? [.. messages.Where(message => !IsForwarded(message))] : messages;
+
+        static bool IsForwarded(ChatMessage message) => message.Role == ChatRole.User && message.AuthorName is not null
+            && message.Contents.All(content => content is TextContent { Text: "" } or TextReasoningContent || IsBlank(content));
+    }
+
     // Google's client turns an empty text into such a content.
     private static bool IsBlank(AIContent content) => content.GetType() == typeof(AIContent) && content.Annotations is not { Count: > 0 };
 

@@ -21,7 +21,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
         IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (request.Run.IsStored) await context.Models.Prompts.AddAsync(request.Step, meter.Step, messages, options, files.ToReference);
-        await using var answer = ReadAsync(messages, options, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        await using var answer = ReadAsync(EmptyAnswers.RemoveForwarded(messages), options, cancellationToken).GetAsyncEnumerator(cancellationToken);
         while (await MoveNextAsync()) yield return answer.Current;
 
         async ValueTask<bool> MoveNextAsync()

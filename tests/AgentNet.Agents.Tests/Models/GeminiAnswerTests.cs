@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using AgentNet.AI.Exchanges;
+using AgentNet.ReadyAgents.Tests.Models.Servers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
@@ -22,6 +23,19 @@ public sealed class GeminiAnswerTests(MakersNode node) : IClassFixture<MakersNod
 
         (await node.AskAsync("gemini-gemini@ada")).ShouldBe("Fine.");
         (await node.AskAsync("gemini-gemini@ada")).ShouldBe("Fine.");
+    }
+
+    [Fact]
+    public async Task The_empty_answer_of_another_member_is_not_sent()
+    {
+        var call = Answers.Anthropic("tool_use", ["""{"type":"tool_use","id":"t1","name":"send","input":{}}"""]);
+        node.Gemini.Answer(Reply(Call("handoff_to_1")), Fine);
+        node.Claude.Answer(ModelServer.Reply(200, call), ModelServer.Reply(200, Answers.Anthropic("end_turn")));
+        await node.AskAsync("gemini-claude@empty");
+
+        (await node.AskAsync("gemini-claude@empty")).ShouldBe("Fine.");
+
+        node.Gemini.LastBody["contents"]!.AsArray().ShouldAllBe(message => message!["parts"]!.AsArray().Count > 0);
     }
 
     [Fact]

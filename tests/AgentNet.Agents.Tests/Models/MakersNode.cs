@@ -73,7 +73,7 @@ public sealed class MakersNode : NodeFixture
         {
             net.AddConfiguredModels();
             foreach (var model in (string[])["claude", "beta", "gemini", "kimi"]) net.AddAgent(model, services => Create(services, model, model));
-            foreach (var (from, to) in ((string, string)[])[("gemini", "gemini"), ("kimi", "claude"), ("claude", "claude")])
+            foreach (var (from, to) in ((string, string)[])[("gemini", "gemini"), ("gemini", "claude"), ("kimi", "claude"), ("claude", "claude")])
             {
                 net.AddAgent($"{from}-{to}", services =>
                 {

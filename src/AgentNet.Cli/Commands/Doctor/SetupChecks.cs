@@ -38,7 +38,7 @@ internal static class SetupChecks
     /// <summary>Requests the list of models, which is free of charge.</summary>
     private static async Task<Finding> CheckModelAsync(string name, ModelOptions model, CancellationToken cancellationToken)
     {
-        var (check, key) = ($"model {name}", ModelHosting.ReadKey(model));
+        var (check, key, variable) = ($"model {name}", ModelHosting.ReadKey(model), ModelHosting.ShowKeyVariable(model));
         if (model is { Endpoint: null, Name: "" })
             return Finding.Warning(check, "has no address, so it works only in a program that adds its client", $"For other programs, set Models:{name}:Endpoint and Name.");
         if (model.Endpoint is not { IsAbsoluteUri: true, Scheme: "http" or "https" } endpoint || model.Name == "")
@@ -63,7 +63,7 @@ internal static class SetupChecks
                 if (model.TokenScope != "") return Finding.Ok(check, $"{endpoint.OriginalString} answers. The token was not checked: only your program has the credential");
 
                 return key is null
-                    ? Finding.Wrong(check, $"{endpoint.OriginalString} wants a key, and {model.ApiKeyVariable} is empty", $"Set {model.ApiKeyVariable} before you start the node.")
+                    ? Finding.Wrong(check, $"{endpoint.OriginalString} wants a key, and {variable} is empty", $"Set {variable} before you start the node.")
                     : Finding.Wrong(check, $"{endpoint.OriginalString} refuses the key in {model.ApiKeyVariable}", "Correct it, then start the node again.");
             }
 

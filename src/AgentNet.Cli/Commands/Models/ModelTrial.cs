@@ -191,11 +191,12 @@ internal sealed class ModelTrial : IDisposable
         {
             _ when isAway => $"Start the model's server, or correct {Entry}:Endpoint.",
             _ when isAboutKey && ModelHosting.ReadKey(_model) is null =>
-                $"{_model.ApiKeyVariable} is empty. Set it, or name another variable in {Entry}:ApiKeyVariable.",
+                $"{ModelHosting.ShowKeyVariable(_model)} is empty. Set it, or name another variable in {Entry}:ApiKeyVariable.",
             _ when isAboutKey => $"Correct the key in {_model.ApiKeyVariable}. Keys of one region often do not work in another.",
             _ when _server.Status is >= 300 and < 400 => $"The server redirects the request. Set {Entry}:Endpoint to its final address.",
             _ when refusal?.IsAboutModel == true =>
-                $"Correct {Entry}:Name. If it is right, check Endpoint and Protocol: OpenAI's protocols mostly need /v1 at the end.",
+                $"Correct {Entry}:Name. If it is right, check Endpoint and Protocol: OpenAI's protocols mostly need an Endpoint that ends with one /v1, "
+                + "and the APIs of Claude and Gemini the Protocol anthropic or gemini.",
             _ when cause is OperationCanceledException or TimeoutException => $"Raise {Entry}:Timeout, which is {_model.Timeout}.",
             _ when refusal?.Kind == RefusalKind.Invalid => FindRemedy(refusal),
             _ => null,

@@ -129,7 +129,7 @@ internal sealed partial class Refusal
 
     private static int StatusOf(Exception error) => (Read(error, "StatusCode") ?? Read(error, "Status")) switch
     {
-        HttpStatusCode status when (int)status >= 400 => (int)status,
+        HttpStatusCode status when (int)status >= 300 => (int)status,
         int status and >= 400 and < 600 => status,
         _ => 0,
     };

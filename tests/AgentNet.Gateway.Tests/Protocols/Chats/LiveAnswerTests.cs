@@ -92,6 +92,21 @@ public sealed class LiveAnswerTests : IAsyncLifetime
         await other.StopAsync();
     }
 
+    [Fact]
+    public async Task A_caller_outside_of_a_chat_gets_all_text_while_the_model_is_silent()
+    {
+        var events = await Tasks.FollowAsync(cancellationToken: _limit.Token);
+        foreach (var word in (string[])["Let ", "me ", "search."]) _model.Words.Writer.TryWrite(word);
+        await Tasks.SubmitAsync(new TaskRequest { Capability = "talker", Input = Payload.FromObject("Hello") }, _limit.Token);
+
+        var read = "";
+        await foreach (var happened in events)
+            if (happened.Part is { } part && (read += await Tasks.ReadAsync<string>(part, _limit.Token)).EndsWith('.')) break;
+
+        read.ShouldBe("Let me search.");
+        _model.Words.Writer.Complete();
+    }
+
     private static Akka.Cluster.Cluster ClusterOf(WebApplication node) => Akka.Cluster.Cluster.Get(node.Services.GetRequiredService<ActorSystem>());
 
     private Task<WebApplication> JoinAsync(string name)
