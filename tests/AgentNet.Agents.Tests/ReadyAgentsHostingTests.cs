@@ -37,7 +37,7 @@ public sealed class ReadyAgentsHostingTests
     [Theory]
     [InlineData("OnFailure", "ignore", "Use fall-back or fail.")]
     [InlineData("ReasoningEffort", "minimal", "Use default, none, low, medium, high or xhigh.")]
-    [InlineData("Protocol", "chat", "Use auto, responses or chat-completions.")]
+    [InlineData("Protocol", "chat", "Use auto, responses, chat-completions, anthropic or gemini.")]
     public void A_wrong_choice_for_a_model_is_refused_with_the_right_ones(string setting, string value, string advice) =>
         Should.Throw<AgentNetException>(() => new TestAgents(settings: ($"Models:default:{setting}", value))).Message.ShouldEndWith(advice);
 }

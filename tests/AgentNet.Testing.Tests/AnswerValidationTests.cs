@@ -1,7 +1,10 @@
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using System.Text.Json;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.People;
+using AgentNet.Tasks.People;
+using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Testing.Tests;
@@ -83,6 +86,19 @@ public sealed class AnswerValidationTests
 
         (await (await network.SubmitAsync<decimal>("pay", new Payment(0.5m))).ResultAsync()).ShouldBe(0.5m);
         (await Should.ThrowAsync<AgentNetException>(() => network.SubmitAsync<decimal>("pay", new Payment(501)))).Code.ShouldBe("schema-violation");
+    }
+
+    [Theory]
+    [InlineData("""{ "zip": "x123456789" }""", "Use five digits.")]
+    [InlineData("""{ "fee": 10 }""", "/fee")]
+    public void An_edit_of_a_call_obeys_the_attributes_of_its_parameters(string edit, string reason)
+    {
+        var ship = AIFunctionFactory.Create(
+            ([RegularExpression("[0-9]{5}", ErrorMessage = "Use five digits.")] string zip, [Range(typeof(decimal), "0.5", "9")] decimal fee) => zip);
+        var form = new AddressedFunction(ship, Addressee.Role("staff"), question: null, ["zip", "fee"]).CreateEdit(new() { ["zip"] = "12345", ["fee"] = 1 });
+
+        Should.Throw<AgentNetException>(() => ApprovalForm.Read($"yes {edit}", form)).Message.ShouldContain(reason);
+        ApprovalForm.Read("yes zip: 54321", form).Text.ShouldBe("yes");
     }
 
     private static Task<TestNetwork> StartAsync<T>(string defaults = "0.3") => TestNetwork.StartAsync(

@@ -36,6 +36,28 @@ public sealed class ModelsCommandTests : IAsyncLifetime
         _server.Requests.Count.ShouldBe(5);
         _server.Requests.Last().Path.ShouldBe(sentTo);
         _server.Requests.ShouldAllBe(request => request.Headers.Values.Any(value => value.EndsWith(Key)));
+        if (protocol == "anthropic") _server.Requests.ShouldAllBe(request => request.Headers["x-api-key"] == Key);
+    }
+
+    [Fact]
+    public async Task A_redirect_of_Claude_is_a_refusal_with_its_status()
+    {
+        _server.Refuse = _ => (307, "Moved");
+
+        var step = JsonNode.Parse((await TryAsync("Protocol=anthropic", "--json")).Output)!["steps"]![0]!;
+
+        $"{step["code"]}: {step["found"]}".ShouldStartWith("model-refused: it answered with HTTP 307");
+    }
+
+    [Fact]
+    public async Task A_key_in_the_place_of_its_variable_is_not_shown()
+    {
+        _server.Refuse = _ => (401, "No key");
+
+        var tried = await TryAsync("ApiKeyVariable=sk-proj-4f9a7c21d05e83b6");
+
+        tried.Output.ShouldContain("takes its name, not the key");
+        tried.Output.ShouldNotContain("4f9a7c21");
     }
 
     [Theory]

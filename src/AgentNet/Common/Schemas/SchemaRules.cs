@@ -64,7 +64,7 @@ internal static class SchemaRules
             if (schema["properties"]?[property.Name] is not JsonObject field) continue;
 
             var rules = Of(property);
-            AddTo(field, property, rules);
+            AddTo(field, property.Name, property.PropertyType, rules);
             var omitted = property.AssociatedParameter is { } parameter ? parameter.DefaultValue : FindInitialValue(property, blank);
             omitted ??= DefaultOf(property.PropertyType);
             var isUnset = property is { AssociatedParameter: null, IsSetNullable: false } && blank is not null
@@ -74,6 +74,14 @@ internal static class SchemaRules
             var required = (JsonArray)(schema["required"] ??= new JsonArray());
             if (!required.Any(name => $"{name}" == property.Name)) required.Add((JsonNode)property.Name);
         }
+    }
+
+    /// <summary>Corrects the schema of a function's parameter, which is null if the function has no method.</summary>
+    public static void Add(JsonObject field, ParameterInfo? parameter)
+    {
+        CorrectBounds(field);
+        if (parameter is not null)
+            AddTo(field, parameter.Name!, parameter.ParameterType, [.. parameter.GetCustomAttributes<ValidationAttribute>().Select(InAnyCulture)]);
     }
 
     private static object? FindInitialValue(JsonPropertyInfo property, object? blank)
@@ -89,22 +97,22 @@ internal static class SchemaRules
         }
     }
 
-    private static void AddTo(JsonObject field, JsonPropertyInfo property, List<ValidationAttribute> rules)
+    private static void AddTo(JsonObject field, string name, Type type, List<ValidationAttribute> rules)
     {
         var (required, pattern) = (rules.OfType<RequiredAttribute>().FirstOrDefault(), rules.OfType<RegularExpressionAttribute>().FirstOrDefault());
-        if (required is not null && field["type"] is JsonArray types) types.RemoveAll(type => $"{type}" == "null");
+        if (required is not null && field["type"] is JsonArray types) types.RemoveAll(one => $"{one}" == "null");
 
         var messages = new Dictionary<string, string>();
         var needsText = required is { AllowEmptyStrings: false };
-        if (property.PropertyType == typeof(string) && (needsText || pattern is not null))
+        if (type == typeof(string) && (needsText || pattern is not null))
         {
             // The attribute matches the whole text, and lets an empty one pass. "$" would also match before a final line break.
             field["pattern"] = pattern is null ? @"\S" : $@"^{(needsText ? @"(?=\s*\S)" : "")}(?:{pattern.Pattern})?(?![\s\S])";
-            messages["pattern"] = (pattern ?? (ValidationAttribute)required!).FormatErrorMessage(property.Name);
+            messages["pattern"] = (pattern ?? (ValidationAttribute)required!).FormatErrorMessage(name);
         }
 
         foreach (var rule in rules.Where(rule => rule.ErrorMessageResourceName is not null || rule.ErrorMessage is not null))
-            foreach (var keyword in KeywordsOf(rule).Where(field.ContainsKey)) messages[keyword] = rule.FormatErrorMessage(property.Name);
+            foreach (var keyword in KeywordsOf(rule).Where(field.ContainsKey)) messages[keyword] = rule.FormatErrorMessage(name);
         if (messages.Count > 0)
             field["$comment"] = string.Join('\n', messages.Select(one => $"{MessagePrefix}{one.Key}: {one.Value.ReplaceLineEndings(" ")}"));
     }

@@ -10,7 +10,7 @@ internal sealed class AnswerForm
     /// <summary>The comment of a schema whose type has further rules, see <see cref="AnswerRules"/>.</summary>
     public const string NeedsCode = "The asking task validates the answer too.";
 
-    /// <summary>Follows the JSON of an answer to such a schema. So a replay leaves alone the answers that an earlier release has accepted and acted on.</summary>
+    /// <summary>Follows the JSON of an answer to such a schema. So a replay leaves alone the answers that an earlier release has accepted.</summary>
     public const string Unchecked = "\n";
 
     // A schema and the agent might read different ones of two equal names.

@@ -19,7 +19,8 @@ internal sealed class AddressedFunction(AIFunction function, Addressee to, strin
 
         var whole = JsonSerializer.SerializeToNode(JsonSchema)!;
         var properties = new JsonObject(editable.Distinct().Select(name => KeyValuePair.Create(name, whole["properties"]![name]?.DeepClone())));
-        foreach (var field in properties.Select(property => property.Value).OfType<JsonObject>()) SchemaRules.CorrectBounds(field);
+        foreach (var (name, field) in properties)
+            if (field is JsonObject known) SchemaRules.Add(known, UnderlyingMethod?.GetParameters().FirstOrDefault(parameter => parameter.Name == name));
         var schema = new JsonObject { ["type"] = "object", ["properties"] = properties };
         foreach (var shared in (string[])["$defs", "definitions"])
             if (whole[shared] is { } definitions) schema[shared] = definitions.DeepClone();
