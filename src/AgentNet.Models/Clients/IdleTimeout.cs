@@ -1,6 +1,6 @@
 namespace AgentNet.Models.Clients;
 
-/// <summary>Ends a request whose server is silent for too long, before or within its answer. Google's library would wait for ever within a stream.</summary>
+/// <summary>Times out a request when its server sends no data for too long. Google's library has no such timeout for a stream.</summary>
 internal sealed class IdleTimeout(TimeSpan limit, HttpMessageHandler network) : DelegatingHandler(network)
 {
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
