@@ -1,6 +1,7 @@
 using AgentNet.AI.Requests;
 using AgentNet.Messages;
 using AgentNet.ReadyAgents.Tests.Models.Servers;
+using AgentNet.Tenants;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.AI;
 
@@ -60,7 +61,7 @@ public sealed class PausedAnswerTests(MakersNode node) : IClassFixture<MakersNod
     [Fact]
     public async Task A_new_message_does_not_come_between_the_parts()
     {
-        var second = "";
+        var (second, tenant) = ("", Tenant.Current.Name);
         node.Claude.Answer(SendAndPauseAsync, Rest, ModelServer.Reply(200, Answers.AnthropicText("Fine.")));
 
         (await node.AskAsync("steered@ada")).ShouldBe("I search.\n\nIt costs 42.");
@@ -69,6 +70,7 @@ public sealed class PausedAnswerTests(MakersNode node) : IClassFixture<MakersNod
 
         async Task SendAndPauseAsync(HttpContext http)
         {
+            using var ofTest = Tenant.Use(tenant);
             second = await node.SubmitAsync("steered@ada");
             await Pause(http);
         }
