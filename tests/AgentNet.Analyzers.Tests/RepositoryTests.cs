@@ -10,7 +10,9 @@ public sealed partial class RepositoryTests
     [Fact]
     public async Task The_samples_get_no_finding()
     {
-        var samples = Directory.GetDirectories(RepositoryRoot.Find("src/samples"))
+        // TestedOrder has a mistake on purpose.
+        var samples = Directory.GetDirectories(RepositoryRoot.Find("src/samples"), "*", SearchOption.AllDirectories)
+            .Where(folder => Path.GetFileName(folder) != "TestedOrder")
             .Select(folder => Directory.GetFiles(folder, "*.cs").ToDictionary(file => file, File.ReadAllText))
             .Where(files => files.Values.Any(text => text.Contains("TaskContext"))).ToList();
 

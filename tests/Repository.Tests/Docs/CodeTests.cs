@@ -37,6 +37,7 @@ public sealed partial class CodeTests
             public static Microsoft.Agents.AI.Workflows.Run run;
             public static System.Security.Claims.ClaimsPrincipal User;
             public static IOrderService bank, post;
+            public static IMailer mailer;
             public static string id;
             public static decimal amount;
             public static object Questions;

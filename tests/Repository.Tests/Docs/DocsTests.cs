@@ -8,11 +8,11 @@ namespace AgentNet.Repository.Tests.Docs;
 /// <summary>Tests that the commands in the documentation work, and print what the page shows.</summary>
 public sealed partial class DocsTests
 {
-    /// <summary>The commands of these pages are only parsed. Those of all others are typed, also if the page is new.</summary>
+    /// <summary>The commands of these pages are only parsed. GuideTests types those of guides, and this class all others, also if the page is new.</summary>
     private static readonly string[] NotTyped =
     [
         // These need the agents of a sample or of the template.
-        "docs/agents/agents.md", "docs/start/support-desk.md", "docs/ai/chat.md", "docs/ai/network-teams.md", "src/samples/FederatedLearning/README.md",
+        "docs/start/support-desk.md", "docs/ai/chat.md", "docs/ai/network-teams.md", "src/samples/FederatedLearning/README.md",
         "src/AgentNet.Templates/README.md", "src/AgentNet.Templates/templates/agentnet/README.md",
 
         // These set up other nodes, versions, keys or tenants.
@@ -23,7 +23,7 @@ public sealed partial class DocsTests
         "docs/ai/providers.md",
 
         // These need a certain task or question.
-        "docs/ai/replay.md", "docs/ai/steps.md", "docs/durable/questions.md", "docs/durable/testing.md",
+        "docs/ai/replay.md", "docs/ai/steps.md", "docs/durable/questions.md",
 
         // These repeat the README and the help.
         "docs/README.zh-CN.md", "docs/reference/commands.md", "docs/reference/errors.md", "docs/reference/settings.md", "src/samples/documents/README.md",
@@ -52,8 +52,9 @@ public sealed partial class DocsTests
             ModelServer.Say("Come to our street party on Sunday!"),
             ModelServer.Call("ask-person", new { text = "When is it?" }),
             ModelServer.Say("Come on the 3rd of May!"));
-        const string first = "docs/start/tutorial.md", last = "docs/start/getting-started.md";
-        var pages = Page.Paths.Except([first, last, .. NotTyped]).Prepend(first).Append(last).Select(path => new Page(path)).ToList();
+        const string first = "docs/start/tutorial.md", last = "docs/start/cluster.md";
+        var pages = Page.Paths.Except([first, last, .. NotTyped, .. GuideTests.Guides.Select(guide => guide.Page)])
+            .Prepend(first).Append(last).Select(path => new Page(path)).ToList();
         var typed = pages.SelectMany(page => page.Commands).Select(shown => shown.Command).ToHashSet();
         var named = pages.SelectMany(page => page.NamedCommands).Distinct().Except(typed).Where(command => !Apart.Any(command.StartsWith)).ToList();
 

@@ -29,11 +29,31 @@ internal sealed partial class Page(string path)
         .SelectMany(block => Command().Matches(block.Groups["code"].Value).Select(found => (
             found.Groups["command"].Value, block.Groups["language"].Value == "sh" ? [] : found.Groups["output"].Value.Split('\n', StringSplitOptions.RemoveEmptyEntries))));
 
+    /// <summary>
+    /// What the reader of a guide types and sees, from top to bottom: the commands in blocks without a language, each with the output below it,
+    /// and blocks of "log", which have no command and show what the program prints.
+    /// </summary>
+    public IEnumerable<(string? Command, string[] Output)> Script => Block().Matches(_text).SelectMany(block => block.Groups["language"].Value switch
+    {
+        "" => Prompt().Split(block.Groups["code"].Value).Select(LinesOf).Where(lines => lines.Length > 0)
+            .Select(lines => ((string?)Remark().Replace(lines[0], ""), lines[1..])),
+        "log" => [(null, LinesOf(block.Groups["code"].Value))],
+        _ => Enumerable.Empty<(string?, string[])>(),
+    });
+
     /// <summary>The complete commands within the text.</summary>
     public IEnumerable<string> NamedCommands => Named().Matches(_text).Select(found => found.Groups["command"].Value.ReplaceLineEndings(" ")).Where(IsWhole);
 
+    private static string[] LinesOf(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
     private static bool IsWhole(string command) =>
         CommandLine.Root.Parse(CommandLineParser.SplitCommandLine(command).Skip(1).ToList()) is { Errors.Count: 0, CommandResult.Command.Action: not null };
+
+    [GeneratedRegex("^(?=agentnet |curl |dotnet |kill )", RegexOptions.Multiline)]
+    private static partial Regex Prompt();
+
+    [GeneratedRegex("  +#.*")]
+    private static partial Regex Remark();
 
     [GeneratedRegex("`(?<command>agentnet [^`]+)`")]
     private static partial Regex Named();

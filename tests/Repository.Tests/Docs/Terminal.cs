@@ -11,11 +11,11 @@ namespace AgentNet.Repository.Tests.Docs;
 /// <summary>Types commands as they stand in the documentation, in a folder of their own and on a terminal with 80 columns.</summary>
 internal sealed partial class Terminal(params string[] settings) : IAsyncDisposable
 {
+    // `dotnet run` takes this from the launch settings of a sample.
+    public const string LaunchEnvironment = "--environment=Development";
+
     private const int Width = 80;
     private const int LogLinesToShow = 30;
-
-    // `dotnet run` takes this from the launch settings of a sample.
-    private const string LaunchEnvironment = "--environment=Development";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
@@ -28,6 +28,12 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
     private string _id = "";
     private string _token = "";
     private bool _hasFailed;
+
+    /// <summary>The data folder on which commands look for nodes.</summary>
+    public string Folder => _folder.Path;
+
+    public static string SampleOf(string project) =>
+        Path.Combine(AppContext.BaseDirectory.Replace("Repository.Tests", Path.GetFileName(project)), $"{Path.GetFileName(project)}.dll");
 
     /// <summary>Starts a network with all options that `agentnet dev` has in these commands, and the service that docs/agents/workers.md makes an agent.</summary>
     public async Task StartAsync(IEnumerable<string> commands)
@@ -49,23 +55,33 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
     }
 
     /// <summary>Repeats a command until it prints what the page shows: others may still be starting. A line may end with "...".</summary>
-    public async Task TypeAsync(string command, string[] shown)
-    {
-        if (IsDev(command)) return;
+    public Task TypeAsync(string command, string[] shown) =>
+        IsDev(command) ? Task.CompletedTask : RepeatAsync(command, shown, FindMissingShape, () => "");
 
+    /// <summary>Repeats a command of a guide until it prints the shown lines in their order, and with their numbers.</summary>
+    public Task TypeExactlyAsync(string command, string[] shown, Func<string> readLog) =>
+        RepeatAsync(command, shown, ShownLine.FindMissing, readLog);
+
+    private static string? FindMissingShape(string[] shown, string output)
+    {
+        var lines = output.Split('\n').Select(ShapeOf).ToList();
+        return shown.FirstOrDefault(line => !lines.Exists(printed => line.EndsWith("...", StringComparison.Ordinal)
+            ? printed.StartsWith(ShapeOf(line[..^3]), StringComparison.Ordinal)
+            : printed == ShapeOf(line)));
+    }
+
+    private async Task RepeatAsync(string command, string[] shown, Func<string[], string, string?> findMissing, Func<string> readLog)
+    {
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
             var (exitCode, output) = await RunAsync(command);
             if (GivesId().IsMatch(command) && Id().Matches(output) is [.., var id]) _id = id.Value;
             if (Token().Match(output) is { Success: true } token) _token = token.Value;
-            var lines = output.Split('\n').Select(ShapeOf).ToList();
-            var missing = shown.FirstOrDefault(line => !lines.Exists(printed => line.EndsWith("...", StringComparison.Ordinal)
-                ? printed.StartsWith(ShapeOf(line[..^3]), StringComparison.Ordinal)
-                : printed == ShapeOf(line)));
+            var missing = findMissing(shown, output);
             if (missing is null && (exitCode == 0 || shown.Length > 0)) return;
             if (Stopwatch.GetElapsedTime(started) > Patience)
-                throw Fail($"'{command}' ends with {exitCode}{(missing is null ? "" : $" and does not print '{missing}'")}. It prints:\n{output}");
+                throw Fail($"'{command}' ends with {exitCode}{(missing is null ? "" : $" and does not print '{missing}'")}. It prints:\n{output}{readLog()}");
             await Task.Delay(500);
         }
     }
@@ -184,9 +200,6 @@ internal sealed partial class Terminal(params string[] settings) : IAsyncDisposa
         File.WriteAllText(_documents[name], new Page("docs/durable/workflows.md").Blocks("yaml").First());
         return _documents[name];
     }
-
-    private static string SampleOf(string project) =>
-        Path.Combine(AppContext.BaseDirectory.Replace("Repository.Tests", Path.GetFileName(project)), $"{Path.GetFileName(project)}.dll");
 
     /// <summary>Times, counts, ids and the width of columns differ.</summary>
     private static string ShapeOf(string line) => Varying().Replace(line, found => string.IsNullOrWhiteSpace(found.Value) ? " " : "0").Trim();
