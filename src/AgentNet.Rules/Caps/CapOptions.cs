@@ -31,6 +31,10 @@ public sealed class CapOptions
     [Range(1, int.MaxValue)]
     public int? Running { get; set; }
 
+    /// <summary>The bytes that people may upload in each day or month: the files of their messages, and inputs over 16 KiB.</summary>
+    [Range(1, 1e15)]
+    public long? UploadBytes { get; set; }
+
     /// <summary>What the running tasks of a tenant may reserve on all nodes together, such as Resources:gpu=2. It needs AtLimit=wait.</summary>
     public Dictionary<string, string> Resources { get; set; } = [];
 
@@ -60,8 +64,9 @@ public sealed class CapOptions
         var mistake = this switch
         {
             { For: not (Cap.ForTenant or Cap.ForPerson or Cap.ForNetwork or Cap.ForLabel) } => "needs For: tenant, person, network or label.",
+            { UploadBytes: not null } => FindMistakeOfUploads(),
             { Resources.Count: > 0 } => FindMistakeOfQuota(),
-            _ when !LimitsModels && !limitsTasks => "limits nothing. Set Tokens, Cost, Tasks, Running or Resources.",
+            _ when !LimitsModels && !limitsTasks => "limits nothing. Set Tokens, Cost, Tasks, Running, UploadBytes or Resources.",
             _ when LimitsModels && limitsTasks => "limits both models and tasks. Move Tasks and Running to a cap of their own.",
             { AtLimit: not (Cap.Refuse or Cap.Wait or Cap.Ask) } => $"has AtLimit '{AtLimit}'. Use refuse, wait or ask.",
             { LimitsModels: true, Per: not (Cap.Day or Cap.Month) } => "needs Per: day or month.",
@@ -76,6 +81,17 @@ public sealed class CapOptions
         };
         if (mistake is not null) throw new AgentNetException("invalid-setting", $"'AgentNet:Caps:{name}' {mistake}");
     }
+
+    private string? FindMistakeOfUploads() => this switch
+    {
+        not { LimitsModels: false, Tasks: null, Running: null, Resources.Count: 0, Capability: "" } =>
+            "limits UploadBytes. Move Tokens, Cost, Tasks, Running, Resources and Capability to a cap of their own.",
+        { For: Cap.ForLabel } or { Label: not "" } => "limits UploadBytes, which can be for a tenant, a person or the network, but not for a label.",
+        { Per: not (Cap.Day or Cap.Month) } => "needs Per: day or month.",
+        { AtLimit: not Cap.Refuse } => "limits UploadBytes, and an upload cannot wait. Remove AtLimit.",
+        { For: Cap.ForNetwork } when Tenant != "" || Only.Length + Except.Length > 0 => "is for the whole network. Remove Tenant, Only and Except.",
+        _ => null,
+    };
 
     private string? FindMistakeOfQuota() => this switch
     {

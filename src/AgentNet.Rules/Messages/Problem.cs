@@ -27,7 +27,7 @@ public sealed partial class Problem
 
     internal bool IsFiltered => Code == "model-refused" && Message.Contains(FilterWords, StringComparison.Ordinal);
 
-    /// <summary>The code for a new task that exceeds a cap on tasks. Its message is written for the person who sent it.</summary>
+    /// <summary>The code for a new task that exceeds a cap on tasks or uploads, or the share of its person. Its message is written for that person.</summary>
     internal const string RateLimited = "rate-limited";
 
     /// <summary>The code for a new task for which the network has no room now. Clients and nodes of all releases repeat such a request later.</summary>

@@ -72,8 +72,11 @@ internal sealed class ExchangeLimits(TaskOptions options, Func<string, string> f
     public bool IsFull(OpenTask task) => task.IsConversation && !_callsByConversation.ContainsKey(task.Request.Agent)
         && findService(PoolOf(task)) is var service && Sum(_workingByPool, service) >= LimitOf(service);
 
+    /// <summary>Returns how many conversations the program of an exchange answers at a time.</summary>
+    public long LimitOf(OpenTask task) => LimitOf(findService(PoolOf(task)));
+
     public string? Explain(OpenTask task) => IsFull(task)
-        ? $"The nodes answer as many conversations as they may, {LimitOf(findService(PoolOf(task)))}. "
+        ? $"The nodes answer as many conversations as they may, {LimitOf(task)}. "
             + "Start more nodes, or raise AgentNet:Tasks:MaxExchangesPerNode."
         : null;
 

@@ -13,8 +13,13 @@ internal static class QuestionEvents
 {
     public const string Asked = ".question-asked", Ended = ".question-ended";
 
-    private const long TimeToLive = 7L * 24 * 60 * 60 * 1000;
+    public const long TimeToLive = 7L * 24 * 60 * 60 * 1000;
+
     private const long MaxRetryDelay = 10 * 60 * 1000;
+
+    public static bool Is(TaskRequest task) => task.Capability is Asked or Ended;
+
+    public static string QuestionIdOf(TaskRequest task) => TenantId.Add(TenantId.TenantOf(task.Id), DurableMessage.SenderOf(task));
 
     /// <param name="pool">The agents that run the handlers of one program.</param>
     public static TaskRequest Create(string type, TaskInfo question, string pool, long now)

@@ -25,6 +25,8 @@ internal sealed class TaskLimits(TaskOptions options, IReadOnlyDictionary<string
 
     public int WeightOf(string tenant) => _tenants.Find(tenant)?.Weight ?? 1;
 
+    public int? MaxOpenOf(string tenant) => _tenants.Find(tenant)?.MaxOpen;
+
     public string RegionOfTenant(TaskRequest request) => RegionBinding.OfTenant(request, tenants);
 
     public void CountOpen(OpenTask task, int change)

@@ -22,6 +22,13 @@ public sealed class TaskOptions
     [Range(1, int.MaxValue)]
     public int MaxSleeping { get; set; } = 10_000_000;
 
+    /// <summary>
+    /// The part of MaxOpen, of a tenant's MaxOpen, and of the slots for conversations that one person may use. Their further requests are rejected with
+    /// rate-limited. 1 means no limit. See docs/deploy/overload.md.
+    /// </summary>
+    [Range(0.0, 1.0, MinimumIsExclusive = true, ErrorMessage = "Give a number above 0 and up to 1, such as 0.1 for a tenth.")]
+    public double SharePerPerson { get; set; } = 1;
+
     /// <summary>The timeout of each attempt.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(30);
 

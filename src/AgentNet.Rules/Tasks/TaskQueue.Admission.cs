@@ -11,11 +11,15 @@ public sealed partial class TaskQueue
 
     private ExchangeLimits Exchanges => field ??= new(options, FindService, FindNodes);
 
-    /// <summary>Returns a <see cref="Problem"/> if the exchange would wait too long, or if the nodes have no room for its caller.</summary>
+    private PersonShares Shares => field ??= new(options, _limits);
+
+    /// <summary>Returns a <see cref="Problem"/> if the exchange would wait too long, or if there is no room for its caller or in its person's share.</summary>
     internal IMessage Admit(AdmitExchange request)
     {
         var task = new OpenTask(new TaskInfo { Request = request.Task });
         SetPriority(task);
+        if (Find(task.Id) is null && (Shares.CheckOpen([task.Request]) ?? CheckSlots(task)) is { } beyondShare) return beyondShare;
+
         var reason = Exchanges.ExplainCallers(task, request.Pending)
             ?? (Waiting.WouldWaitLonger(task, request.Pending, options.MaxExchangeWait)
                 ? $"A new message would wait for more than {options.MaxExchangeWait.TotalSeconds:0.#} s."
@@ -27,6 +31,20 @@ public sealed partial class TaskQueue
         CountRefusal($"'{task.Request.Capability}' is overloaded. {reason}");
         return new Problem(Problem.QueueFull, $"{_refusals.LastReason} Nothing was accepted. Try again in {RetryAdvice.OverloadSeconds} s.");
     }
+
+    /// <summary>Checks the shares again at the submission, since messages that are sent together all pass <see cref="Admit"/>.</summary>
+    private Problem? CheckShares(IReadOnlyCollection<TaskRequest> added, SubmitTasks submission)
+    {
+        // Accepted work may wait for what an agent begins, and could never make room.
+        if (submission.WorkOrigin is not null) return null;
+
+        return Shares.CheckOpen(added)
+            ?? (submission.IsAdmitted && added.FirstOrDefault() is { } message ? CheckSlots(new OpenTask(new TaskInfo { Request = message })) : null);
+    }
+
+    /// <summary>While slots are free, one person may use them all.</summary>
+    private Problem? CheckSlots(OpenTask message) =>
+        message.Request.Person != "" && Exchanges.IsFull(message) ? Shares.CheckSlots(message, Exchanges.LimitOf(message)) : null;
 
     private void CountRefusal(string reason) => _refusals = (_refusals.Count + 1, Now, reason);
 
@@ -47,6 +65,7 @@ public sealed partial class TaskQueue
     {
         _limits.CountOpen(task, change);
         Exchanges.CountOpen(task, change);
+        Shares.CountOpen(task, change);
         CountBytes(task, change);
     }
 }

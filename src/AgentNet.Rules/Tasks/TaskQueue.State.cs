@@ -53,6 +53,7 @@ public sealed partial class TaskQueue
         EndedTasks = { _ended.Newest },
         StoredSleepers = { _limits.StoredSleepers },
         StoredQuestions = _storedQuestions,
+        OwnersOfSleepers = { Shares.StoredSleepers },
         Totals = _statistics.Totals.Clone(),
         LastEventAt = _lastEventAt,
         VersionCounts = _byVersion.Save(),
@@ -70,6 +71,7 @@ public sealed partial class TaskQueue
         foreach (var info in snapshot.OpenTasks) Open(new OpenTask(info));
         foreach (var ended in snapshot.EndedTasks) RememberEnded(ended);
         foreach (var (tenant, count) in snapshot.StoredSleepers) _limits.CountStoredSleepers(tenant, count);
+        foreach (var (number, owner) in snapshot.OwnersOfSleepers) Shares.AddStored(number, owner);
         _storedQuestions = snapshot.StoredQuestions;
     }
 

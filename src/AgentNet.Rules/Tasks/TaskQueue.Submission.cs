@@ -30,6 +30,8 @@ public sealed partial class TaskQueue
             answer.Tasks.Add(new SubmittedTask { Id = request.Id, State = known?.State ?? TaskState.Pending, Existing = known is not null });
         }
 
+        if (CheckShares(added.Values, submission) is { } beyondShare) return beyondShare;
+
         var full = CheckRoom(added, submission.CanWait);
         if (full?.Code == Problem.QueueFull && submission.IsAdmitted) CountRefusal(full.Message);
         foreach (var request in added.Values)

@@ -106,6 +106,7 @@ public sealed partial class TaskQueue
     private void CountStored(OpenTask task, int change)
     {
         _limits.CountStoredSleepers(task.Tenant, change);
+        Shares.CountStored(task, change);
         _byVersion.CountStoredSleeper(task.Info, change);
         if (task is { IsQuestion: true, IsAsleep: false }) _storedQuestions += change;
     }

@@ -18,8 +18,8 @@ using AgentNet;
     "Give it a larger budget, or let it ask a person for more.")]
 [assembly: ErrorCode("cap-reached", 200, "The tenant or person has used up a cap on tokens or money",
     "Try again in the next day or month, or raise the cap in AgentNet:Caps. `agentnet doctor` shows who has reached it.")]
-[assembly: ErrorCode("rate-limited", 429, "The tenant or person has sent more tasks than a cap allows",
-    "Submit again after the time in the message and in Retry-After, or raise the cap in AgentNet:Caps.")]
+[assembly: ErrorCode("rate-limited", 429, "The tenant or person has sent more tasks or uploads than a cap allows, or the person has their share of open work",
+    "Submit again after the time in Retry-After, or when earlier work has ended. Or raise the cap in AgentNet:Caps, or AgentNet:Tasks:SharePerPerson.")]
 [assembly: ErrorCode("price-missing", 422, "A budget or cap is in money, and the model has no prices",
     "Set Models:NAME:InputPrice and Models:NAME:OutputPrice, to 0 if the model is free. Or limit tokens instead.")]
 [assembly: ErrorCode("too-deep", 422, "The task has too many levels of sub-tasks",

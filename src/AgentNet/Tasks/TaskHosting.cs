@@ -1,6 +1,7 @@
 using AgentNet.Balancing;
 using AgentNet.Common;
 using AgentNet.Storage;
+using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Feed;
 
 namespace AgentNet.Tasks;
@@ -18,6 +19,7 @@ internal static class TaskHosting
         {
             Retention = provider.GetRequiredService<AgentNetOptions>().Tasks.EventRetention,
         }.Watch(provider.GetRequiredService<Database>()))
+        .AddLeaderJob<UploadQuota>()
         .AddWithInternalConstructor<TaskAdmission>()
         .AddSingleton<TaskClient>()
         .AddSingleton<BalancingStrategies>()

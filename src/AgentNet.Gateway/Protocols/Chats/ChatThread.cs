@@ -208,7 +208,12 @@ internal sealed partial class ChatThread
         var exchange = await Client.CreateRequestAsync(_request.Agent, Id, [message], null, Aborted);
         exchange = exchange with { Input = exchange.Input with { Replaces = replaced?.Position, RequestId = RequestId } };
         using var admitted = await Tasks.AdmitChatAsync(exchange.Request, Aborted);
-        if (replaced is not null) await EndAsync(replaced);
+        if (replaced is not null)
+        {
+            // An edit that is rejected must leave the earlier answer running.
+            await Client.CheckUploadsAsync(exchange, Aborted);
+            await EndAsync(replaced);
+        }
 
         _salt ??= await Transcripts.FindSaltAsync(Conversation, Aborted) ?? await Transcripts.AddSaltAsync(Conversation, Aborted);
         var id = ExchangeIdOf(_salt, key);

@@ -73,6 +73,9 @@ public sealed partial class ConversationClient
         var conversations = used[true].Union(remembered.Select(conversation => conversation.Id)).ToList();
         ended.UnionWith(await EndAllTasksAsync(conversations, cancellationToken));
         await store.DeleteAccountsAsync(caller.Name, person, cancellationToken);
+
+        // Before the tasks, by which a repeated request finds the signals.
+        if (Signals is not null) await Signals.ForgetAsync(caller.Name, person, ended, cancellationToken);
         var turns = await DeleteAsync(conversations, ended, cancellationToken);
         await store.DeleteNotesAsync(caller.Name, person, cancellationToken);
         await store.DeleteDeadLettersAsync(caller.Name, person, cancellationToken);

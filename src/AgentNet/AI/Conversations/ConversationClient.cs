@@ -31,10 +31,18 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
 
     private volatile bool _isTableCurrent;
 
-    internal ConversationClient(TaskClient tasks, AgentRegions regions, ConversationStore store, ILogger<ConversationClient> logger)
-        : this(tasks, regions, store) => Logger = logger;
+    internal ConversationClient(
+        TaskClient tasks, AgentRegions regions, ConversationStore store, SignalStore signals, AgentNetOptions options, ILogger<ConversationClient> logger)
+        : this(tasks, regions, store)
+    {
+        Logger = logger;
+        Signals = options.HasDefaultsOf("0.4") ? signals : null;
+    }
 
     private ILogger Logger { get; } = NullLogger.Instance;
+
+    /// <summary>Null with earlier defaults, whose programs may count on a signal after its sender was forgotten.</summary>
+    private SignalStore? Signals { get; }
 
     /// <summary>Lists conversations such as "writer@alice" in the order of their ids, with the time of the last turn.</summary>
     /// <param name="agent">The agent whose conversations are listed; empty for all.</param>

@@ -11,7 +11,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.AI.Exchanges;
 
 /// <summary>Sends messages to an agent and follows its answers, on any node.</summary>
-internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup agents, ExchangeQuestions questions, StoreFormat format)
+internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup agents, ExchangeQuestions questions, StoreFormat format, UploadQuota uploads)
 {
     /// <summary>Creates the task for messages. Refuses files that the agent cannot read.</summary>
     /// <param name="agent">The name of an agent with one capability, or of a capability.</param>
@@ -32,6 +32,10 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
     public async Task<bool> CanReplaceAsync(string agent, CancellationToken cancellationToken) =>
         ChatTarget.Of(agent, await agents.FindAsync(agent, cancellationToken)).Capability.TakesMessages && format.CanUse(Feature.Replacements);
 
+    /// <summary>Throws if the files of a message exceed a cap on uploads. <see cref="SendAsync"/> counts them.</summary>
+    public Task CheckUploadsAsync(NewExchange exchange, CancellationToken cancellationToken) =>
+        uploads.CheckAsync(uploads.FindCounts(), SizeOfFiles(exchange.Input), cancellationToken);
+
     /// <summary>Stores the files of a request, submits it, and adds it to the transcript. A repeated request joins the first one.</summary>
     public async Task<SubmittedTask> SendAsync(NewExchange exchange, CancellationToken cancellationToken)
     {
@@ -43,6 +47,8 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
         if (request.Id == "") request.Id = NewTaskId.Create();
         if (TaskRequestRules.Check(request) is { } wrong) throw new AgentNetException(wrong);
 
+        // The files stay with their conversation even if the task is rejected, so their count stays too.
+        await uploads.TakeAsync(uploads.FindCounts(), SizeOfFiles(input), cancellationToken);
         var messages = new List<ChatMessage>();
         foreach (var message in input.Messages) messages.Add(await exchanges.Files.StoreAsync(ExchangeServices.OwnerOf(request), message, cancellationToken));
         input = input with { Messages = messages };
@@ -64,4 +70,7 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
     /// <summary>Returns the file that an update refers to.</summary>
     public async Task<AIContent> OpenAsync(TaskRequest request, HostedFileContent file, CancellationToken cancellationToken) =>
         await exchanges.Files.FindAsync(ExchangeServices.OwnerOf(request), file.FileId, cancellationToken) ?? (AIContent)file;
+
+    private static long SizeOfFiles(ChatInput input) =>
+        input.Messages.SelectMany(message => message.Contents).OfType<DataContent>().Sum(file => (long)file.Data.Length);
 }

@@ -35,6 +35,7 @@ internal static class DefaultSettings
         }),
         ("0.4", new()
         {
+            ["AgentNet:Tasks:SharePerPerson"] = "0.1",
             ["Gateway:AllowWithoutKeys"] = "false",
         }),
     ];

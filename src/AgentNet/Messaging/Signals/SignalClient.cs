@@ -160,6 +160,7 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
             ForAll = forAll ? 1 : 0,
             SentAt = now.ToUnixTimeMilliseconds(),
             KeptUntil = (now + (keepFor ?? options.Signals.KeepFor)).ToUnixTimeMilliseconds(),
+            Sender = origin is null ? "" : SignalStore.SenderOf(origin.Tenant, origin.Person),
         };
 
         // First, since a signal that cannot start its tasks is refused. A stored signal has started its tasks, which may have expired since.

@@ -25,11 +25,11 @@ public sealed partial class SignalStore
 
         // They are sorted, so that two batches cannot wait for each other.
         var rows = new SqlRows(signals.OrderBy(signal => signal.Id, StringComparer.Ordinal).Select(object[] (signal) =>
-            [signal.Id, signal.Tenant, signal.Topic, signal.Fingerprint, signal.ForAll, signal.SentAt, signal.KeptUntil]));
+            [signal.Id, signal.Tenant, signal.Topic, signal.Fingerprint, signal.ForAll, signal.SentAt, signal.KeptUntil, signal.Sender]));
         var changed = await TryWriteAsync(
         [
             Statement.MustChange($"""
-                INSERT INTO signals(id, tenant, topic, fingerprint, for_all, sent_at, kept_until, wakes, taken_by)
+                INSERT INTO signals(id, tenant, topic, fingerprint, for_all, sent_at, kept_until, sender, wakes, taken_by)
                 SELECT *, 0, '' FROM (VALUES {rows}) AS given WHERE NOT EXISTS (SELECT 1 FROM signals WHERE id IN ({ids}))
                 """),
             $"INSERT INTO payloads(owner, hash, content) VALUES {batch.Select(object[] (added) => [OwnerOf(added.Row.Id), Content, added.Stored])}",
@@ -37,7 +37,8 @@ public sealed partial class SignalStore
 
             // SQLite uses the index only with its own condition.
             $"""
-            UPDATE signals SET wakes = (SELECT COUNT(*) FROM signal_waits WHERE signal = signals.id AND signal <> '')
+            UPDATE signals SET wakes = (SELECT COUNT(*) FROM signal_waits WHERE signal = signals.id AND signal <> ''),
+                woken_task = COALESCE((SELECT MIN(task_id) FROM signal_waits WHERE signal = signals.id AND signal <> ''), '')
             WHERE id IN ({ids}) AND (SELECT COUNT(*) FROM signal_waits WHERE signal = signals.id AND signal <> '') > 0
             """,
         ]);

@@ -8,6 +8,7 @@ using AgentNet.People;
 using AgentNet.Registry;
 using AgentNet.Resources;
 using AgentNet.Storage;
+using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using AgentNet.Workflows;
@@ -28,8 +29,14 @@ public sealed class TaskAdmission(
 
     internal TaskAdmission(
         AgentRegistry registry, AgentCatalog catalog, DescriptorStore descriptors, PayloadStore payloads, StoreFormat format, CoordinatorJournal journal,
-        TaskNeeds needs, AgentNetOptions options)
-        : this(registry, catalog, descriptors, payloads, format, journal, needs) => Options = options;
+        TaskNeeds needs, AgentNetOptions options, UploadQuota uploads)
+        : this(registry, catalog, descriptors, payloads, format, journal, needs)
+    {
+        Options = options;
+        Uploads = uploads;
+    }
+
+    internal UploadQuota? Uploads { get; }
 
     /// <summary>The settings of this node.</summary>
     internal AgentNetOptions Options { get; } = new();

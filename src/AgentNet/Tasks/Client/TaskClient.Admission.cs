@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Messaging;
 using AgentNet.Storage;
+using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 
@@ -45,6 +46,20 @@ public sealed partial class TaskClient
         && !Tenant.Current.IsAtWork && !DurableMessage.Is(task)
             ? AdmitChatAsync(task, cancellationToken)
             : default;
+
+    /// <summary>Counts the large inputs of a person against the caps on uploads. Returns null if nothing was counted.</summary>
+    private async ValueTask<(List<UploadQuota.Count> Counts, long Bytes)?> CountUploadAsync(TaskRequest[] requests, CancellationToken cancellationToken)
+    {
+        if (!Tenant.Current.IsRestricted || Array.FindAll(requests, task => task.Input?.Inline.Length > PayloadStore.MaxInlineSize) is not [_, ..] large
+            || admission.Uploads?.FindCounts() is not [_, ..] counts)
+            return null;
+
+        // A repeated request stores nothing, and must get the answer of the first one.
+        var known = await FindStoredAsync(new FindTasks { Ids = { large.Select(task => task.Id) }, Limit = large.Length }, cancellationToken);
+        var bytes = large.ExceptBy(known.Select(task => task.Request.Id), task => task.Id).Sum(task => (long)task.Input.Inline.Length);
+        await admission.Uploads.TakeAsync(counts, bytes, cancellationToken);
+        return (counts, bytes);
+    }
 
     private sealed class PendingExchange(TaskClient client, TaskRequest task, (string Capability, string Tenant) key) : IDisposable
     {

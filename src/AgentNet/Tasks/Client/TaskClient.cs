@@ -97,6 +97,7 @@ public sealed partial class TaskClient(
             if (TaskRequestRules.Check(task) is { } wrong) throw new AgentNetException(tenant.Leave(wrong)!);
 
         await WorkGuard.CheckAsync(tasks, cancellationToken);
+        var upload = await CountUploadAsync(requests, cancellationToken);
         foreach (var task in requests) await StoreInputAsync(task, cancellationToken);
         try
         {
@@ -125,6 +126,7 @@ public sealed partial class TaskClient(
         catch (AgentNetException refused) when (refused.Code is not ("coordinator-unavailable" or "coordinator-timeout"))
         {
             await DeleteInputsAsync(requests, cancellationToken);
+            if (upload is var (counts, bytes)) await admission.Uploads!.ReturnAsync(counts, bytes, cancellationToken);
             throw;
         }
     }

@@ -23,6 +23,9 @@ internal sealed record SignalRow
 
     /// <summary>The task that has taken the signal; empty for a signal that is still there.</summary>
     [Column("taken_by", CanBeNull = false)] public string TakenBy { get; init; } = "";
+
+    /// <summary>The tenant and the hash of the person whose work has sent the signal; empty if there is none.</summary>
+    [Column("sender", CanBeNull = false)] public string Sender { get; init; } = "";
 }
 
 /// <summary>A sleeping task that waits for a signal.</summary>
