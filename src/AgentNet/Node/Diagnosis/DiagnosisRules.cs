@@ -20,6 +20,7 @@ internal static class DiagnosisRules
     [
         DatabaseFindings.Find, CheckCoordinator, CheckOverload, CheckNodes, CheckReplicas, ZoneFindings.Find, CheckQueues, StrandedTasks.Find, CheckHeld,
         CheckModels, CheckFailures, CheckWarnings, CheckCaps, CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find, CheckSealKeys,
+        FailedEvents.Find,
     ];
 
     /// <summary>Returns the worst findings first.</summary>

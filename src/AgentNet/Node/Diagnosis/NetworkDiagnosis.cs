@@ -60,6 +60,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             found.Crashing)
         {
             Held = found.Held,
+            FailedEvents = found.FailedEvents,
             Pending = found.Pending,
             DatabaseProblem = _database?.ServerProblem,
             LostWritesAt = withFailures && problem is null ? await FindLostWritesAsync(cancellationToken) : last.LostWritesAt,
@@ -158,6 +159,8 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             var failures = await tasks.FindAsync(search, cancellationToken);
             var open = await tasks.FindAsync(new FindTasks { States = { TaskState.Pending, TaskState.Assigned, TaskState.InProgress }, Limit = MaxOpenTasks }, cancellationToken);
             var held = statistics.Sleeping == 0 ? [] : await HeldTasks.FindAsync(tasks, cancellationToken);
+            var mayHaveChanged = (failed > 0 && failed != _searchedFailures) || last.FailedEvents.Count > 0;
+            var events = mayHaveChanged ? await FailedEvents.ReadAsync(tasks, cancellationToken) : [];
             (_searchedTurn, _searchedFailures) = (statistics.LastTurn, failed);
             return last with
             {
@@ -165,6 +168,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
                 Crashing = [.. open.Where(task => task.Crashes + task.ExcusedCrashes >= ManyCrashes)],
                 Pending = [.. open.Where(task => task.State == TaskState.Pending)],
                 Held = held,
+                FailedEvents = events,
             };
         }
         catch (Exception unavailable) when (unavailable is AgentNetException or DbException)

@@ -29,6 +29,9 @@ internal sealed record NetworkHealth(
 
     public IReadOnlyList<HeldTasks> Held { get; init; } = [];
 
+    /// <summary>The events of questions that have failed and have no retry, newest first.</summary>
+    public IReadOnlyList<TaskInfo> FailedEvents { get; init; } = [];
+
     /// <summary>The pending ones among the newest open tasks.</summary>
     public IReadOnlyList<TaskInfo> Pending { get; init; } = [];
 

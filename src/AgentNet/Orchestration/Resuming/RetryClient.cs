@@ -193,8 +193,10 @@ public sealed partial class RetryClient
 
         if (task.Request.Capability == DurableMessage.Capability)
             throw new AgentNetException(NotRetryable, $"'{id}' is a durable message. An operator can send it again with: agentnet deadletters resend {id}");
-        if (task.Request.Capability.StartsWith('.'))
+        if (RetryRequests.IsOfNetwork(task.Request))
             throw new AgentNetException(NotRetryable, $"Task '{id}' belongs to the network itself, and cannot be retried.");
+        if (QuestionEvents.Is(task.Request) && await FindAsync(QuestionEvents.QuestionIdOf(task.Request), cancellationToken) is null)
+            throw new AgentNetException(NotRetryable, $"The question of the event '{id}' has expired or was forgotten, so there is nothing to report.");
         if (options.Reuse || options.Again)
             throw new AgentNetException("invalid-request", $"Task '{id}' is not held. Leave out 'reuse' and 'again', or repeat work with 'from'.");
     }

@@ -12,6 +12,9 @@ internal static class RetryRequests
     /// <summary>Whether a task has ended without a result: it has failed, timed out or was cancelled.</summary>
     public static bool HasFailed(TaskInfo task) => task.State > TaskState.Completed;
 
+    /// <summary>Whether a task runs none of the program's code, and so cannot be retried. The event of a question runs its handlers.</summary>
+    public static bool IsOfNetwork(TaskRequest task) => task.Capability.StartsWith('.') && !QuestionEvents.Is(task);
+
     /// <summary>Returns the only id that a retry of this task can have, so a repeated request finds the same retry.</summary>
     public static string IdOf(TaskRequest failed)
     {
@@ -28,6 +31,9 @@ internal static class RetryRequests
         request.RetryOf.Insert(0, failed.Request.Id);
         if (failed.HasPriority) request.Priority = failed.Priority;
         if (request.Deadline <= now.ToUnixTimeMilliseconds()) request.Deadline = 0;
+
+        // Only the deadline ends the attempts of an event.
+        if (QuestionEvents.Is(request)) request.Deadline = now.ToUnixTimeMilliseconds() + QuestionEvents.TimeToLive;
         if (request.StartAt <= now.ToUnixTimeMilliseconds() || failed.AttemptCount > 0) request.StartAt = 0;
         return request;
     }
