@@ -26,6 +26,7 @@ internal sealed class Cast(IChatClient model, IServiceProvider services)
         CreateTool("book").WithUndo<int>(order => Task.FromResult(Cell.Of(order).AddEffect("cancel"))),
         AIFunctionFactory.Create(() => Mail, "read_mail").Untrusted(),
         AIFunctionFactory.Create(ReadTicketsAsync, "read_tickets"),
+        AIFunctionFactory.Create(FindThreadAsync, "find_thread"),
         AIFunctionFactory.Create(Charge, "charge"),
         Refund,
     ];
@@ -63,6 +64,9 @@ internal sealed class Cast(IChatClient model, IServiceProvider services)
 
     private static async Task<int> ReadTicketsAsync(int order, TaskContext context) =>
         Cell.Of(order).AddEffect(await context.GetTokenAsync("tickets"));
+
+    private static async Task<int> FindThreadAsync(int order, TaskContext context) =>
+        Cell.Of(order).AddEffect(await context.GetThreadAsync() ?? "no thread");
 
     /// <summary>Its first run in each answer has an effect, but no result.</summary>
     private static int Charge(int order, TaskContext context)

@@ -56,6 +56,8 @@ internal sealed record Promise(
             wiring => wiring.IsHosted),
         new("token", TokenAsync, "secure/oauth.md#your-own-functions",
             "A function gets the OAuth token of the person who has sent the message."),
+        new("thread", ThreadAsync, "ai/writing-first.md",
+            "`context.GetThreadAsync()` gives a function the thread in which the customer has written."),
         new("memory", MemoryAsync, "ai/memory.md",
             "With `Memory` on the added agent that contains it, the agent finds its note in another thread. A tool gets no notes of its caller.",
             wiring => wiring.IsHosted && wiring.Name != "local-tool"),

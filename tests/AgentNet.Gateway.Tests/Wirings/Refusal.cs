@@ -24,6 +24,7 @@ internal sealed record Refusal(string Promise, string Code, string Remedy, param
         new("operator-retry", Unsupported, TakeContext, "plain-method"),
         new("key", Unsupported, TakeContext, "plain-method", "handler"),
         new("token", Unsupported, TakeContext, "plain-method", "handler"),
+        new("thread", Unsupported, TakeContext, "plain-method", "handler"),
         new("budget", Unsupported, "SendDurableAsync", "handler"),
         new("cap", Unsupported, "SendDurableAsync", "handler"),
     ];

@@ -234,6 +234,14 @@ internal static class Scenarios
         cell.Expect(cell.CountEffects($"token of {cell.Person}") == 1, "The function gets another token.");
     }
 
+    public static async Task ThreadAsync(Cell cell)
+    {
+        await CompleteAsync(cell, "find_thread");
+
+        cell.Expect(!cell.Effects.IsEmpty, "The function fails, and the task completes without an error.");
+        cell.Expect(cell.CountEffects($"{cell.Wiring.Name}@{cell.Page.Thread}") == 1, "The function gets another thread, or none.");
+    }
+
     public static async Task MemoryAsync(Cell cell)
     {
         cell.OpenThread(WiringNode.NameWithMemory(cell.Wiring));
