@@ -99,6 +99,7 @@ configure() {
   export DOCKER_HOST=unix://$work/engine.sock DOCKER_CONFIG=$work/docker PATH=$work/bin:$tools/bin:$PATH
   export CONTAINERS_CONF=$work/containers.conf CONTAINERS_STORAGE_CONF=$work/storage.conf CONTAINERS_REGISTRIES_CONF=$work/registries.conf
   mkdir -p "$work/bin" "$DOCKER_CONFIG/cli-plugins"
+  echo '{}' > "$DOCKER_CONFIG/config.json"
   ln -s "$repository/.artifacts/bin/AgentNet.Cli/debug/AgentNet.Cli" "$work/bin/agentnet"
   ln -s "$tools/bin/docker-compose" "$DOCKER_CONFIG/cli-plugins"
   printf '[storage]\ndriver = "overlay"\ngraphroot = "%s"\nrunroot = "/run/storage"\n' "$work/storage" > "$CONTAINERS_STORAGE_CONF"
