@@ -38,7 +38,7 @@ internal sealed class World : TimeProvider
         NodeCount = nodes;
         _agents = [.. Enumerable.Range(1, nodes).Select(Agent), Worker()];
         Trace = trace is null ? null : line => trace.WriteLine($"{Now / 1000.0,8:f3}  {line}");
-        var strategy = (seed % 4) switch { 0 => "least-loaded", 1 => "round-robin", 2 => "weighted-round-robin", _ => "capability-score" };
+        var strategy = (seed % 5) switch { 0 => "least-loaded", 1 => "round-robin", 2 => "weighted-round-robin", 3 => "fastest", _ => "capability-score" };
         Strategies = new BalancingStrategies(new AgentNetOptions { Balancing = { Default = strategy } }, [], Chance("strategy"));
         if (seed % 3 == 0) Caps["parallel"] = new() { For = Cap.ForTenant, Only = ["b"], Running = 2, AtLimit = Cap.Wait };
         if (IsLarge) AddLoad();

@@ -32,6 +32,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
 
     private readonly Dictionary<string, Dictionary<string, AgentPerformance>> _performances = [];   // by capability and agent
     private readonly Dictionary<string, double> _turns = [];   // by capability
+    private readonly Dictionary<string, int> _tasksSinceTrial = [];   // by capability
     private readonly Dictionary<string, int> _attemptsByAgent = [];
     private readonly Dictionary<string, int> _attemptsByNode = [];
     private readonly Dictionary<string, long> _inputBytesByNode = [];
@@ -113,9 +114,11 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
 
         var performance = PerformanceOf(task);
         performance.Choose(++_choices, now);
-        if (strategies.For(task.Request) is not WeightedRoundRobin || agents().Find(task.Attempt!.AgentId) is not { } agent) return;
+        var (strategy, capability) = (strategies.For(task.Request), task.Request.Capability);
+        if (strategy is Fastest)
+            _tasksSinceTrial[capability] = task.Attempt!.Choice is { IsTrial: true } ? 0 : Math.Min(TasksSinceTrial(capability) + 1, Fastest.TasksPerTrial);
+        if (strategy is not WeightedRoundRobin || agents().Find(task.Attempt!.AgentId) is not { } agent) return;
 
-        var capability = task.Request.Capability;
         _turns[capability] = performance.TakeTurn(_turns.GetValueOrDefault(capability), agent.EffectiveWeight);
     }
 
@@ -149,6 +152,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
 
         // Other strategies promise shares or turns, which a preference would break.
         var origin = strategy is LeastLoaded ? task.Origin : null;
+        var forecast = strategy is Fastest ? new Forecast(performances, TasksSinceTrial(request.Capability) + 1 >= Fastest.TasksPerTrial, _now) : null;
         AgentLoad best = default;
         var (highest, equals, rivals, able, compared) = ((Rank: int.MinValue, Score: double.NaN), 0, 0, 0, 0);
         foreach (var agent in FindCandidates(request, freed))
@@ -163,6 +167,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
             if (task.LargeInputSize > 0 && !HasMemory(agent, task)) continue;
 
             var load = (performances?.GetValueOrDefault(agent.Id) ?? Unknown).ToLoad(agent, running, _now);
+            if (forecast is not null) load = forecast.AddTo(load);
             var score = strategy.Score(origin is null ? load : load with { Running = running + Locations.DistanceOf(agent, origin) });
             var value = (Rank: agent.Id == last ? FailedLast : IsInTrouble(load) ? InTrouble : Fine, Score: score);
             if (!agent.IsWorker && !Locations.MayRunOn(task, agent.Node)) value.Rank = OutsideOfRegion;
@@ -180,7 +185,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
 
         if (able == 0) return null;
 
-        var choice = new AgentChoice { Rivals = rivals, PassedOver = able - rivals, Running = best.Running };
+        var choice = new AgentChoice { Rivals = rivals, PassedOver = able - rivals, Running = best.Running, IsTrial = best.IsDueForTrial };
         if (origin is not null) choice.IsNear = Locations.DistanceOf(best.Agent, origin) == 0;
         if (strategy.Name != LeastLoaded.StrategyName) choice.Strategy = strategy.Name;
         var assigned = new AttemptAssigned { AgentId = best.Agent.Id, Node = best.Agent.IsWorker ? OutsideOfNodes : best.Agent.Node, Choice = choice };
@@ -255,6 +260,13 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         Fits(agent, task.Request) && (task.Worker is not { } worker || worker == agent.Name) && (task.KeptBy is not { } kept || kept.Service == agent.Service);
 
     private bool CanDo(RegisteredAgent agent, OpenTask task) => Fits(agent, task) && Locations.MayTake(task, agent);
+
+    /// <summary>Whether a task would start on a node once the tasks that run there have ended.</summary>
+    internal bool CouldRunOn(OpenTask task, string node) => TakesWork(node) && Resources.Covers(node, task) && agents().Offering(task.Request.Capability).Any(agent =>
+        agent.ResourceNode == node && agent.Status == AgentStatus.Active && CanDo(agent, task) && !task.Info.DeclinedBy.Contains(agent.Id)
+        && (agent.IsWorker || Locations.MayRunOn(task, node)));
+
+    private int TasksSinceTrial(string capability) => _tasksSinceTrial.GetValueOrDefault(capability);
 
     private AgentPerformance PerformanceOf(OpenTask task)
     {

@@ -17,6 +17,12 @@ public readonly record struct AgentLoad(
     /// <summary>Grows by 1 / weight each time the agent is chosen. Only used by weighted-round-robin.</summary>
     public double Turn { get; init; }
 
+    /// <summary>The measured time of a task, or for a new agent that of the others. Only set for <see cref="Fastest"/>.</summary>
+    internal double ExpectedSeconds { get; init; }
+
+    /// <summary>Whether the agent should get this task in order to be measured. Only set for <see cref="Fastest"/>.</summary>
+    internal bool IsDueForTrial { get; init; }
+
     /// <summary>The free share of the agent's concurrency, from 0 to 1.</summary>
     public double Free => 1 - ((double)Running / Agent.MaxConcurrency);
 }

@@ -42,7 +42,7 @@ internal sealed class BalancingSimulation(string capability, IReadOnlyList<Regis
                 continue;
             }
 
-            task.Attempt = new Attempt { AgentId = chosen.AgentId, Node = chosen.Node, AssignedAt = now };
+            task.Attempt = new Attempt { AgentId = chosen.AgentId, Node = chosen.Node, AssignedAt = now, Choice = chosen.Choice };
             balancer.Occupy(task.Attempt);
             balancer.CountChoice(task, now);
             var duration = (long)Math.Round(next.Duration / means[next.AgentId] * means.GetValueOrDefault(chosen.AgentId, usual));

@@ -25,7 +25,7 @@ public class StrategyChoice
     public StrategyChoice(BalancingOptions options, IEnumerable<IBalancingStrategy> own, Random? random = null)
     {
         random ??= Random.Shared;
-        _known = [.. own, new LeastLoaded(), new RoundRobin(), new WeightedRoundRobin(), new WeightedRandom(random), new CapabilityScore(random)];
+        _known = [.. own, new LeastLoaded(), new RoundRobin(), new WeightedRoundRobin(), new WeightedRandom(random), new CapabilityScore(random), new Fastest()];
         _default = Read("Default", options.Default);
         _byCapability = new(options.Capabilities.Select(setting => KeyValuePair.Create(setting.Key, Read($"Capabilities:{setting.Key}", setting.Value))));
 
@@ -34,7 +34,7 @@ public class StrategyChoice
     }
 
     /// <summary>The names of all strategies, for error messages.</summary>
-    public string Names => string.Join(", ", _known.Select(strategy => strategy.Name));
+    public string Names => string.Join(", ", _known.Select(strategy => strategy.Name).Distinct());
 
     /// <summary>Finds a strategy by its name or an alias; null when there is none.</summary>
     public IBalancingStrategy? Find(string name) =>

@@ -78,6 +78,9 @@ public sealed class OpenTask(TaskInfo info)
     /// <summary>The resources that the task needs on the node that runs it.</summary>
     internal IReadOnlyList<ResourceAmount> Needs { get; } = ResourceAmount.ReadAll(info.Request.Needs);
 
+    /// <summary>Whether a task that holds resources may be waiting for this one.</summary>
+    internal bool HasAncestorWithNeeds => Parent is { } parent && (parent.Needs.Count > 0 || parent.HasAncestorWithNeeds);
+
     /// <summary>The bytes of its request.</summary>
     internal int Size { get; set; }
 

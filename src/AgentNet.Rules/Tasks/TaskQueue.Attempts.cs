@@ -176,6 +176,7 @@ public sealed partial class TaskQueue
         CheckModels();
         Waiting.ServeReady(TryAssign);
         Waiting.Serve(TryAssign);
+        CheckReservations();
         return unconfirmed;
     }
 
@@ -374,6 +375,7 @@ public sealed partial class TaskQueue
             : null;
         if (ChooseAgent(task, taken, freed) is not { } assigned || !Versions.TryRoute(task, assigned, taken)) return false;
 
+        if (task.Needs.Count > 0) ReserveForOvertaken(task, assigned.Host != "" ? assigned.Host : assigned.Node);
         var token = new Token { Epoch = _epoch, Number = _lastAttempt + 1 };
         assigned.Number = task.Info.AttemptCount + 1;
         MarkIfUntrusted(task, assigned.AgentId);

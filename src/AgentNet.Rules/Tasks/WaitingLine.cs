@@ -1,3 +1,5 @@
+using AgentNet.Resources;
+
 namespace AgentNet.Tasks;
 
 /// <summary>Waiting tasks with equal requirements: if no agent can take one of them, the others are skipped. Their tenants take turns.</summary>
@@ -14,6 +16,11 @@ internal sealed class WaitingLine(TaskLimits limits, bool keepsOrder)
     public bool IsEmpty => _waiting.Count == 0;
 
     public IEnumerable<TenantTasks> Tenants => _tenants.Values.Where(tenant => !tenant.IsEmpty);
+
+    /// <summary>Null unless smaller tasks have overtaken the line since its last task started.</summary>
+    public NodeReservation? Reservation { get; set; }
+
+    public bool Contains(OpenTask task) => _waiting.ContainsKey(task.Info.Number);
 
     public TenantTasks? Find(string tenant) => _tenants.GetValueOrDefault(tenant);
 
@@ -57,6 +64,7 @@ internal sealed class WaitingLine(TaskLimits limits, bool keepsOrder)
     /// <summary>Ends the turn of a tenant, because one of its tasks has started.</summary>
     public void EndTurn(TenantTasks tenant)
     {
+        Reservation = null;
         _turns.Remove(tenant, out _, out var turn);
         _share = Math.Max(_share, turn.Share);
         _turns.Enqueue(tenant, (_share + (1.0 / limits.WeightOf(tenant.Tenant)), ++_lastTurn));

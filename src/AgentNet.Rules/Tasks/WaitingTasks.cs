@@ -34,6 +34,8 @@ public sealed class WaitingTasks
     /// <summary>The tasks that are for no conversation, in groups with the same requirements and tenant.</summary>
     internal IEnumerable<TenantTasks> ForPools => _poolLines.Values.SelectMany(line => line.Tenants);
 
+    internal IEnumerable<WaitingLine> LinesWithNeeds => _poolLines.Where(line => line.Key.Needs != "").Select(line => line.Value);
+
     public void Add(OpenTask task)
     {
         task.VersionOfLine = task.KeptBy;
@@ -169,7 +171,7 @@ public sealed class WaitingTasks
     // Sub-tasks can use what their ancestors have reserved, so they may start while others wait for the same resource.
     // A tenant with a quota has lines of its own, so that it blocks no others.
     private string KeyOfNeeds(OpenTask task) =>
-        $"{string.Join(',', task.Needs)} {(task.Ancestors.Any(ancestor => ancestor.Needs.Count > 0) ? task.Request.ParentId : "")} "
+        $"{string.Join(',', task.Needs)} {(task.HasAncestorWithNeeds ? task.Request.ParentId : "")} "
         + (_limits.Quotas.Limits(task) ? task.Tenant : "");
 
     private readonly record struct LineKey(

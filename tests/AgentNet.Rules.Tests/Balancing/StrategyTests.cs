@@ -47,7 +47,7 @@ public sealed class StrategyTests : TaskQueueTest
         // One that comes later does not get all that it has missed.
         Register("greeter-4", "node-a");
         Enumerable.Range(0, 70).Count(_ => ChooseBy(strategy) == "greeter-4").ShouldBeInRange(1, 25);
-        Refuse(Task("wrong", configure: task => task.Strategy = "fastest")).ShouldBe("invalid-request");
+        Refuse(Task("wrong", configure: task => task.Strategy = "cheapest")).ShouldBe("invalid-request");
     }
 
     [Theory]

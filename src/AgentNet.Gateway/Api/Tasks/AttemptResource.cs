@@ -38,6 +38,8 @@ public sealed record AttemptResource(
             "weighted-round-robin" => $"next in turn by weight of {choice.Rivals} able agents",
             "weighted-random" => $"drawn by weight from {choice.Rivals} able agents",
             "capability-score" => $"drawn by score from {choice.Rivals} able agents",
+            "fastest" when choice.IsTrial => $"tried, to measure its speed, of {choice.Rivals} able agents",
+            "fastest" => $"predicted to end first of {choice.Rivals} able agents",
             var own => $"best by {own} of {choice.Rivals} able agents",
         };
         var passedOver = choice.PassedOver == 0 ? "" : $"; {choice.PassedOver} passed over, which failed or had hardly any room";

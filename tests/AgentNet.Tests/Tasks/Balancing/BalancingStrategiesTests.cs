@@ -37,12 +37,12 @@ public sealed class BalancingStrategiesTests
     [Fact]
     public void An_unknown_name_is_refused_with_the_known_ones()
     {
-        _options.Balancing.Capabilities["greet"] = "fastest";
+        _options.Balancing.Capabilities["greet"] = "cheapest";
 
         var refusal = Should.Throw<AgentNetException>(() => new BalancingStrategies(_options, [new Newest()]));
 
         refusal.Code.ShouldBe("invalid-setting");
-        refusal.Message.ShouldBe("AgentNet:Balancing:Capabilities:greet is 'fastest'. Known are newest, least-loaded, round-robin, weighted-round-robin, weighted-random, capability-score.");
+        refusal.Message.ShouldBe("AgentNet:Balancing:Capabilities:greet is 'cheapest'. Known are newest, least-loaded, round-robin, weighted-round-robin, weighted-random, capability-score, fastest.");
     }
 
     [Fact]
