@@ -20,6 +20,7 @@ public sealed class PoolPageTests(GuardedNode node) : IClassFixture<GuardedNode>
 
         await Wait.UntilAsync(() => page.FindAll(".offer b").Select(name => name.TextContent).ToList(), names => names is ["greet"]);
         page.Find("#size").GetAttribute("value").ShouldBe($"{monitor.Now.Registry.SizeOf("greeter")}");
+        await Wait.UntilAsync(() => page.Markup, markup => markup.Contains("4 of 4 healthy"));
         await stop.CancelAsync();
     }
 }

@@ -43,6 +43,7 @@ internal static class ConfigCommand
                 .ToList();
             if (settings.Count == 0) throw new AgentNetException("invalid-setting", $"There is no setting '{below}'. List all with: agentnet config show");
 
+            foreach (var warning in HoconSections.FindUnknown(configuration)) context.Tell(warning);
             context.Print(settings, () => context.PrintTable(["KEY", "VALUE", Column.Optional("FROM")], settings.Select(setting => new[] { setting.Key, setting.Value, setting.From })));
         });
         return new CliCommand("config", "Shows the configuration", "agentnet config show") { show };

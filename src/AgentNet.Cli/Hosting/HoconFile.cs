@@ -10,10 +10,17 @@ namespace AgentNet.Cli.Hosting;
 /// </summary>
 internal sealed class HoconFile(FileConfigurationSource source) : FileConfigurationProvider(source)
 {
+    /// <summary>The names of the top-level sections, except those that only hold values for substitutions.</summary>
+    public IReadOnlyList<string> Sections { get; private set; } = [];
+
     public override void Load(Stream stream)
     {
         var path = Source.FileProvider!.GetFileInfo(Source.Path!).PhysicalPath!;
-        if (ConfigurationFactory.ParseString(HoconText.Read(path)).Root is { } root) Add([], root);
+        var text = HoconText.Read(path);
+        if (ConfigurationFactory.ParseString(text).Root is not { } root) return;
+
+        Add([], root);
+        if (root.IsObject()) Sections = [.. root.GetObject().Items.Where(item => item.Value.IsObject()).Select(item => item.Key).Except(HoconText.FindReferenced(text))];
     }
 
     private void Add(string[] place, HoconValue value)

@@ -13,6 +13,9 @@ internal static partial class HoconText
     /// <exception cref="FormatException">The message says where the text is wrong.</exception>
     public static string Read(string path) => Substitute(Include(path, []));
 
+    /// <summary>Returns the top-level names to which substitutions refer: "shared" for ${shared.port}.</summary>
+    public static IEnumerable<string> FindReferenced(string text) => Token().Matches(text).Select(token => token.Groups["name"].Value.Split('.')[0]);
+
     private static string Include(string path, string[] includedBy)
     {
         if (includedBy.Contains(path)) throw new FormatException($"{Path.GetFileName(path)} includes itself");

@@ -61,6 +61,7 @@ internal static class NodeHost
 
         var app = builder.Build();
         app.Services.GetRequiredService<AgentNetOptions>().IsForDevelopment = !isDeployed;
+        foreach (var warning in HoconSections.FindUnknown(builder.Configuration)) app.Logger.LogWarning("{Warning}", warning);
 
         // Parts of the start do not watch the token. They end when the application stops.
         using var stopping = context.CancellationToken.Register(app.Lifetime.StopApplication);

@@ -21,6 +21,7 @@ public sealed class OperatorCommandTests(TestNode node)
     {
         (await node.RunAsync("agents", "pause", "tester-1")).Output.ShouldContain("paused");
         await node.RunUntilAsync("tester x 1", "agents", "--status", "paused");
+        await node.RunUntilAsync("3 of 4 healthy", "agents", "tester-2");
         (await node.RunAsync("agents", "resume", "tester")).Output.ShouldContain("tester-4");
         await node.RunUntilAsync("tester x 4", "agents", "--status", "active");
         (await node.RunAsync("agents", "pause", "nobody")).Error.ShouldContain("(unknown-agent)");

@@ -35,6 +35,28 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData(".env", "AgentNet__Name=n1", "is a file of variables. Load it into the shell")]
     public async Task Errors_name_the_place_in_the_file(string name, string text, string error) => (await ShowAsync(name, text)).Error.ShouldContain(error);
 
+    [Theory]
+    [InlineData("# mine\nscheduler {}", "The section", "The section 'scheduler' has no effect. Did you mean agentnet.tasks, agentnet.balancing or")]
+    [InlineData("# mine\nscheduler { max-retries = 5 }", "node.conf:2:1: ", "Did you mean agentnet.tasks.max-retries?")]
+    [InlineData("security.mode = strict", "node.conf:1:1: ", "Did you mean gateway.api-keys, agentnet.certificate or agentnet.seal?")]
+    [InlineData("balancing.default = fastest", "node.conf:1:1: ", "Did you mean agentnet.balancing?")]
+    [InlineData("loging.mode = 1", "node.conf:1:1: ", "Did you mean logging?")]
+    [InlineData("my-shop.colour = red", "node.conf:1:1: ", "The section 'my-shop' has no effect. `agentnet config show` lists all settings.")]
+    public async Task An_unknown_section_is_a_warning_that_names_what_was_meant(string text, string place, string warning)
+    {
+        var shown = await ShowAsync("node.conf", text);
+
+        shown.ExitCode.ShouldBe(0);
+        shown.Error.ShouldStartWith(place);
+        shown.Error.ShouldContain(warning);
+    }
+
+    [Theory]
+    [InlineData("shared { name = n6 }\nagentnet.name = ${shared.name}")]
+    [InlineData("shared { name = n6 }\nagentnet.name = ${?shared.name}")]
+    [InlineData("urls = \"http://localhost:1\"\nakka.loglevel = INFO\nlogging.log-level.default = Warning\nready-agents {}\ngateway {}")]
+    public async Task Sections_that_are_used_get_no_warning(string text) => (await ShowAsync("node.conf", text)).Error.ShouldBeEmpty();
+
     [Fact]
     public async Task Text_that_is_not_UTF_8_is_refused()
     {

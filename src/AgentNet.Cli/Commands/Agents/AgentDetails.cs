@@ -3,6 +3,7 @@ using AgentNet.Cli.Output;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Agents;
 using AgentNet.Gateway.Tasks;
+using AgentNet.Registry;
 
 namespace AgentNet.Cli.Commands.Agents;
 
@@ -19,7 +20,11 @@ internal sealed record AgentDetails(IReadOnlyList<AgentResource> Agents, IReadOn
         var statistics = await TryGetAsync<StatisticsResource>(context, "/v1/statistics");
         var checks = await TryGetAsync<HealthCheckResource[]>(context, $"/v1/agents/{Uri.EscapeDataString(agents[0].Id)}/health");
         var details = new AgentDetails(agents, [.. statistics?.Agents.Where(one => ids.Contains(one.Name)) ?? []], checks ?? []);
-        context.Print(details, () => details.Print(context));
+
+        // Filters, or the name of one agent, leave out a part of the pool.
+        var pool = await TryGetAsync<AgentPageResource>(context, $"/v1/agents?status=any&pageSize=1000&name={Uri.EscapeDataString(agents[0].Name)}");
+        var health = pool is { NextPageToken: null } ? PoolHealth.Describe(pool.Agents.Select(agent => agent.Status), agents[0].PoolSize) : null;
+        context.Print(details, () => details.Print(context, health));
     }
 
     /// <summary>Returns null when the node refuses, so that the other details are still shown.</summary>
@@ -37,7 +42,7 @@ internal sealed record AgentDetails(IReadOnlyList<AgentResource> Agents, IReadOn
         }
     }
 
-    private void Print(CommandContext context)
+    private void Print(CommandContext context, string? poolHealth)
     {
         var agent = Agents[0];
         context.PrintFields(
@@ -56,6 +61,7 @@ internal sealed record AgentDetails(IReadOnlyList<AgentResource> Agents, IReadOn
             ("may be away", agent.AwayForMs is null ? null : $"for {Format.Duration(agent.AwayForMs)}"),
             ("weight", agent.Weight == 1 ? null : $"{agent.Weight}"),
             ("pool", $"{agent.PoolSize} agents, each with up to {agent.MaxConcurrency} tasks at a time"),
+            ("status", poolHealth),
         ]);
         foreach (var capability in agent.Capabilities)
         {

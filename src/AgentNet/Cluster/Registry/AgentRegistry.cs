@@ -56,6 +56,7 @@ public sealed class AgentRegistry(ActorSystem system, AgentNetOptions options, T
     public Availability AvailabilityOf(RegisteredAgent agent) => StatusOf(agent) switch
     {
         AgentStatus.Disconnected or AgentStatus.Removed => Availability.Offline,
+        AgentStatus.Inactive when options.HasDefaultsOf("0.4") => Availability.Offline,
         AgentStatus.Unhealthy => Availability.Unhealthy,
         _ => agent.HasHealthCheck ? Availability.Healthy : Availability.Unknown,
     };
