@@ -36,6 +36,7 @@ internal sealed class Network : IAsyncDisposable
         ("messages", "Decides on refunds"),
         ("state", "shop.open"),
         ("costs", "Costs"),
+        ("logs?text=joined", "has joined"),
         ("audit", "tasks.end"),
         ("no-such-page", "There is no such page"),
     ];

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Output;
 using AgentNet.Gateway.Cluster;
 
@@ -11,42 +12,58 @@ internal static class LogsCommand
     public static CliCommand Create()
     {
         var node = new Argument<string?>("NODE") { Description = "Only this node, such as n1", Arity = ArgumentArity.ZeroOrOne };
-        var command = new CliCommand("logs", "Shows the latest log lines of the nodes", "agentnet logs n1 --follow") { node };
-        Follow(command, _ => "/v1/cluster/logs", node);
+        var text = new Option<string?>("--text") { HelpName = "TEXT", Description = "Only lines that contain this, in upper or lower case" };
+        var level = new Option<string?>("--level") { HelpName = "LEVEL", Description = "Only this level and higher ones: debug, information, warning, error or critical" };
+        var trace = new Option<string?>("--trace") { HelpName = "ID", Description = "Only lines of this trace" };
+        var task = new Option<string?>("--task") { HelpName = "ID", Description = "Only lines of this task and its sub-tasks" };
+        var since = new Option<string?>("--since") { HelpName = "TIME", Description = "Only lines since this age or time, such as 15m or 7:00, in your time zone" };
+        var until = new Option<string?>("--until") { HelpName = "TIME", Description = "Only lines before this age or time" };
+        var command = new CliCommand("logs", "Shows or searches the latest log lines of the nodes", "agentnet logs --level warning --since 15m")
+        {
+            node, text, level, trace, task, since, until,
+        };
+        Follow(command, _ => "/v1/cluster/logs", context =>
+        [
+            ("node", context.Get(node)), ("text", context.Get(text)), ("level", context.Get(level)), ("trace", context.Get(trace)),
+            ("task", context.Get(task)), ("since", ReadTime(context.Get(since))), ("until", ReadTime(context.Get(until))),
+        ]);
         return command;
     }
 
     /// <summary>Makes a command print the log lines of a path, and new ones too if that is requested.</summary>
-    public static void Follow(CliCommand command, Func<CommandContext, string> pathOf, Argument<string?>? node = null)
+    public static void Follow(CliCommand command, Func<CommandContext, string> pathOf, Func<CommandContext, (string Name, string? Value)[]>? filtersOf = null)
     {
         var limit = new Option<int?>("--limit") { HelpName = "N", Description = "How many lines to show of each node, up to 1000", DefaultValueFactory = _ => 100, CustomParser = Number.Between(1, 1000) };
         var follow = new Option<bool>("--follow", "-f") { Description = "Also print new lines, until Ctrl+C" };
         command.Add([limit, follow]);
         command.SetAction(async context =>
         {
+            var filters = filtersOf?.Invoke(context) ?? [];
             var logs = await ReadAsync($"{context.Get(limit)}");
             if (!context.Get(follow))
             {
                 context.Print(logs, () => Write(context, logs.Lines));
-                if (logs.Lines.Count == 0) context.Tell("Nothing was logged.");
-                return TellOfSilent(context, logs.SilentNodes);
+                if (logs.Lines.Count == 0) context.Tell(filters.Any(filter => filter.Value is not null) ? "No lines match." : "Nothing was logged.");
+                return TellOfGaps(context, logs);
             }
 
             Write(context, logs.Lines);
-            TellOfSilent(context, logs.SilentNodes);
+            TellOfGaps(context, logs);
             var last = new Dictionary<string, LogLineResource>();
             while (true)
             {
                 foreach (var line in logs.Lines) last[line.Node] = line;
                 await Task.Delay(PollInterval, context.CancellationToken);
+                var missing = MissingNodesOf(logs).ToList();
                 logs = await ReadAsync("1000");
+                if (MissingNodesOf(logs).Except(missing).Any()) TellOfGaps(context, logs with { CompleteSince = null });
 
                 // The line numbers of a node begin at 1 again when it restarts.
                 Write(context, logs.Lines.Where(line => !last.TryGetValue(line.Node, out var seen) || line.At > seen.At || (line.At == seen.At && line.Number > seen.Number)));
             }
 
             Task<LogsResource> ReadAsync(string lines) =>
-                context.GetAsync<LogsResource>(pathOf(context), ("node", node is null ? null : context.Get(node)), ("limit", lines));
+                context.GetAsync<LogsResource>(pathOf(context), [.. filters, ("limit", lines)]);
         });
     }
 
@@ -57,6 +74,25 @@ internal static class LogsCommand
 
         context.Tell($"{string.Join(", ", nodes)} did not answer, so the list is incomplete.");
         return ExitCode.Failed;
+    }
+
+    private static int TellOfGaps(CommandContext context, LogsResource logs)
+    {
+        if (logs.CompleteSince is { } time) context.Tell($"Lines before {Format.Time(time)} may be missing: each node keeps only its newest ones.");
+        if (logs.OutdatedNodes is { } outdated)
+            context.Tell($"The release of {string.Join(", ", outdated)} cannot search by trace or task, so the list is incomplete. Search with --text.");
+        TellOfSilent(context, logs.SilentNodes);
+        return MissingNodesOf(logs).Any() ? ExitCode.Failed : ExitCode.Done;
+    }
+
+    private static IEnumerable<string> MissingNodesOf(LogsResource logs) => logs.SilentNodes.Concat(logs.OutdatedNodes ?? []);
+
+    /// <summary>An age stays as it is, since the node's clock counts.</summary>
+    private static string? ReadTime(string? text)
+    {
+        if (string.IsNullOrEmpty(text) || (!text.Contains(':') && Duration.TryParse(text, out _))) return text;
+
+        return PlainTime.Read(text, DateTimeOffset.UtcNow, TimeZoneInfo.Local, looksBack: true).ToString("O");
     }
 
     private static void Write(CommandContext context, IEnumerable<LogLineResource> lines)

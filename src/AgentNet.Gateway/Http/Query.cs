@@ -63,12 +63,14 @@ public sealed class Query
     {
         if (Text(name) == "") return 0;
 
+        return TryReadTime(Text(name), out var time) ? time.ToUnixTimeMilliseconds() : throw Invalid($"{name} is '{Text(name)}'. {IsoTime.Advice}");
+    }
+
+    internal static bool TryReadTime(string text, out DateTimeOffset time)
+    {
         // The + of an offset arrives as a space, unless the client has escaped it.
-        var text = Text(name);
         var withPlus = text.LastIndexOf(' ') is > 0 and var space ? $"{text[..space]}+{text[(space + 1)..]}" : text;
-        return IsoTime.TryParse(text, out DateTimeOffset time) || IsoTime.TryParse(withPlus, out time)
-            ? time.ToUnixTimeMilliseconds()
-            : throw Invalid($"{name} is '{text}'. {IsoTime.Advice}");
+        return IsoTime.TryParse(text, out time) || IsoTime.TryParse(withPlus, out time);
     }
 
     /// <summary>Returns the items after ?pageToken, up to ?pageSize, and the token of the next page if there is one. The items must be in the order of their names.</summary>

@@ -1,3 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
 namespace AgentNet.Cli.Tests.Commands;
 
 [Collection(nameof(TestNode))]
@@ -8,5 +11,30 @@ public sealed class LogsCommandTests(TestNode node)
     {
         (await node.RunAsync("logs", "n1", "--limit", "1000")).Output.ShouldContain("information  MemberLog: n1 has joined the network.");
         (await node.RunAsync("logs", "n7")).Error.ShouldContain("There is no node 'n7'.");
+    }
+
+    [Fact]
+    public async Task Filters_are_applied_before_the_limit()
+    {
+        var logger = node.Services.GetRequiredService<ILogger<LogsCommandTests>>();
+        logger.LogWarning("The Pantry is empty.");
+        logger.LogInformation("The pantry is full.");
+
+        (await node.RunAsync("logs", "--text", "PANTRY", "--level", "warn", "--since", "1h", "--limit", "1")).Output.Trim().ShouldEndWith("The Pantry is empty.");
+        (await node.RunAsync("logs", "--text", "pantry", "--until", "2020-01-01 7:00")).Error.ShouldContain("No lines match.");
+    }
+
+    [Theory]
+    [InlineData("--level", "loud", "level is 'loud'. Use trace, debug, information, warning, error, critical.")]
+    [InlineData("--level", "3", "level is '3'.")]
+    [InlineData("--trace", "abc", "trace is 'abc'. Use the 32 hexadecimal digits")]
+    [InlineData("--since", "soon", "'soon' is not a time.")]
+    [InlineData("--until", "2h", "since is '1h', which is not before until, '2h'.")]
+    public async Task A_bad_filter_is_rejected(string option, string value, string error)
+    {
+        var outcome = await node.RunAsync(["logs", option, value, .. option == "--until" ? ["--since", "1h"] : Array.Empty<string>()]);
+
+        outcome.ExitCode.ShouldNotBe(0);
+        outcome.Error.ShouldContain(error);
     }
 }

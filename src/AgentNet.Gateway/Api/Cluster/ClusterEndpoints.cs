@@ -28,8 +28,8 @@ internal static class ClusterEndpoints
             .ForTenants()
             .WithSummary("Lists the nodes with their status, and shows where the coordinator runs.");
         api.MapGet("/cluster/logs", ReadLogsAsync)
-            .WithQuery(ApiParameter.Text("node", "The name of a node, such as n1."), LogLimit)
-            .WithSummary("Lists the last log lines: the newest ?limit lines of each node, or of ?node alone.");
+            .WithQuery([ApiParameter.Text("node", "The name of a node, such as n1."), LogLimit, .. LogQuery.Parameters])
+            .WithSummary("Searches the last log lines: the newest ?limit matching lines of each node, or of ?node alone.");
         api.MapPost("/cluster/members/{name}/drain", DrainMemberAsync)
             .WithSummary("Gives a node no new tasks until it is started again. Answers when its running tasks have ended.");
         api.MapPost("/cluster/members/{name}/leave", (string name, ActorSystem system, AgentRegistry registry) => Command(name, "leave", system, registry, (cluster, address) => cluster.Leave(address)))
@@ -125,10 +125,11 @@ internal static class ClusterEndpoints
         }
     }
 
-    private static async Task<LogsResource> ReadLogsAsync(HttpContext http, LogClient logs)
+    private static async Task<LogsResource> ReadLogsAsync(HttpContext http, LogClient logs, TimeProvider clock)
     {
         var query = Query.Of(http);
-        return LogsResource.Of(await logs.FindAsync(query.Text("node").OrNull(), (int)query.Number("limit", 100, min: 1, max: 1000), http.RequestAborted));
+        var search = LogQuery.Of(query).ToRequest((int)query.Number("limit", 100, min: 1, max: 1000), clock.GetUtcNow());
+        return LogsResource.Of(await logs.SearchAsync(query.Text("node").OrNull(), search, http.RequestAborted));
     }
 
     /// <summary>Gives a node no new tasks. Returns whether its running tasks have ended in time.</summary>

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using AgentNet.Messages;
+using AgentNet.Tenants;
 
 namespace AgentNet.Telemetry;
 
@@ -35,8 +37,17 @@ internal sealed class RecentLogs(AgentNetOptions options, TimeProvider clock) : 
     {
     }
 
-    private void Add(string source, LogLevel level, string text, Exception? exception)
+    private static string? FindValue(object? state, string name) =>
+        (state as IEnumerable<KeyValuePair<string, object?>>)?.FirstOrDefault(value => value.Key == name).Value?.ToString();
+
+    // Without an exporter of traces, an attempt has no span, but its task still knows the trace of the request.
+    private static string FindTrace(TaskRequest? task) => Activity.Current is { IdFormat: ActivityIdFormat.W3C } span ? span.TraceId.ToHexString()
+        : ActivityContext.TryParse(task?.TraceParent, null, out var parent) ? parent.TraceId.ToHexString()
+        : "";
+
+    private void Add(string source, LogLevel level, string text, Exception? exception, object? state)
     {
+        var task = Tenant.Current.WorkedTask;
         if (exception is not null) text = $"{text}\n{exception}";
         var line = new LogLine
         {
@@ -45,6 +56,8 @@ internal sealed class RecentLogs(AgentNetOptions options, TimeProvider clock) : 
             Level = $"{level}",
             Source = source,
             Text = text.Length > MaxTextLength ? $"{text.AsSpan(0, MaxTextLength)}..." : text,
+            TaskId = FindValue(state, "TaskId") is { Length: <= MaxTextLength } named ? named : task?.Id ?? "",
+            TraceId = FindValue(state, "Akka.TraceId") ?? FindTrace(task),
         };
         lock (_lines)
         {
@@ -62,6 +75,6 @@ internal sealed class RecentLogs(AgentNetOptions options, TimeProvider clock) : 
         public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None;
 
         public void Log<TState>(LogLevel logLevel, Microsoft.Extensions.Logging.EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            logs.Add(source, logLevel, formatter(state, exception), exception);
+            logs.Add(source, logLevel, formatter(state, exception), exception, state);
     }
 }

@@ -14,6 +14,9 @@ public sealed partial class Tenant
     /// <summary>Whether the code runs for a task or a message.</summary>
     internal bool IsAtWork => _work is not null || IsDetached;
 
+    /// <summary>The task or message on which the current code works, or null.</summary>
+    internal TaskRequest? WorkedTask => _work?.Task;
+
     /// <summary>Works on a task or a message, for its tenant and its person.</summary>
     internal static IDisposable UseFor(string tenant, Work work) => new Tenant(tenant, work.Task.Person, null) { _work = work }.Resume();
 
