@@ -13,7 +13,7 @@ public sealed partial class RepositoryTests
         // TestedOrder has a mistake on purpose.
         var samples = Directory.GetDirectories(RepositoryRoot.Find("src/samples"), "*", SearchOption.AllDirectories)
             .Where(folder => Path.GetFileName(folder) != "TestedOrder")
-            .Select(folder => Directory.GetFiles(folder, "*.cs").ToDictionary(file => file, File.ReadAllText))
+            .Select(folder => FilesOf(folder).ToDictionary(file => file, File.ReadAllText))
             .Where(files => files.Values.Any(text => text.Contains("TaskContext"))).ToList();
 
         samples.ShouldNotBeEmpty();
@@ -52,6 +52,11 @@ public sealed partial class RepositoryTests
         // Projects from a released template make this whole category a warning.
         rules.Where(rule => rule.Category == "AgentNet").Select(rule => rule.Id).ShouldBe(["AGN001", "AGN002", "AGN003", "AGN004", "AGN005", "AGN006"]);
     }
+
+    /// <summary>The samples of guides also link the files that lie beside their folders.</summary>
+    private static IEnumerable<string> FilesOf(string sample) => Directory.GetParent(sample) is { Name: "Guides" } guides
+        ? Directory.GetFiles(sample, "*.cs").Concat(Directory.GetFiles(guides.FullName, "*.cs"))
+        : Directory.GetFiles(sample, "*.cs");
 
     [GeneratedRegex(@"^## (?<id>AGN\d+):.*?^```csharp\n(?<code>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Section();
