@@ -3,6 +3,12 @@ using BrowserTests;
 using BrowserTests.Chats;
 using BrowserTests.SupportDesk;
 
+if (args is [PurchasingNode.Command, .. var settings])
+{
+    await PurchasingNode.RunAsync(settings);
+    return 0;
+}
+
 var pictures = new Option<string?>("--pictures") { Description = "Also writes a picture of each page into this folder, light and dark.", HelpName = "FOLDER" };
 var chromium = new Option<string>("--chromium") { Description = "The browser.", DefaultValueFactory = _ => "/usr/bin/chromium" };
 var names = new Option<string[]>("--story") { Description = "Runs these only.", AllowMultipleArgumentsPerToken = true };

@@ -57,14 +57,17 @@ internal sealed class Visitor : IAsyncDisposable
     }
 
     /// <summary>Checks that the page is accessible. With a folder, it takes a wide and light picture, and a narrow and dark one.</summary>
-    public async Task CheckAsync(string? pictures, string name)
+    public Task CheckAsync(string? pictures, string name) => CheckAsync(Page, pictures, name);
+
+    /// <summary>Does the same for any window.</summary>
+    public static async Task CheckAsync(IPage page, string? pictures, string name)
     {
-        var violations = await Accessibility.CheckAsync(Page);
-        if (pictures is not null) await TakePictureAsync(Path.Combine(pictures, $"{name}-narrow.png"));
-        await Page.SetViewportSizeAsync(1280, 800);
-        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
-        await Page.Mouse.MoveAsync(0, 0);
-        if (pictures is not null) await TakePictureAsync(Path.Combine(pictures, $"{name}.png"));
+        var violations = await Accessibility.CheckAsync(page);
+        if (pictures is not null) await page.ScreenshotAsync(new() { Path = Path.Combine(pictures, $"{name}-narrow.png") });
+        await page.SetViewportSizeAsync(1280, 800);
+        await page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
+        await page.Mouse.MoveAsync(0, 0);
+        if (pictures is not null) await page.ScreenshotAsync(new() { Path = Path.Combine(pictures, $"{name}.png") });
         if (violations.Count > 0) throw new InvalidOperationException(string.Join("\n        ", violations));
     }
 

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using System.Net;
 using System.Security.Claims;
 using AgentNet;
 using AgentNet.Dashboard;
@@ -71,18 +72,8 @@ internal sealed class ChatApplication : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.AddAgentNet(net => net.AddConfiguredModels().AddAgent("support", CreateAgent, options => options.Memory = MemoryScope.Person));
         _app = builder.Build();
-        _app.Use((http, next) =>
-        {
-            // The person "manager" has the role of that name.
-            if (http.Request.Cookies["person"] is { } person)
-                http.User = new ClaimsPrincipal(new ClaimsIdentity([new Claim("sub", person), new Claim(ClaimTypes.Role, person)], "test"));
-            return next(http);
-        });
-        _app.MapGet("/", (HttpContext http) => Page(http, origin: "", "/chat/component/agent-chat.js", attributes: ""));
-        _app.MapGet("/site.css", () => Results.Text(Styles, "text/css"));
+        MapPages(_app);
         _app.MapAgentChat("/chat", "support", chat => chat.MaxTextLength = 500);
-        _app.MapGet("/approvals", (HttpContext http) => Page(http, origin: "", "/inbox/component/agent-inbox.js", attributes: "", "agent-inbox"));
-        _app.MapAgentInbox("/inbox", inbox => inbox.FindName = (person, _) => Task.FromResult<string?>($"{char.ToUpperInvariant(person[0])}{person[1..]}"));
         _app.MapAgentAccounts("/accounts");
         _app.MapAgentNet();
         _app.MapAgentNetDashboard();
@@ -103,6 +94,23 @@ internal sealed class ChatApplication : IAsyncDisposable
     public Uri Url => new(_app.Urls.Single());
 
     public Uri OtherSite => new(_otherSite.Urls.Single());
+
+    /// <summary>Adds a login by the cookie "person", the page of a chat at /chat, and an inbox with its page.</summary>
+    public static void MapPages(WebApplication app)
+    {
+        app.Use((http, next) =>
+        {
+            // The person "manager" has the role of that name.
+            if (http.Request.Cookies["person"] is { } person)
+                http.User = new ClaimsPrincipal(new ClaimsIdentity([new Claim("sub", person), new Claim(ClaimTypes.Role, person)], "test"));
+            return next(http);
+        });
+        app.MapGet("/", (HttpContext http) => Page(http, origin: "", "/chat/component/agent-chat.js", attributes: ""));
+        app.MapGet("/site.css", () => Results.Text(Styles, "text/css"));
+        app.MapGet("/approvals", (HttpContext http, string? question) =>
+            Page(http, origin: "", "/inbox/component/agent-inbox.js", $"question=\"{WebUtility.HtmlEncode(question)}\"", "agent-inbox"));
+        app.MapAgentInbox("/inbox", inbox => inbox.FindName = (person, _) => Task.FromResult<string?>($"{char.ToUpperInvariant(person[0])}{person[1..]}"));
+    }
 
     public T Get<T>()
         where T : notnull => _app.Services.GetRequiredService<T>();

@@ -29,6 +29,8 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         ("a chat asks to connect an account", ConnectAccountAsync),
         ("an approval in a chat has an edit or a reason", ApproveAsync),
         ("a manager decides about the requests of two people", DecideAsync),
+        ("an order is approved and paid once while its node is killed, and another expires", PurchaseAsync),
+        ("an inbox has pages, and a link opens a question of a later one", TurnPagesAsync),
         ("another site uses a chat with a token, its colors and its texts", UseTokenAsync),
         ("a chat shows what its agent writes first", WriteFirstAsync),
         ("a chat tries again, regenerates, edits and continues", TryAgainAsync),
@@ -278,7 +280,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
     private async Task CheckAsync(ChatWindow chat, string name)
     {
         Expect(chat.Faults.Count == 0, string.Join('\n', chat.Faults));
-        await visitor.CheckAsync(pictures, name);
+        await Visitor.CheckAsync(chat.Page, pictures, name);
 
         // The check itself adds styles, which the page's policy refuses.
         chat.Faults.Clear();

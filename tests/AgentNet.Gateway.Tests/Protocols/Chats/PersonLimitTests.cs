@@ -121,6 +121,7 @@ public sealed class PersonLimitTests(PersonLimitTests.Node node) : IClassFixture
                 ("AgentNet:Caps:files:UploadBytes", "100000"),
                 ("AgentNet:Caps:files:Per", "month"),
                 ("AgentNet:Caps:files:Except:0", "unlisted"));
+            builder.UseProfile();
             HeaderSignIn.AddTo(builder.Services);
             builder.AddAgentNet(net =>
             {
