@@ -93,6 +93,7 @@ public sealed partial class Database
 
             // Finds connections to a machine that has failed. Otherwise each would fail only when it is used.
             if (settings.TcpKeepAliveTime == 0) (settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) = (5, 2);
+            PostgresKerberos.DisableIfMissing(settings);
             if (settings.Host is null) throw new ArgumentException("It names no Host.");
 
             // Throws if settings contradict each other.

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using AgentNet.Storage;
+using AgentNet.Storage.Postgres;
 using Npgsql;
 
 namespace AgentNet.Tests.Storage;
@@ -40,6 +41,22 @@ public sealed class DatabaseTests
     [InlineData("Minimum Pool Size=50", 50)]
     public void The_user_may_choose_how_many_connections_a_node_uses(string setting, int connections) =>
         Read($"Host=db;{setting}").MaxPoolSize.ShouldBe(connections);
+
+    [Theory]
+    [InlineData("Host=db", false, null, GssEncryptionMode.Disable)]
+    [InlineData("Host=db", true, null, GssEncryptionMode.Prefer)]
+    [InlineData("Host=db", false, "require", GssEncryptionMode.Prefer)]
+    [InlineData("Host=db;GSS Encryption Mode=Prefer", false, null, GssEncryptionMode.Prefer)]
+    [InlineData("postgresql://db?gssencmode=require", false, null, GssEncryptionMode.Require)]
+    public void Kerberos_is_tried_only_if_the_machine_has_it_or_the_user_asks_for_it(
+        string connection, bool isInstalled, string? variable, GssEncryptionMode mode)
+    {
+        var settings = PostgresAddress.Parse(connection);
+
+        PostgresKerberos.DisableIfMissing(settings, isInstalled, variable);
+
+        settings.GssEncryptionMode.ShouldBe(mode);
+    }
 
     [Theory]
     [InlineData("Database=agentnet")]
