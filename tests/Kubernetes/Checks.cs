@@ -163,10 +163,16 @@ internal sealed class Checks(Image image)
             await Wait.UntilAsync(() => old.Any(pod => pod.HasEnded), DescribePods);
             Expect(old.Where(pod => pod.HasEnded).All(pod => pod.ExitCodes is [.., 0]), string.Join(", ", old));
             ExpectAnswer(await RequestAsync(Nodes.Except(old).First(pod => pod.IsReady), "/v1/tasks?wait=60", Calculation));
-            Expect(_terminal.HasTypedAll, "the README has more commands");
         });
         await CheckAsync(
             "on-demand: KEDA reads the load with the secrets that the manifest names", () => ReadLoadAsync(Nodes.Except(old).First(pod => pod.IsReady)));
+        await CheckAsync("worker: the namespace admits its pod", async () =>
+        {
+            Kubelet.Images["registry.example.com/countdown:1.0.0"] = image with { EntryPoint = ["sh", "-c", "sleep infinity"] };
+            await _terminal.TypeNextAsync("overlays/worker");
+            await Wait.UntilAsync(() => Kubelet.PodsOf("countdown").Count == 1, DescribePods);
+            Expect(_terminal.HasTypedAll, "the README has more commands");
+        });
     }
 
     private async Task ReadLoadAsync(Pod node)

@@ -156,8 +156,10 @@ internal sealed class Pod(Kubernetes api, V1Pod description, int number, bool us
         return api.CoreV1.PatchNamespacedPodStatusAsync(new V1Patch(new { status }, V1Patch.PatchType.MergePatch), Name, description.Namespace());
     }
 
-    private async Task<bool> SucceedsAsync(V1Probe probe)
+    private async Task<bool> SucceedsAsync(V1Probe? probe)
     {
+        if (probe is null) return true;
+
         using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(probe.TimeoutSeconds ?? 1) };
         try
         {

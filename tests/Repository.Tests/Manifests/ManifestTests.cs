@@ -23,6 +23,7 @@ public sealed class ManifestTests
         var settings = new ConfigurationBuilder().AddInMemoryCollection(variables.Select(variable => KeyValuePair.Create(variable.Name.Replace("__", ":"), (string?)(variable.Value ?? "from elsewhere")))).Build();
         AgentNetOptions.Read<AgentNetOptions>(settings, AgentNetOptions.Section);
         AgentNetOptions.Read<GatewayOptions>(settings, GatewayOptions.Section);
-        settings.GetChildren().Select(section => section.Key).Except([AgentNetOptions.Section, GatewayOptions.Section, "ASPNETCORE_URLS", "DATABASE"]).ShouldBeEmpty();
+        string[] others = ["ASPNETCORE_URLS", "DATABASE", "AGENTNET_URL", "AGENTNET_CA", "AGENTNET_KEY"];
+        settings.GetChildren().Select(section => section.Key).Except([AgentNetOptions.Section, GatewayOptions.Section, .. others]).ShouldBeEmpty();
     }
 }

@@ -36,8 +36,21 @@ public sealed class LoadTests(GatewayNode node)
         await node.PostAsync("/v1/tasks/load/cancel", new { });
     }
 
+    [Fact]
+    public async Task Workers_of_one_name_have_the_load_of_their_waiting_and_running_tasks()
+    {
+        await node.PostAsync("/v1/agents", new { id = "weigher-7f3a", capabilities = new[] { new { name = "weigh" } } });
+        for (var number = 1; number <= 3; number++) await node.PostAsync("/v1/tasks", new { id = $"weigh-{number}", capability = "weigh" });
+        await node.GetAsync("/v1/work?agent=weigher-7f3a&wait=60s");
+
+        await Wait.UntilAsync(async () => (int)(await node.GetAsync("/v1/load?agent=weigher"))["tasks"]!, tasks => tasks == 3);
+        for (var number = 1; number <= 3; number++) await node.PostAsync($"/v1/tasks/weigh-{number}/cancel", new { });
+    }
+
     [Theory]
     [InlineData("", "400 invalid-query")]
+    [InlineData("?service=shop&agent=greeter", "400 invalid-query")]
+    [InlineData("?agent=no-such", "404 unknown-agent")]
     [InlineData("?service=no-such", "404 unknown-service")]
     public async Task A_program_that_has_never_run_has_no_load(string query, string refusal) =>
         (await node.RefusalOfAsync(new HttpRequestMessage(HttpMethod.Get, $"/v1/load{query}"))).ShouldBe(refusal);
