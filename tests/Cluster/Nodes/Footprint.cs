@@ -1,17 +1,21 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-
 namespace ClusterTests.Nodes;
 
-/// <summary>The resources that a node uses. Its memory is measured after a garbage collection.</summary>
-internal sealed partial record Footprint(int Megabytes, int Threads, int Files)
+/// <summary>The resources that a node uses. Its heap is measured after a full garbage collection.</summary>
+internal sealed record Footprint(int Megabytes, int Threads, int Files)
 {
+    private const string HeapPath = "/heap";
+
+    /// <summary>Adds the route at which a node collects its garbage, and returns the bytes that are left.</summary>
+    public static void Map(WebApplication app) => app.MapGet(HeapPath, () =>
+    {
+        GC.Collect();
+        var collection = GC.GetGCMemoryInfo(GCKind.FullBlocking);
+        return collection.HeapSizeBytes - collection.FragmentedBytes;
+    });
+
     public static async Task<Footprint> OfAsync(int process, HttpClient http)
     {
-        var heap = HeapSize().Matches(await http.GetStringAsync("/metrics")).Sum(found => double.Parse(found.Groups[1].Value, CultureInfo.InvariantCulture));
-        return new((int)(heap / (1 << 20)), Directory.GetFileSystemEntries($"/proc/{process}/task").Length, Directory.GetFileSystemEntries($"/proc/{process}/fd").Length);
+        var heap = await http.GetFromJsonAsync<long>(HeapPath);
+        return new((int)(heap >> 20), Directory.GetFileSystemEntries($"/proc/{process}/task").Length, Directory.GetFileSystemEntries($"/proc/{process}/fd").Length);
     }
-
-    [GeneratedRegex(@"^dotnet_gc_last_collection_heap_size_bytes\S* ([\d.E+]+)", RegexOptions.Multiline)]
-    private static partial Regex HeapSize();
 }

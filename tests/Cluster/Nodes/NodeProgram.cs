@@ -45,6 +45,7 @@ internal static class NodeProgram
         });
         var app = builder.Build();
         app.MapAgentNet();
+        Footprint.Map(app);
         if (builder.Configuration["Agents"] == SupportChat.Name) app.MapAgentChat("/chat", SupportChat.Name);
         if (builder.Configuration["Agents"] == TicketDesk.Name) TicketDesk.Map(app);
         EndWithParent();
