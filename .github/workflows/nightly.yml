@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [gate, slow, random, updates, profiles-1, profiles-2, newest, outside, packages, stories-1, stories-2, stories-3, stories-4, stories-5, wear, aged, upgrade]
+        part: [gate, slow, random, updates, profiles-1, profiles-2, newest, outside, containers, packages, stories-1, stories-2, stories-3, stories-4, stories-5, wear, aged, upgrade]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -39,3 +39,19 @@ jobs:
         with:
           name: logs-${{ matrix.part }}
           path: logs.tar.gz
+
+  # The part "outside" plays the kubelet itself. Here a real one runs the real image.
+  kind:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: helm/kind-action@v1
+        with:
+          install_only: true
+      - run: .ci/kind

@@ -1,6 +1,6 @@
 services:
   shop:
-    image: shop:1.0.0
+    image: shop:${SHOP_VERSION:-1.0.0}
     environment:
       AgentNet__Database: Host=database;Username=postgres;Password=${DATABASE_PASSWORD:?}
       AgentNet__Defaults: "0.4"

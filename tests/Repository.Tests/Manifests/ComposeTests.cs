@@ -12,6 +12,12 @@ public sealed class ComposeTests
     [Fact]
     public void The_page_shows_the_file() => new Page("docs/deploy/hosting.md").Blocks("yaml").ShouldBe([_file]);
 
+    [Theory]
+    [InlineData("bash", "docs/deploy/update.sh")]
+    [InlineData("csharp", "src/AgentNet.Templates/templates/agentnet/Program.cs")]
+    public void The_page_shows_what_runs_in_containers(string language, string file) =>
+        new Page("docs/deploy/hosting.md").Blocks(language).ShouldBe([File.ReadAllText(RepositoryRoot.Find(file))]);
+
     [Fact]
     public void A_node_knows_every_setting_and_has_time_to_stop()
     {
