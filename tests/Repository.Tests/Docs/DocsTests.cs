@@ -12,7 +12,7 @@ public sealed partial class DocsTests
     private static readonly string[] NotTyped =
     [
         // These need the agents of a sample or of the template.
-        "docs/start/support-desk.md", "docs/ai/chat.md", "docs/ai/network-teams.md", "src/samples/FederatedLearning/README.md",
+        "docs/start/support-desk.md", "docs/ai/network-teams.md", "src/samples/FederatedLearning/README.md",
         "src/AgentNet.Templates/README.md", "src/AgentNet.Templates/templates/agentnet/README.md",
 
         // These set up other nodes, versions, keys or tenants.

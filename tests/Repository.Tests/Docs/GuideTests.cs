@@ -12,6 +12,11 @@ public sealed class GuideTests
         ("docs/durable/waiting.md", "Signals"),
         ("docs/durable/sagas.md", "Saga"),
         ("docs/durable/testing.md", "TestedOrder"),
+        ("docs/durable/approvals.md", "Approvals"),
+        ("docs/ai/model-agents.md", "LlmAgent"),
+        ("docs/ai/teams.md", "Team"),
+        ("docs/ai/chat.md", "Chat"),
+        ("docs/ai/updates.md", "Update"),
     ];
 
     private const string Samples = "src/samples/Guides";
