@@ -16,6 +16,8 @@ internal sealed record Footprint(int Megabytes, int Threads, int Files)
     public static async Task<Footprint> OfAsync(int process, HttpClient http)
     {
         var heap = await http.GetFromJsonAsync<long>(HeapPath);
-        return new((int)(heap >> 20), Directory.GetFileSystemEntries($"/proc/{process}/task").Length, Directory.GetFileSystemEntries($"/proc/{process}/fd").Length);
+        return new((int)(heap >> 20), Count("task"), Count("fd"));
+
+        int Count(string folder) => Directory.GetFileSystemEntries($"/proc/{process}/{folder}").Length;
     }
 }

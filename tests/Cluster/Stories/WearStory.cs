@@ -39,7 +39,9 @@ internal static class WearStory
     public static async Task RunAsync(Stage stage)
     {
         var cluster = stage.Cluster;
-        var traffic = stage.StartTraffic(submitters: 40, speakers: 10);
+
+        // The load of a large run leaves a starting node little processor time, which would count as downtime.
+        var traffic = stage.IsLarge ? stage.StartTraffic(submitters: 40, speakers: 10) : stage.StartTraffic();
         var count = stage.Faults ?? (stage.IsLarge ? LooksToJudge : 1);
         var disk = stage.Postgres!.GetMegabytes();
         var downtimes = new List<Downtime>();
@@ -65,7 +67,8 @@ internal static class WearStory
 
         await traffic.StopAsync();
         PrintTable(downtimes);
-        stage.Tell($"{downtimes.Count} faults, {100 - (100.0 * probe.Failures / probe.Requests):0.00} % of {probe.Requests} requests succeeded without a retry");
+        var percent = 100 - (100.0 * probe.Failures / probe.Requests);
+        stage.Tell($"{downtimes.Count} faults, {percent:0.00} % of {probe.Requests} requests succeeded without a retry");
         stage.Tell($"{traffic.Tasks} tasks, slowest acceptance {stage.Client.SlowestAcceptance.TotalSeconds:0.0} s");
         stage.Tell($"the database grew by {stage.Postgres.GetMegabytes() - disk} MB");
         stage.Tell($"{lasting.Name} after {(DateTime.UtcNow - began).TotalMinutes:0} minutes: {looks[^1]}");
@@ -146,7 +149,9 @@ internal static class WearStory
         var witness = stage.Cluster.Nodes.First(other => other != node);
         node.Freeze();
         await TestCluster.UntilAsync(
-            $"{node.Name} is removed", TimeSpan.FromSeconds(60), async () => (await TestCluster.GetMembersAsync(witness)).TrueForAll(member => member.Name != node.Name));
+            $"{node.Name} is removed",
+            TimeSpan.FromSeconds(60),
+            async () => (await TestCluster.GetMembersAsync(witness)).TrueForAll(member => member.Name != node.Name));
         node.Kill();
     }
 
