@@ -96,6 +96,6 @@ internal static partial class Code
 
     [GeneratedRegex(
         @"^(System\.|netstandard|AgentNet(\.(Rules|Agents|Gateway|Models|Entity\w+))?\.dll|"
-        + @"Akka|Google\.Protobuf|Microsoft\.(AspNetCore|Extensions|Agents|Entity))")]
+        + @"Akka|Google\.Protobuf|Microsoft\.(AspNetCore|Extensions|Agents|Entity|Net\.))")]
     private static partial Regex Library();
 }
