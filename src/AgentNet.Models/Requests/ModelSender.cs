@@ -6,6 +6,7 @@ using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Models.Servers;
+using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 
@@ -83,8 +84,9 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
         if (ModelFailure.IsOfClient(error))
         {
             _logger.LogWarning(
-                "The client of a language model has thrown {Type}. Its message may contain a prompt, so it is logged only at the level Trace.\n{Stack}",
-                error.GetType().FullName, error.StackTrace);
+                "The client of a language model has thrown {Type}. Its message may contain a prompt, so it is logged only at the level Trace. "
+                + "(task {TaskId}, user {Person})\n{Stack}",
+                error.GetType().FullName, Tenant.LoggedTask, Tenant.LoggedPerson, error.StackTrace);
         }
 
         return ModelFailure.Of(error);

@@ -4,6 +4,7 @@ using AgentNet.Durable.Replay;
 using AgentNet.Durable.Scheduling;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
+using AgentNet.Tenants;
 
 namespace AgentNet.Durable;
 
@@ -62,8 +63,8 @@ internal sealed class StepTries(TaskHistory history, StepOptions options)
                     if (!MayRetry(error, retries, hasOperations: _scope.BegunCount > begunBefore)) throw;
 
                     history.Services.Logger.LogWarning(
-                        error, "The step '{Step}' of task {TaskId} failed. Retry {Retry} of {MaxRetries} begins in {Delay:0.###} s.",
-                        Step, history.TaskId, retries + 1, options.MaxRetries, delay.TotalSeconds);
+                        error, "The step '{Step}' of task {TaskId} failed. Retry {Retry} of {MaxRetries} begins in {Delay:0.###} s. (user {Person})",
+                        Step, history.TaskId, retries + 1, options.MaxRetries, delay.TotalSeconds, Tenant.LoggedPerson);
                 }
             }
 

@@ -4,6 +4,7 @@ using AgentNet.Durable.Replay;
 using AgentNet.Durable.Scheduling;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
+using AgentNet.Tenants;
 
 namespace AgentNet.Durable;
 
@@ -115,7 +116,9 @@ internal sealed partial class TaskHistory
         lock (Lock)
             if (error is null or OperationCanceledException || _leftBehind?.Remove(step) != true) return;
 
-        Services.Logger.LogWarning(error, "The step '{Step}' has failed, and the task {TaskId} has completed without it.", step.Begun.Name, TaskId);
+        Services.Logger.LogWarning(
+            error, "The step '{Step}' has failed, and the task {TaskId} has completed without it. (user {Person})",
+            step.Begun.Name, TaskId, Tenant.LoggedPerson);
     }
 
     /// <summary>Reports the calls and steps that are open when the method returns, unless they look like the losers of a Task.WhenAny.</summary>

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using AgentNet.AI.Inspection;
 using AgentNet.Messages;
+using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 using static AgentNet.Messages.ModelOutcome.Types;
 
@@ -56,7 +57,9 @@ internal sealed partial class ModelMeter
 
         if (needsFallback) PassOver(refusal!);
         else if (_failure.Result == ModelResult.Refused)
-            _context.Logger?.LogWarning("The fallback '{Model}' has refused a request ({Cause}). Check its settings.", _candidate!.Route.Name, _failure.Cause);
+            _context.Logger?.LogWarning(
+                "The fallback '{Model}' has refused a request ({Cause}). Check its settings. (task {TaskId}, user {Person})",
+                _candidate!.Route.Name, _failure.Cause, Tenant.LoggedTask, Tenant.LoggedPerson);
         _choice.Skip(await ReportAsync());
         if (hasOutput && _choice.IsDelayed) throw _choice.Postpone();
         if (hasOutput || !_choice.HasAny) return false;
@@ -96,7 +99,8 @@ internal sealed partial class ModelMeter
             ? ("is retired or unknown", "Check its Name and Endpoint.")
             : ("has no credit left", "Add credit, or raise the spending limit of the account.");
         _context.Logger?.LogWarning(
-            "The language model '{Model}' {State} (HTTP {Status}), so its fallback answers. {Remedy}", _candidate.Route.Name, state, refusal.Status, remedy);
+            "The language model '{Model}' {State} (HTTP {Status}), so its fallback answers. {Remedy} (task {TaskId}, user {Person})",
+            _candidate.Route.Name, state, refusal.Status, remedy, Tenant.LoggedTask, Tenant.LoggedPerson);
     }
 
     /// <summary>Reserves the request for the first of its models that takes it.</summary>

@@ -133,7 +133,8 @@ public sealed partial class AgentRunner(
                 // Only unexpected exceptions need a stack trace.
                 logger.LogWarning(
                     result.Problem.Code == Problem.AgentError ? error : null,
-                    "{AgentId} failed at task {TaskId} ({Code}): {Message}", run.AgentId, run.Task.Id, result.Problem.Code, result.Problem.Message);
+                    "{AgentId} failed at task {TaskId} ({Code}): {Message} (user {Person})",
+                    run.AgentId, run.Task.Id, result.Problem.Code, result.Problem.Message, Tenant.LoggedPerson);
 
                 // The stack of a timeout would show only this method.
                 if (options.Tasks.RecordSteps && !isTimeout) await Failures.TryAddAsync(run, error);

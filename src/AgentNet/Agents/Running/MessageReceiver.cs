@@ -69,7 +69,7 @@ public sealed class MessageReceiver(
         }
         catch (Exception error)
         {
-            logger.LogWarning(error, "{AgentId} failed to handle message '{Type}'.", message.AgentId, message.Type);
+            logger.LogWarning(error, "{AgentId} failed to handle message '{Type}'. (user {Person})", message.AgentId, message.Type, Tenant.LoggedPerson);
             reply.Problem = Problem.Of(error);
         }
 

@@ -4,6 +4,7 @@ using AgentNet.AI.Exchanges.Files;
 using AgentNet.Durable.Recording;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
+using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;
@@ -52,8 +53,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         {
             models.Logger.LogWarning(
                 "The language model called {Function} with arguments that are not a JSON object. The function does not run, and the model is asked to "
-                + "correct them.",
-                name);
+                + "correct them. (task {TaskId}, user {Person})",
+                name, Tenant.LoggedTask, Tenant.LoggedPerson);
             return await KeepAsync($"Error: nothing was done, since the arguments of this call are not a JSON object. Call {name} again with all its arguments.");
         }
 

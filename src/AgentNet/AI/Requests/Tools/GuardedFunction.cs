@@ -6,6 +6,7 @@ using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;
+using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;
@@ -49,7 +50,9 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
             if (call.HasFailedInside) models.ThrowIfFailed();
             if (error is SubTaskException) await _context.Turn.HaltIfEndedAsync();
 
-            models.Logger.LogWarning(error, "The function {Function} failed. The failure is reported to the language model.", invocation.Function.Name);
+            models.Logger.LogWarning(
+                error, "The function {Function} failed. The failure is reported to the language model. (task {TaskId}, user {Person})",
+                invocation.Function.Name, Tenant.LoggedTask, Tenant.LoggedPerson);
             HasFailed = true;
             GenAISpans.CurrentTool?.NoteFailure(error);
             History.ReportFailure(error);

@@ -55,7 +55,9 @@ internal sealed class CallJudge(IEnumerable<CallRule> rules, RuleNameCheck names
         catch (Exception error) when (!call.CancellationToken.IsCancellationRequested)
         {
             // The message of the exception is not written for a model.
-            logger.LogError(error, "A call rule failed for {Tool} in task {TaskId}. That counts as a refusal.", call.Tool, call.Request.Id);
+            logger.LogError(
+                error, "A call rule failed for {Tool} in task {TaskId}. That counts as a refusal. (user {Person})",
+                call.Tool, call.Request.Id, Tenant.LoggedPerson);
             var hint = error is JsonException ? " Its arguments may be missing or have the wrong type." : "";
             return CallVerdict.Refuse($"The call could not be checked.{hint}");
         }
