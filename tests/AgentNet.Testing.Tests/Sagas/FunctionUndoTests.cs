@@ -4,6 +4,7 @@ using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
+using AgentNet.Tasks.People;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
@@ -32,6 +33,36 @@ public sealed class FunctionUndoTests : SagaTest
         Network.Model.Requests[^1][^2].Text.ShouldMatch(@"stopped.*'book \(function \S+\)' is undone. 'book \(function \S+\)' is undone.]$");
         var exchanges = await Network.Services.GetRequiredService<TranscriptClient>().GetAsync("desk@ada");
         exchanges.Select(exchange => exchange.Answer.Count).ShouldBe([5, 1]);
+    }
+
+    [Theory]
+    [InlineData("delay")]
+    [InlineData("consent")]
+    [InlineData("step")]
+    [InlineData("race")]
+    public async Task A_tool_that_only_waits_gets_no_warning(string wait)
+    {
+        var tool = AIFunctionFactory.Create(() => WaitAsync(TaskContext.Current!), "wait");
+        await StartNetworkAsync(net =>
+        {
+            net.Services.AddSingleton<IOAuthAccounts, NoAccounts>();
+            AddDesk(net, Book, tool);
+        });
+        Network.Model.CallTool("book", new { what = "flight" }).CallTool("wait");
+        var trip = await Network.SubmitAsync<string>("desk", "Book a trip.", task => (task.Agent, task.Person) = ("desk@ada", "ada"));
+
+        (await CancelAsync(trip)).ShouldBe("cancelled");
+
+        Effects.ShouldBe("flight -flight");
+        trip.Timeline.ShouldNotContain("undo-uncertain");
+
+        Task WaitAsync(TaskContext context) => wait switch
+        {
+            "delay" => context.DelayAsync(TimeSpan.FromDays(1)),
+            "consent" => context.GetTokenAsync("mail"),
+            "step" => context.Steps.OnceAsync("pause", () => context.DelayAsync(TimeSpan.FromDays(1))),
+            _ => context.FirstAsync("first", () => context.WaitForAsync<string>("paid", "17"), () => context.WaitForAsync<string>("refused", "17")),
+        };
     }
 
     [Fact]
@@ -194,4 +225,14 @@ public sealed class FunctionUndoTests : SagaTest
     }
 
     private Task<TestTask<string>> SayAsync(string text) => Network.SubmitAsync<string>("desk", text, task => task.Agent = "desk@ada");
+
+    private sealed class NoAccounts : IOAuthAccounts
+    {
+        public Task<string?> FindTokenAsync(AccessTokenRequest request, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
+        public Uri FindLink(AccessTokenRequest request) => new("https://shop.example.com/accounts/mail");
+
+        public Task<bool> DemandScopesAsync(AccessTokenRequest request, IReadOnlyList<string> scopes, CancellationToken cancellationToken) =>
+            Task.FromResult(false);
+    }
 }

@@ -78,7 +78,7 @@ internal sealed class UndoLog
     public IEnumerable<RecordedOperation> FindStaying()
     {
         // A step that waits runs again from its beginning, so its effects are steps inside it, which are judged by themselves.
-        var waiting = _stored.Operations.Where(IsOpenWait).Select(wait => wait.Parent).ToHashSet();
+        var waiting = _stored.Operations.Where(IsOpenWait).SelectMany(FindOpenOuter).ToHashSet();
         return _runs.Keys.Except(_withUndo).Select(number => _stored.Operations[number - 1]).Where(step => !step.IsDropped && (step.IsCompleted
             ? _runs[step.Number].All.Exists(id => FindLateEnd(id).AsSpan().SequenceEqual(Late))
             : !waiting.Contains(step) && StateOf(step, hasInner: false) != Undoable.Work.NotDone));
@@ -100,6 +100,12 @@ internal sealed class UndoLog
 
     private static bool IsOpenWait(RecordedOperation operation) => operation.End is null && !IsBackoff(operation)
         && operation.Begun is { Name: Tasks.OpenTask.QuestionCapability } or { Kind: OperationKind.Delay or OperationKind.Signal };
+
+    /// <summary>Returns the steps that stand still for a wait. The wait of a loser stays open after its race, and holds up nothing.</summary>
+    private static IEnumerable<RecordedOperation> FindOpenOuter(RecordedOperation wait)
+    {
+        for (var step = wait.Parent; step is { End: null }; step = step.Parent) yield return step;
+    }
 
     private static bool IsBackoff(RecordedOperation operation) => operation.Parent is { } step && IsBackoff(operation.Begun, step.Begun);
 
