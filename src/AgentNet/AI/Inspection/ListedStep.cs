@@ -15,7 +15,7 @@ internal sealed class ListedStep(int number, string kind, string name)
     /// <summary>Ends the name of the step that keeps the exception of a request for replays.</summary>
     public const string FailureSuffix = " failure";
 
-    public int Number => number;
+    public int Number { get; set; } = number;
 
     public string Kind => kind;
 
@@ -73,7 +73,7 @@ internal sealed class ListedStep(int number, string kind, string name)
             steps.Add(new ListedStep(steps.Count + 1, Model, open.Name) { Request = open.Request, Failures = open.Failures });
 
         // The request lists its failures itself, without the client's message, which may repeat a key.
-        steps.RemoveAll(step => step.Name.EndsWith(FailureSuffix, StringComparison.Ordinal) && KindOf(step.Name[..^FailureSuffix.Length]) == Model);
+        steps.RemoveAll(step => StepNumbers.IsKeptFailure(step.Name));
         return steps.FindAll(step => step.Operation is null or { IsDropped: false, Begun.Kind: not OperationKind.Value });
 
         ListedStep Begin(RecordedOperation operation)

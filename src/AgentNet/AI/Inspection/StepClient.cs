@@ -61,7 +61,10 @@ internal sealed class StepClient(
         var subTasks = await tasks.FindAsync(new FindTasks { ParentId = taskId, Limit = int.MaxValue }, cancellationToken);
         var promptReader = new PromptReader(prompts, history, log, journal, ExchangeServices.OwnerOf(task.Request));
         var reader = new StepReader(task, history, promptReader, tasks, payloads, mayUse, cancellationToken);
-        return (task, ListedStep.Of(task, history, [.. subTasks.Reverse()], Tenant.Current.Leave), reader);
+        var steps = ListedStep.Of(task, history, [.. subTasks.Reverse()], Tenant.Current.Leave);
+        if (!StepNumbers.HaveGaps(options))
+            foreach (var (index, step) in steps.Index()) step.Number = index + 1;
+        return (task, steps, reader);
     }
 
     private async Task<List<StepAttempt>> ListAttemptsAsync(TaskInfo task, CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ internal sealed record StepPage(string TaskId, bool IsRecording, IReadOnlyList<S
 internal sealed record StepAttempt(int Number, string AgentId, string? Version, string State, StepFailure? Failure);
 
 /// <summary>A request to a model, a function, a call, a named step or a wait.</summary>
-/// <param name="Number">Its number in the history of the task. Steps that the history lacks follow the others.</param>
+/// <param name="Number">Its number in the list of the task's history. Steps that the history lacks follow the others.</param>
 /// <param name="Kind">model, function, call, step, race, delay or signal.</param>
 /// <param name="State">open, completed or failed.</param>
 internal sealed record StepDetails(int Number, string Kind, string Name, string State)

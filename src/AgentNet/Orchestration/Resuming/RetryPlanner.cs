@@ -11,7 +11,8 @@ using AgentNet.Tenants;
 namespace AgentNet.Orchestration.Resuming;
 
 /// <summary>Finds out what a failed task has done, and which of it a retry would keep or repeat.</summary>
-internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, HistoryStore histories, AgentRegistry registry, TimeProvider clock)
+internal sealed class RetryPlanner(
+    TaskClient tasks, PayloadStore payloads, HistoryStore histories, AgentRegistry registry, AgentNetOptions options, TimeProvider clock)
 {
     private const int QuerySize = 500;
 
@@ -19,8 +20,9 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
     {
         if (await WorkflowPlanner.CreateAsync(task, tasks, payloads, clock.GetUtcNow(), cancellationToken) is { } workflow) return await workflow.ListAsync();
 
-        return await SummarizeAsync(task, await ReadHistoryAsync(task, cancellationToken), cancellationToken) is { Count: > 0 } operations
-            ? [.. operations.Select(Describe)]
+        var history = await ReadHistoryAsync(task, cancellationToken);
+        return await SummarizeAsync(task, history, cancellationToken) is { Count: > 0 } operations
+            ? [.. Describe(operations, new StepNumbers(history, options))]
             : await ListSubTasksAsync(task, cancellationToken);
     }
 
@@ -48,8 +50,12 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
         return effects;
     }
 
-    private static TaskOperation Describe(OperationSummary operation) =>
-        new(operation.Number, operation.Kind, operation.Name, operation.State, operation.TaskId is { } id ? Tenant.Current.Leave(id) : null, operation.Undo);
+    private static IEnumerable<TaskOperation> Describe(IEnumerable<OperationSummary> operations, StepNumbers numbers) =>
+        from operation in operations
+        let number = numbers.Show(operation.Number)
+        where number > 0
+        let taskId = operation.TaskId is { } id ? Tenant.Current.Leave(id) : null
+        select new TaskOperation(number, operation.Kind, operation.Name, operation.State, taskId, operation.Undo);
 
     /// <summary>A history lacks the outcomes of sub-tasks that have ended while their parent slept or undid its work, or just before it ended.</summary>
     private async Task<IReadOnlyList<OperationSummary>> SummarizeAsync(TaskInfo task, StoredHistory history, CancellationToken cancellationToken)
@@ -70,12 +76,14 @@ internal sealed class RetryPlanner(TaskClient tasks, PayloadStore payloads, Hist
     private async Task<Effects> PlanMethodAsync(TaskInfo failed, string from, CancellationToken cancellationToken)
     {
         var history = await ReadHistoryAsync(failed, cancellationToken);
+        var numbers = new StepNumbers(history, options);
+        from = numbers.ToStored(from);
         var plan = history.PlanRetry(from);
         var effects = new Effects(from);
-        effects.Again.AddRange(plan.Again.Select(Describe));
-        effects.Undone.AddRange(plan.Undone.Select(operation => Describe(operation with { Undo = null })));
-        effects.AfterFailure.AddRange(plan.AfterFailure.Select(Describe));
-        effects.Kept.AddRange(plan.Kept.Except(plan.AfterFailure).Select(Describe));
+        effects.Again.AddRange(Describe(plan.Again, numbers));
+        effects.Undone.AddRange(Describe(plan.Undone.Select(operation => operation with { Undo = null }), numbers));
+        effects.AfterFailure.AddRange(Describe(plan.AfterFailure, numbers));
+        effects.Kept.AddRange(Describe(plan.Kept.Except(plan.AfterFailure), numbers));
 
         var operations = history.Summarize();
         if (operations.Count == 0)
