@@ -154,7 +154,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         await chat.ClickAsync("Send");
         await chat.Last.And(chat.Page.Locator("[data-state=running]")).GetByText("Your parcel").WaitForAsync();
         await chat.Button("Stop").PressAsync("Enter");
-        await chat.SeeAsync("Stopped.");
+        await chat.SeeAsync("Cancelled.");
         await chat.Page.Locator("article:focus").WaitForAsync();
 
         async Task WriteHalfAsync(HttpContext http)

@@ -66,7 +66,7 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         await ada.SeeAsync("Refund order 3 <b>now</b>");
         await sam.SeeAsync("Refund order 3 <b>now</b>");
         await ada.ClickAsync("Stop");
-        await ada.SeeAsync("Stopped.");
+        await ada.SeeAsync("Cancelled.");
         await sam.SeeAsync("No questions are waiting for you.");
 
         await ada.SendAsync("Here is the bill.", new FilePayload { Name = "bill.zip", MimeType = "application/zip", Buffer = [1, 2, 3] });
@@ -75,7 +75,7 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         await ada.SendAsync("Hello");
         await ada.Page.Locator("article:last-child", new() { HasText = "Hello" }).GetByText("I am").WaitForAsync();
         await ada.ClickAsync("Stop");
-        await ada.Page.Locator("article:last-child", new() { HasText = "Stopped." }).WaitForAsync();
+        await ada.Page.Locator("article:last-child", new() { HasText = "Cancelled." }).WaitForAsync();
         Expect(violations.Count == 0, string.Join('\n', violations));
     }
 
