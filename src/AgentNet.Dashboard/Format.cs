@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Tasks;
 using AgentNet.Tenants;
 
 namespace AgentNet.Dashboard;
@@ -12,6 +13,8 @@ internal static partial class Format
 {
     /// <summary>Returns a name in words, such as "in progress".</summary>
     public static string Word(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString()).Replace('-', ' ');
+
+    public static string Word(TaskState state) => TaskStateName.Of(state);
 
     public static string Word(AgentStatus status) => status switch
     {
@@ -31,6 +34,10 @@ internal static partial class Format
     /// <summary>Returns "3 attempts" for a task that was tried again, and otherwise null. Waking from a sleep does not count.</summary>
     public static string? Attempts(TaskInfo task) =>
         Math.Max(task.Failures, 1 + task.Attempts.SkipLast(1).Count(attempt => !attempt.HasPaused)) is > 1 and var count ? $"{count} attempts" : null;
+
+    /// <summary>Returns the names of the tools that have thrown in a task, or null.</summary>
+    public static string? FailedTools(TaskInfo task) =>
+        task.Steps.Where(step => step.Failed).Select(step => step.What).Distinct().ToList() is [_, ..] tools ? string.Join(", ", tools) : null;
 
     public static string Duration(TimeSpan time) => Duration(time.TotalMilliseconds);
 

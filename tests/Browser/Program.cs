@@ -19,9 +19,11 @@ command.SetAction(async (options, _) =>
     var chosen = options.GetValue(names) ?? [];
     var desk = new DeskStories(visitor, options.GetValue(pictures)).All;
     var chats = new ChatStories(visitor, options.GetValue(pictures));
+    var failures = new FailureStories(visitor, options.GetValue(pictures)).All;
     var tally = new Tally();
     await using (chats) await RunAsync(chats.All);
-    if (chosen is [] || chosen.Except(desk.Concat(chats.All).Select(story => story.Name)).Any())
+    await RunAsync(failures);
+    if (chosen is [] || chosen.Except(desk.Concat(chats.All).Concat(failures).Select(story => story.Name)).Any())
     {
         await using var network = new Network();
         await network.StartAsync();

@@ -24,9 +24,9 @@ internal sealed class RetryStories(Network network, Visitor visitor, string? pic
         await network.Shop.Tasks.RunAsync(new TaskRequest { Id = "help", Capability = "help-desk", Input = Payload.FromObject(question) }).WaitAsync(Patience);
         await visitor.StartAnewAsync();
         await visitor.GoToAsync(new Uri(network.Dashboard, "tasks/help"));
-        await visitor.SeeAsync("find_order failed");
+        await visitor.SeeAsync("A tool has failed: find_order.");
 
-        await visitor.ClickAsync("Show steps");
+        await visitor.ClickAsync("Show details");
         await visitor.SeeAsync("no such column: carrier");
         var steps = visitor.Page.GetByRole(AriaRole.Region, new() { Name = "Steps" });
         await steps.GetByText("model 1").ClickAsync();
@@ -39,7 +39,7 @@ internal sealed class RetryStories(Network network, Visitor visitor, string? pic
         await FailAsync("ada");
         await visitor.StartAnewAsync();
         await visitor.GoToAsync(new Uri(network.Dashboard, "tasks/order-ada"));
-        await visitor.Page.GetByRole(AriaRole.Group, new() { Name = "History" }).GetByText("reserve").WaitForAsync();
+        await visitor.Page.GetByRole(AriaRole.Group, new() { Name = "List of steps" }).GetByText("reserve").WaitForAsync();
         await CheckAsync("failed");
 
         await visitor.ClickAsync("Run again");

@@ -58,7 +58,7 @@ internal sealed class Stories(Network network, Visitor visitor)
         Writer.Pauses["returns"] = seen.Task;
         var task = await network.Shop.Tasks.SubmitAsync(new TaskRequest { Capability = "write", Input = Payload.FromObject("returns") });
         await visitor.GoToAsync(new Uri(network.Dashboard, $"tasks/{task.Id}"));
-        await visitor.SeeAsync("in progress");
+        await visitor.Page.Locator("header .state", new() { HasText = "running" }).WaitForAsync();
         seen.SetResult();
         await visitor.Page.Locator("header .state.good").WaitForAsync();
         await visitor.SeeAsync("Kind regards, your support team");

@@ -1,9 +1,12 @@
 using System.CommandLine;
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
 using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Output;
+using AgentNet.Exchanges;
 using AgentNet.Gateway.Agents;
+using AgentNet.Gateway.Tasks;
 
 namespace AgentNet.Cli.Commands;
 
@@ -44,12 +47,17 @@ internal static class ConversationsCommand
     {
         var path = $"/v1/conversations/{Uri.EscapeDataString(conversation)}/transcript";
         var page = await context.GetAsync<TranscriptResource>(path, ("pageToken", before is null ? null : $"{before}"));
+        var needsTasks = !context.WantsJson && page.Exchanges.Any(exchange => exchange.State != ExchangeState.Completed);
+        var tasks = needsTasks ? (await context.GetAsync<TaskPageResource>("/v1/tasks", ("agent", conversation))).Tasks : [];
         context.Print(page, () =>
         {
             foreach (var exchange in page.Exchanges)
             {
-                context.Out.WriteLine(SafeText.OfLine($"{Format.Time(exchange.SentAt)} ({$"{exchange.State}".ToLowerInvariant()}, task {exchange.TaskId})"));
+                var task = tasks.FirstOrDefault(one => one.Id == exchange.TaskId);
+                var state = task is null ? ExchangeServices.NameOf(exchange.State) : TaskOutput.StateOf(task);
+                context.Out.WriteLine(SafeText.OfLine($"{Format.Time(exchange.SentAt)} ({state}, task {exchange.TaskId})"));
                 foreach (var part in exchange.Parts) StepOutput.PrintText(context, part.Type == "text" ? part.Role : part.Type, Describe(part));
+                if (task?.Problem is { } problem) StepOutput.PrintText(context, "problem", problem.Message);
                 context.Out.WriteLine();
             }
 

@@ -5,6 +5,7 @@ using AgentNet.Cli.Output;
 using AgentNet.Gateway.Schedules;
 using AgentNet.Messages;
 using AgentNet.Orchestration.Schedules;
+using AgentNet.Tasks;
 
 namespace AgentNet.Cli.Commands;
 
@@ -162,8 +163,8 @@ internal static class ScheduleCommand
         if (schedule.LastState is not { } state) return schedule.Problem?.Code ?? (schedule.LastAt is { } at ? Show(at) : "");
 
         // LastAt is not the time of the last task if that was started by hand, or if due times were skipped while it ran.
-        if (FindDueTime(schedule) is not { } due) return Format.Word(state);
-        return $"{Format.Word(state)}, {Show(due)}{(schedule.LastAt > due ? $"; skipped {Show(schedule.LastAt.Value)}" : "")}";
+        if (FindDueTime(schedule) is not { } due) return TaskStateName.Of(state);
+        return $"{TaskStateName.Of(state)}, {Show(due)}{(schedule.LastAt > due ? $"; skipped {Show(schedule.LastAt.Value)}" : "")}";
     }
 
     /// <summary>Reads the due time from the id of the last task. A task that was started by hand has none.</summary>

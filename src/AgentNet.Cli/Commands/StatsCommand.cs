@@ -28,7 +28,9 @@ internal static class StatsCommand
     private static IEnumerable<(string, string?)> FieldsOf(StatisticsResource statistics, ClusterResource cluster)
     {
         var tasks = statistics.Tasks;
-        var open = $"{tasks.InProgress + tasks.Assigned} running, {tasks.Pending} queued, {tasks.Waiting} waiting for others{(tasks.Sleeping > 0 ? $", {tasks.Sleeping} asleep" : "")}";
+        var running = tasks.InProgress + tasks.Assigned - statistics.Capabilities.Sum(work => work.WaitingRunning);
+        var queued = statistics.Capabilities.Count == 0 ? tasks.Pending : statistics.Capabilities.Sum(work => work.Queued - work.WaitingQueued);
+        var open = $"{running} running, {queued} queued, {statistics.Open - running - queued} waiting or held";
         var ended = $"{tasks.Completed} completed, {tasks.Failed} failed, {tasks.TimedOut} timed out, {tasks.Cancelled} cancelled";
 
         // Clients of a tenant see only these figures, for its own tasks.
@@ -52,7 +54,7 @@ internal static class StatsCommand
 
     private static string?[] ToRow(WorkResource work) =>
     [
-        work.Name, $"{work.Queued}", $"{work.Running}", $"{work.Completed}", $"{work.Failed}",
+        work.Name, $"{work.Queued - work.WaitingQueued}", $"{work.Running - work.WaitingRunning}", $"{work.Completed}", $"{work.Failed}",
         Format.Duration(work.Execution?.P50), Format.Duration(work.Execution?.P99),
     ];
 }

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Security.Claims;
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.Audit;
 using AgentNet.Dashboard.Parts;
@@ -68,6 +69,12 @@ internal sealed class Operator(
     {
         if (!_user.May(permission)) throw new AgentNetException(AccessHandler.Refuse(_user, permission));
     }
+
+    /// <summary>As in the API, a user with a list of capabilities reads only the inputs of those.</summary>
+    public bool MayReadInput(TaskInfo task) => _user.MayUse(task.Request.Capability);
+
+    /// <summary>Returns the beginning of what the user of a task has asked, or null.</summary>
+    public string? FindTitle(TaskInfo task) => MayReadInput(task) ? TaskTitle.Of(task.Request) : null;
 
     public bool MayReadSteps(string capability) => MayOperate && _user.MayUse(capability);
 

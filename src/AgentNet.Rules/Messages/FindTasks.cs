@@ -28,6 +28,7 @@ public sealed partial class FindTasks
             && (AfterNumber == 0 || task.Number > AfterNumber)
             && (States.Count == 0 || States.Contains(task.State))
             && (!Held || task.IsHeld)
+            && (IdPrefix == "" || FitsPrefix(request))
             && (Capability == "" || Capability == request.Capability)
             && (Agent == "" || Agent == agentId || Agent == AgentId.PoolOf(agentId) || (Agent[0] == '@' && agentId == AgentId.PoolOf(agentId) + Agent))
             && (BatchId == "" || BatchId == request.BatchId)
@@ -40,4 +41,8 @@ public sealed partial class FindTasks
             && !(WithoutHidden && task.IsHiddenFromPerson)
             && Labels.All(request.Labels.Contains);
     }
+
+    private bool FitsPrefix(TaskRequest task) => task.Id.StartsWith(IdPrefix, StringComparison.Ordinal)
+        && !task.ParentId.StartsWith(IdPrefix, StringComparison.Ordinal)
+        && TenantId.TenantOf(task.Id) == TenantId.TenantOf(IdPrefix);
 }

@@ -23,6 +23,10 @@ public sealed partial class TaskInfo
         return WaitedForPerson + (since == 0 ? 0 : now - since);
     }
 
+    /// <summary>Whether the open task waits for a user, a time, a signal or other tasks, and not for an agent.</summary>
+    internal bool IsWaiting =>
+        State == TaskState.Waiting || AsleepSince > 0 || PausedSince > 0 || AsksPersonSince > 0 || Request.Capability == OpenTask.QuestionCapability;
+
     /// <summary>Whether the timeout of the running attempt stands still.</summary>
     internal bool IsTimeoutStopped =>
         PausedSince > 0 || AsksPersonSince > 0 || WaitsForPlace || (Request.Timeout == 0 && Attempts is [.., { EndedAt: 0, SubTasksSince: > 0 }]);

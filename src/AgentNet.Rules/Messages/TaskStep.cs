@@ -45,4 +45,7 @@ public sealed partial class TaskStep
     /// <param name="subject">The capability or step that the warning is about.</param>
     internal static TaskStep OfWarning(Problem warning, string subject, long at) =>
         new() { Name = $"{Warning}{warning.Code} {subject}".TrimEnd(), What = warning.Message, StartedAt = at, EndedAt = at };
+
+    /// <summary>Returns the keys by which a later request to the same model is recognized. A correction of its settings may change its name.</summary>
+    internal string[] AnswerKeys(string capability) => What == "" ? [$"agent {capability} {Member}"] : [$"agent {capability} {Member}", $"model {What}"];
 }

@@ -55,6 +55,7 @@ public sealed partial class TaskQueue
         StoredQuestions = _storedQuestions,
         OwnersOfSleepers = { Shares.StoredSleepers },
         Totals = _statistics.Totals.Clone(),
+        WorkCounts = _statistics.Save().ToByteString(),
         LastEventAt = _lastEventAt,
         VersionCounts = _byVersion.Save(),
         Reservations = Costs.ToSnapshot().ToByteString(),
@@ -65,6 +66,7 @@ public sealed partial class TaskQueue
     {
         (_epoch, _lastNumber, _lastEventAt) = (snapshot.Epoch, snapshot.LastNumber, snapshot.LastEventAt);
         _statistics.Totals = snapshot.Totals.Clone();
+        _statistics.Restore(WorkCounts.Parser.ParseFrom(snapshot.WorkCounts));
         _byVersion.Restore(snapshot.VersionCounts);
         Costs.Restore(Reservations.Parser.ParseFrom(snapshot.Reservations));
         _rates.Restore(Rates.Parser.ParseFrom(snapshot.Rates));

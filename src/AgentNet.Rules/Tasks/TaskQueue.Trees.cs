@@ -100,6 +100,7 @@ public sealed partial class TaskQueue
         var questions = statistics.Capabilities.FirstOrDefault(work => work.Name == OpenTask.QuestionCapability);
         if (questions is null) statistics.Capabilities.Add(questions = new WorkStatistics { Name = OpenTask.QuestionCapability, Execution = new Latency() });
         questions.Queued += (int)_storedQuestions;
+        questions.WaitingQueued += _storedQuestions;
         statistics.SleepingQuestions = _storedQuestions;
     }
 

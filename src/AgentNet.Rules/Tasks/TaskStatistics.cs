@@ -3,18 +3,21 @@ using AgentNet.Messages;
 
 namespace AgentNet.Tasks;
 
-/// <summary>Statistics of tasks. Totals survive restarts; latencies and rates begin at the last snapshot before this coordinator started.</summary>
+/// <summary>Statistics of tasks. Counts survive restarts; latencies and rates begin at the last snapshot before this coordinator started.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TaskStatistics
 {
     private const int Minute = 60;
     private const int MaxWarnings = 50;
-    private const int MaxRows = 10_000;   // of agents, and of capabilities: both lists must fit one frame
+    private const int MaxAnswers = 1000;
+    private const int MinutesPerDay = 24 * 60;
     private const int MaxWarningLength = 1000;
 
     private readonly long[] _endedBySecond = new long[Minute];
-    private readonly Dictionary<string, Work> _byCapability = [];
-    private readonly Dictionary<string, Work> _byAgent = [];
+    private readonly WorkTable _byCapability = new();
+    private readonly WorkTable _byAgent = new();
+    private readonly SortedList<long, long> _failedByMinute = [];
+    private readonly Dictionary<string, long> _answeredAt = [];
     private readonly LatencyHistogram _endToEnd = new();
     private readonly LatencyHistogram _execution = new();
     private readonly List<WarningCount> _failedFunctions = [];
@@ -34,7 +37,8 @@ public sealed class TaskStatistics
         else if (happened.AttemptEnded is { Outcome: not TaskState.Pending, Declined: false }) Totals.Retried++;
         else if (happened.LateResult is not null) Totals.LateResults++;
         else if (happened.Step is { } step && TaskStep.FindWarningCode(step.Name) is { } code) CountWarning(task?.Request.Capability ?? "", code, happened);
-        else if (happened.Step is { Failed: true } function) CountAgain(_failedFunctions, task?.Request.Capability ?? "", function.What, happened);
+        else if (happened.Step is { Failed: true, What: not "" } tool) CountAgain(_failedFunctions, task?.Request.Capability ?? "", tool.What, happened);
+        else if (happened.Step is { EndedAt: > 0, Usage.OutputTokens: > 0 } answer && task is not null) NoteAnswer(answer, task, happened.At);
         else if (happened.AttemptEnded?.Problem is { Code: Problem.Held } reason) CountHeld(happened.TaskId, reason);
     }
 
@@ -49,12 +53,15 @@ public sealed class TaskStatistics
         MoveTo(task.EndedAt / 1000);
         _endedBySecond[_second % Minute]++;
         _endToEnd.Add(task.EndedAt - task.SubmittedAt);
-        if (attempt is not { StartedAt: > 0 } || task.State == TaskState.Cancelled || task.Problem is { Permanent: true }) return;
+        if (task.State == TaskState.Cancelled) return;
 
-        var execution = attempt.EndedAt - attempt.StartedAt;
-        _execution.Add(execution);
-        Of(_byCapability, task.Request.Capability).Add(isCompleted, execution);
-        Of(_byAgent, CountedAs(attempt.AgentId)).Add(isCompleted, execution);
+        long? runTime = attempt is { StartedAt: > 0 } && task.Problem is not { Permanent: true } ? attempt.EndedAt - attempt.StartedAt : null;
+        if (runTime is { } milliseconds) _execution.Add(milliseconds);
+        if (!isCompleted) CountFailure(MinuteOf(task.EndedAt));
+        _byCapability.Count(task.Request.Capability, isCompleted, runTime);
+
+        // Lists find a task under its last agent, even if it has ended while it slept.
+        if (task.Attempts is [.., var last]) _byAgent.Count(CountedAs(last.AgentId), isCompleted, runTime);
     }
 
     public Statistics Summarize(IReadOnlyCollection<OpenTask> open, long now)
@@ -66,6 +73,8 @@ public sealed class TaskStatistics
             EndedPerSecond = _endedBySecond.Sum() / (double)Minute,
             EndToEnd = _endToEnd.Summarize(),
             Execution = _execution.Summarize(),
+            FailedInLastDay = _failedByMinute.Where(failed => failed.Key >= MinuteOf(now) - MinutesPerDay).Sum(failed => failed.Value),
+            AnsweredAt = { _answeredAt },
         };
         statistics.FailedFunctions.Add(_failedFunctions.Where(function => !function.IsExpired(now)));
         var awake = open.Where(task => !task.IsAsleep).ToList();
@@ -74,31 +83,39 @@ public sealed class TaskStatistics
         statistics.Waiting = states.GetValueOrDefault(TaskState.Waiting);
         statistics.Assigned = states.GetValueOrDefault(TaskState.Assigned);
         statistics.InProgress = states.GetValueOrDefault(TaskState.InProgress);
-        statistics.Capabilities.Add(Summarize(_byCapability, awake, task => task.Request.Capability));
-        statistics.Agents.Add(Summarize(_byAgent, awake, task => task.Attempt is { } attempt ? CountedAs(attempt.AgentId) : ""));
+        statistics.Capabilities.Add(_byCapability.Summarize(awake, task => task.Request.Capability));
+        statistics.Agents.Add(_byAgent.Summarize(awake, task => task.Attempt is { } attempt ? CountedAs(attempt.AgentId) : ""));
         return statistics;
     }
 
-    private static IEnumerable<WorkStatistics> Summarize(
-        Dictionary<string, Work> known, IReadOnlyCollection<OpenTask> open, Func<OpenTask, string> nameOf)
+    internal WorkCounts Save() => new()
     {
-        var running = open.Where(task => task.Attempt is not null).CountBy(nameOf).ToDictionary();
-        var queued = open.Where(task => task is { Attempt: null, IsAsleep: false }).CountBy(nameOf).ToDictionary();
-        var busiest = known.Keys.Union(running.Keys).Union(queued.Keys).Where(name => name != "")
-            .OrderByDescending(name => running.GetValueOrDefault(name) + queued.GetValueOrDefault(name)).Take(MaxRows);
-        foreach (var name in busiest.Order(StringComparer.Ordinal))
-        {
-            var work = known.GetValueOrDefault(name) ?? new Work();
-            yield return new WorkStatistics
-            {
-                Name = name,
-                Running = running.GetValueOrDefault(name),
-                Queued = queued.GetValueOrDefault(name),
-                Completed = work.Completed,
-                Failed = work.Failed,
-                Execution = work.Execution.Summarize(),
-            };
-        }
+        Capabilities = { _byCapability.Save() },
+        Agents = { _byAgent.Save() },
+        FailedFunctions = { _failedFunctions },
+        FailedByMinute = { _failedByMinute },
+    };
+
+    internal void Restore(WorkCounts counts)
+    {
+        _byCapability.Restore(counts.Capabilities);
+        _byAgent.Restore(counts.Agents);
+        _failedFunctions.AddRange(counts.FailedFunctions);
+        foreach (var (minute, count) in counts.FailedByMinute) _failedByMinute[minute] = count;
+    }
+
+    private static long MinuteOf(long milliseconds) => milliseconds / 60_000;
+
+    private void CountFailure(long minute)
+    {
+        _failedByMinute[minute] = (_failedByMinute.TryGetValue(minute, out var count) ? count : 0) + 1;
+        while (_failedByMinute.GetKeyAtIndex(0) < minute - MinutesPerDay) _failedByMinute.RemoveAt(0);
+    }
+
+    private void NoteAnswer(TaskStep answer, OpenTask task, long at)
+    {
+        if (_answeredAt.Count > MaxAnswers) _answeredAt.Clear();
+        foreach (var key in answer.AnswerKeys(task.Request.Capability)) _answeredAt[key] = at;
     }
 
     /// <summary>Replaces the count of a capability and a code by the next one, at the end of the list.</summary>
@@ -140,23 +157,4 @@ public sealed class TaskStatistics
 
     // Conversations are counted together under their agent, since there can be millions of them.
     private static string CountedAs(string agentId) => AgentId.IsConversation(agentId) ? AgentId.PoolOf(agentId) : agentId;
-
-    private static Work Of(Dictionary<string, Work> all, string name) =>
-        all.TryGetValue(name, out var work) ? work : all[name] = new Work();
-
-    private sealed class Work
-    {
-        public long Completed { get; private set; }
-
-        public long Failed { get; private set; }
-
-        public LatencyHistogram Execution { get; } = new();
-
-        public void Add(bool isCompleted, long milliseconds)
-        {
-            if (isCompleted) Completed++;
-            else Failed++;
-            Execution.Add(milliseconds);
-        }
-    }
 }

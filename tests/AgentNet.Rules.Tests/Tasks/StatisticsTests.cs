@@ -8,7 +8,7 @@ public sealed class StatisticsTests : TaskQueueTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Totals_outlive_the_coordinator(bool fromSnapshot)
+    public void Counts_outlive_the_coordinator(bool fromSnapshot)
     {
         Register("greeter-1", "node-a");
         Check();
@@ -24,6 +24,11 @@ public sealed class StatisticsTests : TaskQueueTest
         TakeOver(fromSnapshot);
 
         Queue.GetStatistics().Totals.ShouldBe(new Totals { Submitted = 4, Completed = 1, Failed = 1, TimedOut = 1, Cancelled = 1, Retried = 1 });
+        Queue.GetStatistics().Capabilities.Select(work => $"{work.Name} {work.Completed} {work.Failed}").ShouldBe(["fly 0 1", "greet 1 1"]);
+        Queue.GetStatistics().Agents.Select(work => $"{work.Name} {work.Completed} {work.Failed}").ShouldBe(["greeter-1 1 1"]);
+        Queue.GetStatistics().FailedInLastDay.ShouldBe(2);
+        Clock.Advance(TimeSpan.FromHours(25));
+        Queue.GetStatistics().FailedInLastDay.ShouldBe(0);
     }
 
     [Fact]
@@ -62,7 +67,7 @@ public sealed class StatisticsTests : TaskQueueTest
     }
 
     [Fact]
-    public void A_task_that_no_agent_could_do_is_not_a_failure_of_its_agent()
+    public void A_permanent_failure_is_counted_but_does_not_rate_its_agent()
     {
         Register("greeter-1", "node-a");
         Check();
@@ -70,7 +75,21 @@ public sealed class StatisticsTests : TaskQueueTest
         Fail(TakeAttempt(), permanent: true);
 
         Queue.GetStatistics().Totals.Failed.ShouldBe(1);
-        Queue.GetStatistics().Agents.Concat(Queue.GetStatistics().Capabilities).ShouldBeEmpty();
+        Queue.GetStatistics().Agents.Concat(Queue.GetStatistics().Capabilities).Select(work => (work.Failed, work.Rated.Failed, work.Execution.Count))
+            .ShouldBe([(1, 0, 0), (1, 0, 0)]);
+    }
+
+    [Fact]
+    public void The_counts_of_workers_with_ever_new_names_are_bounded()
+    {
+        var table = new WorkTable();
+        table.Count("steady", isCompleted: true, runTime: null);
+        table.Count("steady", isCompleted: false, runTime: null);
+
+        for (var worker = 0; worker < 25_000; worker++) table.Count($"worker-{worker}", isCompleted: true, runTime: null);
+
+        table.Save().Count().ShouldBeLessThanOrEqualTo(20_000);
+        table.Save().Single(count => count.Name == "steady").Failed.ShouldBe(1);
     }
 
     [Fact]

@@ -89,6 +89,8 @@ public sealed class WarningTests : TaskQueueTest
             Complete(attempt);
         }
 
+        TakeOver(fromSnapshot: true);
+
         Queue.GetStatistics().FailedFunctions.Select(function => $"{function.Count} {function.Code} {function.TaskId}").ShouldBe(["2 pay 2"]);
         Clock.Advance(TimeSpan.FromHours(25));
         Queue.GetStatistics().FailedFunctions.ShouldBeEmpty();

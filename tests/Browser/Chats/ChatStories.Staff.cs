@@ -61,7 +61,7 @@ internal sealed partial class ChatStories
         await visitor.CheckAsync(pictures, "conversation");
 
         await page.GetByText("See what happened").First.ClickAsync();
-        await page.GetByRole(AriaRole.Group, new() { Name = "History" }).GetByText("ask_color").WaitForAsync();
+        await page.GetByRole(AriaRole.Group, new() { Name = "List of steps" }).GetByText("ask_color").WaitForAsync();
         await visitor.CheckAsync(pictures, "task-of-chat");
     }
 }

@@ -8,7 +8,10 @@ internal static class RetryCommand
 {
     public static CliCommand Create()
     {
-        var id = new Argument<string?>("ID") { Description = "The failed or held task; left out to choose many by filters", Arity = ArgumentArity.ZeroOrOne };
+        var id = new Argument<string?>("ID")
+        {
+            Description = "The id of the failed or held task, or a unique prefix; left out to choose many by filters", Arity = ArgumentArity.ZeroOrOne,
+        };
         var from = new Option<string?>("--from") { HelpName = "STEP", Description = "Do this step, call or stage again, and all after it: its name or number" };
         var reuse = new Option<bool>("--reuse") { Description = "For a held task: the call whose input has changed gets the earlier result" };
         var again = new Option<bool>("--again") { Description = "For a held task: the call whose input has changed runs again" };
@@ -62,7 +65,7 @@ internal static class RetryCommand
             };
             return context.Get(id) is null
                 ? await new BulkRetry(context, body).RunAsync(filters, context.Get(wait))
-                : await RetryOneAsync(context, context.GetId(id!), body, context.Get(wait));
+                : await TaskPrefix.RunAsync(context, id!, body.DryRun ? null : "Retry", found => RetryOneAsync(context, found, body, context.Get(wait)));
         });
         return command;
     }

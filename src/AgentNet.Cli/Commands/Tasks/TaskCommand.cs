@@ -17,7 +17,11 @@ internal static class TaskCommand
 
     public static CliCommand Create()
     {
-        var id = new Argument<string?>("ID") { Description = "The task's id; by default the newest task that is not a sub-task", Arity = ArgumentArity.ZeroOrOne };
+        var id = new Argument<string?>("ID")
+        {
+            Description = "The task's id, or a unique prefix such as chat-5f0c12 or order-1...; by default the newest task that is not a sub-task",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var wait = new Option<bool>("--wait") { Description = "Wait for its end and print the result" };
         var cancel = new Option<bool>("--cancel") { Description = "Cancel the task and its sub-tasks" };
         var reason = new Option<string?>("--reason") { HelpName = "TEXT", Description = "The reason for cancelling" };
@@ -45,8 +49,15 @@ internal static class TaskCommand
 
         async Task<int> RunAsync(CommandContext context)
         {
-            var changes = context.Get(cancel) || context.Get(start) || context.Get(priority) is not null;
-            var path = $"/v1/tasks/{(context.Get(id) is null ? await FindNewestAsync(context, changes) : context.GetId(id!))}";
+            var change = context.Get(cancel) ? "Cancel" : context.Get(start) ? "Start" : context.Get(priority) is null ? null : "Change the priority of";
+            return context.Get(id) is null
+                ? await RunForAsync(context, await FindNewestAsync(context, changes: change is not null))
+                : await TaskPrefix.RunAsync(context, id!, change, found => RunForAsync(context, found));
+        }
+
+        async Task<int> RunForAsync(CommandContext context, string taskId)
+        {
+            var path = $"/v1/tasks/{taskId}";
             if (context.Get(cancel))
             {
                 var cancelled = await context.PostAsync<CancelledResource>($"{path}/cancel", new CancelBody(context.Get(reason)));
@@ -115,6 +126,7 @@ internal static class TaskCommand
         ("untrusted", task.Untrusted is null ? null : $"has read {string.Join(", ", task.Untrusted)}"),
         ("region", task.Region),
         ("refused", RefusalsOf(task)),
+        ("failed tools", FailedToolsOf(task)),
         .. WarningsOf(task).Where(step => task.IsHeld != true || task.Problem?.Message.StartsWith(step.What, StringComparison.Ordinal) != true)
             .Select(step => ("warning", (string?)$"{step.What} ({TaskStep.FindWarningCode(step.Name)})")).Distinct(),
         ("attempts", task.Attempt > 1 ? $"{task.Attempt}, of which {CountFailures(task)} failed and {task.Crashes} died with their process" : null),
@@ -162,6 +174,12 @@ internal static class TaskCommand
     private static string? RefusalsOf(TaskResource task) =>
         task.Steps?.Where(step => TaskStep.IsRefusal(step.Name)).Select(step => step.What).Distinct().ToList() is { Count: > 0 } refused
             ? $"{string.Join(", ", refused)}: the task may not use this"
+            : null;
+
+    /// <summary>The model gets a result for a tool that throws, so the task usually completes.</summary>
+    private static string? FailedToolsOf(TaskResource task) =>
+        task.Steps?.Where(step => step.IsFailed == true).Select(step => step.What).Distinct().ToList() is { Count: > 0 } failed
+            ? $"{string.Join(", ", failed)}: agentnet task {task.Id} --steps"
             : null;
 
     private static string UsageOf(UsageResource used, BudgetBody? budget = null)
@@ -220,8 +238,8 @@ internal static class TaskCommand
         foreach (var other in asked)
         {
             events.Add((other.SubmittedAt!.Value, $"asked for {other.Capability}", other.Attempts.LastOrDefault(), other.FinishedAt is { } end
-                ? $"{Format.Word(other.State)} after {Format.Duration((end - other.SubmittedAt.Value).TotalMilliseconds)}, see task {other.Id}"
-                : $"{Format.Word(other.State)}, see task {other.Id}"));
+                ? $"{TaskOutput.StateOf(other)} after {Format.Duration((end - other.SubmittedAt.Value).TotalMilliseconds)}, see task {other.Id}"
+                : $"{TaskOutput.StateOf(other)}, see task {other.Id}"));
         }
 
 

@@ -1,6 +1,8 @@
 using AgentNet.Cli.Output;
 using AgentNet.Gateway.Tasks;
 using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Tasks;
 using Spectre.Console;
 
 namespace AgentNet.Cli.Commands.Tasks;
@@ -66,8 +68,9 @@ internal static class TaskOutput
 
     public static bool HasFailed(TaskResource task) => task.State > TaskState.Completed;
 
-    /// <summary>Returns the state for people. For programs a held task is pending.</summary>
-    public static string StateOf(TaskResource task) => task.IsHeld == true ? "held" : Format.Word(task.State);
+    /// <summary>Returns the name of the state for people.</summary>
+    public static string StateOf(TaskResource task) => TaskStateName.Of(
+        task.State, task.IsHeld == true, (task.AsleepSince ?? task.PausedSince ?? task.AsksPersonSince) is not null || task.Capability == Question.Capability);
 
     /// <summary>Returns the command that continues a failed task, or null.</summary>
     public static string? SuggestRetry(TaskResource task) => !HasFailed(task) || task.ParentId is not null ? null
@@ -89,6 +92,6 @@ internal static class TaskOutput
         { AsksPersonSince: not null } => $"{task.Capability} waits for a person: agentnet inbox",
         { AsleepSince: not null } => $"{task.Capability} {WaitingReason.OfSleep(task)}",
         { Progress: { } progress } => $"{task.Capability} {progress.Fraction:P0} {progress.Message}",
-        _ => $"{task.Capability} is {Format.Word(task.State)}",
+        _ => $"{task.Capability} is {StateOf(task)}",
     }));
 }

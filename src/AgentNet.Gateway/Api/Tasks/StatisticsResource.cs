@@ -2,7 +2,7 @@ using AgentNet.Gateway.Http;
 
 namespace AgentNet.Gateway.Tasks;
 
-/// <summary>Statistics of all tasks. Totals count since the network exists, latencies and rates since the coordinator started.</summary>
+/// <summary>Statistics of all tasks. Counts begin with the network, latencies and rates with the coordinator.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StatisticsResource(
     long Epoch, string Coordinator, DateTimeOffset? StartedAt,
@@ -49,6 +49,15 @@ public sealed record LatencyResource(long Count, double P50, double P95, double 
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WorkResource(string Name, long Running, long Queued, long Completed, long Failed, LatencyResource? Execution)
 {
+    /// <summary>How many of the running tasks wait for an answer, or for a sub-task that sleeps.</summary>
+    public long WaitingRunning { get; init; }
+
+    /// <summary>How many of the queued tasks wait for an answer or for other tasks, and not for an agent.</summary>
+    public long WaitingQueued { get; init; }
+
     public static WorkResource Of(WorkStatistics work) =>
-        new(work.Name, work.Running, work.Queued, work.Completed, work.Failed, LatencyResource.Of(work.Execution));
+        new(work.Name, work.Running, work.Queued, work.Completed, work.Failed, LatencyResource.Of(work.Execution))
+        {
+            WaitingRunning = work.WaitingRunning, WaitingQueued = work.WaitingQueued,
+        };
 }

@@ -1,3 +1,4 @@
+using AgentNet.AI.Exchanges;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Access.Tenants;
 using AgentNet.Gateway.Api.Audit;
@@ -31,6 +32,7 @@ internal static class TaskEndpoints
                 ApiParameter.Text("capability", "Only tasks for this capability."),
                 ApiParameter.Text("agent", "Only tasks of this agent."),
                 ApiParameter.Text("person", "Only tasks of this person."),
+                ApiParameter.Text("idPrefix", "Only tasks whose ids begin with this, without their sub-tasks. It never matches across tenants."),
                 ApiParameter.Text("batch", "Only tasks of this batch."),
                 ApiParameter.Text("run", "Only tasks of this run of a workflow."),
                 ApiParameter.Text("parent", "Only sub-tasks of this task."),
@@ -83,7 +85,11 @@ internal static class TaskEndpoints
         var found = await tasks.FindAsync(find, http.RequestAborted);
         var retried = await retries.FindRetriesAsync(found, http.RequestAborted);
         return new TaskPageResource(
-            [.. found.Select(task => TaskResource.Of(task) with { RetriedAs = retried.GetValueOrDefault(task.Request.Id)?.Request.Id })],
+            [.. found.Select(task => TaskResource.Of(task) with
+            {
+                RetriedAs = retried.GetValueOrDefault(task.Request.Id)?.Request.Id,
+                Title = http.User.MayUse(task.Request.Capability) ? TaskTitle.Of(task.Request) : null,
+            })],
             found.Count < find.Limit ? null : $"{found[^1].Number}");
     }
 
@@ -121,6 +127,7 @@ internal static class TaskEndpoints
         Capability = query.Text("capability"),
         Agent = query.Text("agent"),
         Person = query.Text("person"),
+        IdPrefix = query.Text("idPrefix"),
         BatchId = query.Text("batch"),
         ParentId = query.Text("run") + query.Text("parent"),
         Labels = { query.List("label").Select(ReadLabel) },

@@ -33,6 +33,12 @@ public sealed record TaskResource(
     /// <summary>Since when the task waits for a time or a signal, without an agent. It wakes at RetryAt at the latest, unless it is held.</summary>
     public DateTimeOffset? AsleepSince { get; init; }
 
+    /// <summary>Since when the task or one of its sub-tasks sleeps or waits for an answer.</summary>
+    public DateTimeOffset? PausedSince { get; init; }
+
+    /// <summary>The beginning of the input, if that is a small text or message. Only GET /v1/tasks has it, and not for sub-tasks.</summary>
+    public string? Title { get; init; }
+
     /// <summary>The signals that wake the task earlier, each as NAME/KEY.</summary>
     public IReadOnlyList<string>? AwaitedSignals { get; init; }
 
@@ -101,6 +107,7 @@ public sealed record TaskResource(
             Region = request.Region.OrNull(),
             StartAt = request.StartAt.ToTime(),
             AsleepSince = task.AsleepSince.ToTime(),
+            PausedSince = task.EndedAt == 0 ? task.PausedSince.ToTime() : null,
             AwaitedSignals = task.AwaitedSignals.Count == 0 ? null : task.AwaitedSignals,
             AwaitsSubTask = task.AwaitsQuestion ? true : null,
             WaitsFor = task.WaitsFor.OrNull(),

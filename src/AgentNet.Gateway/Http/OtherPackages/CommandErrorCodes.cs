@@ -7,5 +7,7 @@ using AgentNet;
     "The message says which one, and why. Correct its name, or give the user who runs the command access to it.")]
 [assembly: ErrorCode("approval-needed", 403, "Tools of a server must be approved before agents use them",
     "Read their descriptions, then repeat the command with --yes.")]
+[assembly: ErrorCode("ambiguous-task", 409, "The ids of several tasks begin with this prefix",
+    "The message lists them. Type more of the id.")]
 [assembly: ErrorCode("unknown-code", 404, "No error has this code",
     "List all with `agentnet explain`.")]

@@ -46,6 +46,16 @@ internal sealed class ExchangeServices(TranscriptStore store, MessageFiles files
         _ => ExchangeState.Running,
     };
 
+    /// <summary>Returns the name for people of the state of an exchange whose task is not at hand.</summary>
+    public static string NameOf(ExchangeState state) => state switch
+    {
+        ExchangeState.Running => TaskStateName.Running,
+        ExchangeState.Paused => TaskStateName.Waiting,
+        ExchangeState.Completed => TaskStateName.Completed,
+        ExchangeState.Stopped => TaskStateName.Cancelled,
+        _ => TaskStateName.Failed,
+    };
+
     /// <summary>Returns a turn of the coordinator that lies before all future events. It need not be the very last one.</summary>
     public async Task<long> GetLastTurnAsync(CancellationToken cancellationToken) =>
         KnownTurn ?? (await turns.GetLastEventIdAsync(cancellationToken)).Turn;

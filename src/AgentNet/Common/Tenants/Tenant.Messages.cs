@@ -52,6 +52,7 @@ public sealed partial class Tenant
         if (ChangesNothing && query.Person == "" && !IsConfined) return query;
 
         var own = new FindTasks(query) { BatchId = EnterNew(query.BatchId), ParentId = AddToReference(query.ParentId) };
+        own.IdPrefix = AddToReference(query.IdPrefix);
         if (Name != "") own.Tenant = Name;
         if (IsRestricted) (own.Person, own.WithoutHidden, own.WithoutTenant) = (Person, true, Name == "");
         var person = own.Person == "" ? Person : own.Person;

@@ -14,13 +14,12 @@ internal static class DiagnosisRules
     private const double ManyFailures = 0.2;
     private static readonly TimeSpan TimeToCompare = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan TimeToShowRefusals = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan TimeToShowModelFailures = TimeSpan.FromMinutes(10);
 
     private static readonly Func<NetworkHealth, IEnumerable<Finding>>[] Checks =
     [
         DatabaseFindings.Find, CheckCoordinator, CheckOverload, CheckNodes, CheckReplicas, ZoneFindings.Find, CheckQueues, StrandedTasks.Find, CheckHeld,
-        CheckModels, CheckFailures, CheckWarnings, CheckCaps, CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find, CheckSealKeys,
-        FailedEvents.Find,
+        CheckModels, ModelFindings.Find, CheckFailures, CheckWarnings, CheckCaps, CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find,
+        CheckSealKeys, FailedEvents.Find,
     ];
 
     /// <summary>Returns the worst findings first.</summary>
@@ -163,24 +162,28 @@ internal static class DiagnosisRules
                 $"The process of task {task.Request.Id} has died {task.Crashes + task.ExcusedCrashes} times",
                 "See what the task does, and cancel it if it is the reason.", $"agentnet task {task.Request.Id} --timeline");
 
-        if (network.Failures.FirstOrDefault(task => task.Problem?.Code is "model-failed" or "model-refused" && task.EndedAt > (network.At - TimeToShowModelFailures).ToUnixTimeMilliseconds()) is { } failed)
-            yield return new Finding("model-failing", "models", FindingLevel.Warning, failed.Request.Capability, $"A language model failed in {failed.Request.Capability}", failed.Problem.Message, $"agentnet explain {failed.Problem.Code}");
-
         if (network.History.Count < 2) yield break;
 
         var now = network.History[^1];
         var before = network.History.FirstOrDefault(sample => now.At - sample.At <= TimeToCompare) ?? now;
-        foreach (var (capability, counts) in now.Capabilities)
+        foreach (var capability in now.Capabilities.Keys)
         {
-            var earlier = before.Capabilities.GetValueOrDefault(capability);
-            var (failures, completed) = (counts.Failed - earlier.Failed, counts.Completed - earlier.Completed);
-            if (failures < FewFailures || failures < ManyFailures * (failures + completed)) continue;
+            var rated = Subtract(now.Rated, before.Rated, capability);
+            if (rated.Failed < FewFailures || rated.Failed < ManyFailures * (rated.Failed + rated.Completed)) continue;
 
+            var (completed, failures) = Subtract(now.Capabilities, before.Capabilities, capability);
             var last = network.Failures.FirstOrDefault(task => task.Request.Capability == capability)?.Problem?.Message;
             yield return new Finding(
                 "capability-failing", "tasks", FindingLevel.Warning, capability, $"{capability} fails", $"{failures:N0} of the last {failures + completed:N0} tasks failed.{(last is null ? "" : $" The newest: {last}")}",
                 $"agentnet tasks --capability {capability} --state failed");
         }
+    }
+
+    private static (long Completed, long Failed) Subtract(
+        IReadOnlyDictionary<string, (long Completed, long Failed)> now, IReadOnlyDictionary<string, (long Completed, long Failed)> before, string capability)
+    {
+        var earlier = before.GetValueOrDefault(capability);
+        return (now[capability].Completed - earlier.Completed, now[capability].Failed - earlier.Failed);
     }
 
     private static IEnumerable<Finding> CheckSchedules(NetworkHealth network) => network.Schedules.Select(schedule => schedule.IsLate

@@ -221,6 +221,9 @@ public sealed partial class TaskClient(
         var outdated = new HashSet<long>();
         var open = await FindOpenAsync(query, cancellationToken, outdated);
 
+        // A coordinator of an earlier release ignores the prefix.
+        if (query.IdPrefix != "") open.RemoveAll(task => !query.Fits(task));
+
         // An ended task can be a sub-task of an open one.
         if (query.BelowIds.Count > 0) query = new FindTasks(query) { BelowIds = { open.Select(task => task.Request.Id) } };
         // The coordinator's copy of a sleeping task is newer than the one in the store.

@@ -73,9 +73,9 @@ public sealed class CapabilitySearch(AgentRegistry registry, DescriptorStore des
         if (able.Count == 0) return (0.5, "no agent takes work now");
 
         var busy = Math.Min(1, (double)work.Running / able.Sum(agent => agent.MaxConcurrency));
-        var failed = (double)work.Failed / Math.Max(1, work.Completed + work.Failed);
+        var failed = (double)work.Rated.Failed / Math.Max(1, work.Rated.Completed + work.Rated.Failed);
         return (1 - (0.1 * busy) - (0.1 * failed), string.Create(
             CultureInfo.InvariantCulture,
-            $"{able.Count} {(able.Count == 1 ? "agent" : "agents")}{(busy == 0 ? "" : $", {busy * 100:0} % busy")}{(work.Failed == 0 ? "" : $", {failed * 100:0} % of its tasks failed")}"));
+            $"{able.Count} {(able.Count == 1 ? "agent" : "agents")}{(busy == 0 ? "" : $", {busy * 100:0} % busy")}{(failed == 0 ? "" : $", {failed * 100:0} % of its tasks failed")}"));
     }
 }

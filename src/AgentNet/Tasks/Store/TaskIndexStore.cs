@@ -85,7 +85,7 @@ internal static class TaskIndexStore
 
     /// <summary>Whether an index of the table of tasks leads to the few tasks that a search is about.</summary>
     public static bool IsNarrow(FindTasks query) =>
-        query is { Ids.Count: > 0 } or { BelowIds.Count: > 0 } or { ParentId: not "" } or { BatchId: not "" } or { Held: true }
+        query is { Ids.Count: > 0 } or { BelowIds.Count: > 0 } or { ParentId: not "" } or { BatchId: not "" } or { Held: true } or { IdPrefix: not "" }
         || (AgentId.IsConversation(query.Agent) && query.Agent[0] != '@');
 
     /// <summary>Whether an index of the table of tasks serves a search better than this one.</summary>

@@ -245,7 +245,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
 
     /// <summary>Whether the store can contain the texts of a query. PostgreSQL fails if a query contains characters that it cannot store.</summary>
     private static bool CanMatch(FindTasks query) =>
-        ((string[])[query.Capability, query.Agent, query.BatchId, query.ParentId, query.Person, .. query.Labels, .. query.Ids])
+        ((string[])[query.Capability, query.Agent, query.BatchId, query.ParentId, query.Person, query.IdPrefix, .. query.Labels, .. query.Ids])
         .All(text => ToColumn(text) == text);
 
     /// <summary>Replaces the characters that PostgreSQL cannot store: U+0000 and unpaired surrogates.</summary>
@@ -285,6 +285,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         if (query.BeforeNumber > 0) rows = rows.Where(row => row.Number < query.BeforeNumber);
         if (query.AfterNumber > 0) rows = rows.Where(row => row.Number > query.AfterNumber);
         if (query.Ids.Count > 0) rows = rows.Where(row => row.Id.In(query.Ids));
+        if (query.IdPrefix != "") rows = FilterByPrefix(rows, query.IdPrefix);
         if (query.States.Count > 0 && !query.States.Contains(TaskState.Completed)) rows = rows.Where(row => row.State != (int)TaskState.Completed);
         if (query.States.Count > 0 && query.States.All(state => state < TaskState.Completed)) rows = rows.Where(row => row.WakeAt != 0);
         if (query.States.Count > 0) rows = rows.Where(row => row.State.In(query.States.Select(state => (int)state)));
@@ -307,6 +308,14 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         // With a plain condition, SQLite would prefer the index of a tenant or of all sleeping tasks.
         if (query.Held) rows = rows.Where(row => row.Number.In(db.GetTable<TaskRow>().Where(held => held.IsHeld != 0).Select(held => held.Number)));
         return rows;
+    }
+
+    /// <summary>The range lets the database use the index of ids. Ids are ASCII, and collations put a Cyrillic letter after all of that.</summary>
+    private static IQueryable<TaskRow> FilterByPrefix(IQueryable<TaskRow> rows, string prefix)
+    {
+        var (end, length, tenant) = (prefix + '\u044f', prefix.Length, TenantId.TenantOf(prefix) + "~");
+        return rows.Where(row => row.Id.Between(prefix, end)
+            && row.Id.Substring(0, length) == prefix && row.ParentId.Substring(0, length) != prefix && row.Tenant + "~" == tenant);
     }
 
     /// <summary>SQLite would prefer the index of a tenant or a person to a narrower one, since it is in order. It cannot use it for a joined text.</summary>

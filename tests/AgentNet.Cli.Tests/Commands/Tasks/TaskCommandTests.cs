@@ -58,7 +58,7 @@ public sealed class TaskCommandTests(TestNode node)
         await node.RunAsync("submit", "greet", "name=Ada", "--id", "patient");
 
         // For a moment the node says that they may be busy, too.
-        await node.RunUntilAsync("pending: its agents are paused", "task", "patient");
+        await node.RunUntilAsync("queued: its agents are paused", "task", "patient");
 
         await node.RunAsync("agents", "resume", "tester");
         (await node.RunAsync("task", "patient", "--wait")).Output.ShouldContain("Hello, Ada!");
@@ -111,7 +111,7 @@ public sealed class TaskCommandTests(TestNode node)
         submitted.Output.ShouldBe("later\n");
         submitted.Error.ShouldMatch(@"^Starts on \w+ \d+ \w+.* at \d\d:\d\d \(.+\), in 3 days\.\n$");
         (await node.RunAsync("submit", "greet", "name=Ada", "--id", "later", "--in", "5d")).Error.ShouldContain("in 3 days");
-        (await node.RunAsync("task", "later")).Output.ShouldContain("pending: starts on ");
+        (await node.RunAsync("task", "later")).Output.ShouldContain("waiting: starts on ");
         (await node.RunAsync("task", "later", "--start", "--wait")).Output.ShouldContain("Hello, Ada!");
         (await node.RunAsync("ask", "greet", "name=Ada", "--at", "2026-01-01 7:00")).Error.ShouldBe("'2026-01-01 7:00' is in the past, so the task starts now.\n");
     }
@@ -160,6 +160,19 @@ public sealed class TaskCommandTests(TestNode node)
         (await node.RunAsync("tasks", "--state", "broken")).ShouldSatisfyAllConditions(
             refused => refused.ExitCode.ShouldBe(4),
             refused => refused.Error.ShouldContain("pending, waiting"));
+    }
+
+    [Fact]
+    public async Task A_table_filters_by_the_names_that_it_shows_and_JSON_by_those_of_the_API()
+    {
+        await node.RunAsync("submit", "greet", "name=Ada", "--id", "next-week", "--in", "7d");
+
+        (await node.RunAsync("tasks", "--state", "waiting")).Output.ShouldMatch("next-week +waiting");
+        (await node.RunAsync("tasks", "--state", "pending")).Output.ShouldMatch("next-week +waiting");
+        (await node.RunAsync("tasks", "--state", "queued,running,held")).Output.ShouldNotContain("next-week");
+        (await node.RunAsync("tasks", "--state", "waiting", "--json")).Output.ShouldNotContain("next-week");
+        (await node.RunAsync("task", "next-week", "--json")).Output.ShouldContain("\"state\": \"pending\"");
+        await node.RunAsync("task", "next-week", "--cancel");
     }
 
     [Fact]
