@@ -26,7 +26,7 @@ public sealed partial class DocsTests
         "docs/ai/providers.md",
 
         // These need a certain task or question.
-        "docs/ai/replay.md", "docs/ai/steps.md", "docs/durable/questions.md",
+        "docs/ai/replay.md", "docs/ai/steps.md", "docs/deploy/dashboard.md", "docs/durable/questions.md",
 
         // These repeat the README and the help.
         "docs/README.zh-CN.md", "docs/reference/commands.md", "docs/reference/errors.md", "docs/reference/settings.md", "src/samples/documents/README.md",
