@@ -81,6 +81,7 @@ public static class GatewayHosting
         services.AddToolConnections();
         services.AddAccounts();
         services.AddWorkTokens();
+        services.AddHostedRequests();
         services.AddUplink(node);
         services.AddA2A();
         services.AddScheduleRights();

@@ -9,7 +9,14 @@ internal static class WorkersCommand
     public static CliCommand Create()
     {
         var name = new Argument<string?>("NAME") { Description = "Only this worker", Arity = ArgumentArity.ZeroOrOne };
-        var command = new CliCommand("workers", "Lists the workers whose programs the nodes start, and why the programs have ended", "agentnet workers") { name, CreateLogs() };
+        var command = new CliCommand("workers", "Lists the workers whose programs the nodes start, and why the programs have ended", "agentnet workers")
+        {
+            name,
+            CreateLogs(),
+            CreateVerb("restart", "Starts the programs of a worker again, each after its running tasks", hasForce: true),
+            CreateVerb("pause", "Ends the programs of a worker after their running tasks, and starts none until it is resumed", hasForce: true),
+            CreateVerb("resume", "Starts the programs of a paused worker", hasForce: false),
+        };
         command.SetAction(async context =>
         {
             if (context.Get(name) is not null)
@@ -31,6 +38,25 @@ internal static class WorkersCommand
         var name = new Argument<string>("NAME") { Description = "The worker" };
         var command = new CliCommand("logs", "Shows what the program of a worker has printed, on all nodes", "agentnet workers logs countdown --follow") { name };
         LogsCommand.Follow(command, context => $"/v1/workers/{context.GetId(name)}/logs");
+        return command;
+    }
+
+    private static CliCommand CreateVerb(string verb, string description, bool hasForce)
+    {
+        var name = new Argument<string>("NAME") { Description = "The worker" };
+        var force = new Option<bool>("--force") { Description = "End the programs at once. Their tasks begin again, at no cost in retries" };
+        var command = new CliCommand(verb, description, $"agentnet workers {verb} countdown") { name };
+        if (hasForce) command.Add(force);
+        command.SetAction(async context =>
+        {
+            var query = hasForce && context.Get(force) ? "?force=true" : "";
+            var worker = await context.PostAsync<HostedWorkerResource>($"/v1/workers/{context.GetId(name)}/{verb}{query}");
+            context.Print(worker, () =>
+            {
+                Write(context, [worker]);
+                if (worker.Paused) context.Tell($"Its tasks wait until you run: agentnet workers resume {worker.Name}");
+            });
+        });
         return command;
     }
 

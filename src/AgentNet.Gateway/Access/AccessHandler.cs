@@ -11,7 +11,7 @@ namespace AgentNet.Gateway.Access;
 
 /// <summary>Authenticates the clients of the API by a key, a token or a certificate. If none are set up, <see cref="KeylessAccess"/> decides.</summary>
 internal sealed class AccessHandler(
-    GatewayOptions access, ClientKeys keys, ClientCertificates certificates, ClientBlocks blocks, WorkerHost host, SignInSchemes schemes, ShortTokens tokens,
+    GatewayOptions access, ClientKeys keys, ClientCertificates certificates, ClientBlocks blocks, SignInSchemes schemes, ShortTokens tokens,
     KeylessAccess keyless, IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder)
     // A closed API would log a failure for each request of the application, such as those of a chat.
     : AuthenticationHandler<AuthenticationSchemeOptions>(options, keyless.Refusal is null ? logger : NullLoggerFactory.Instance, encoder)
@@ -52,7 +52,9 @@ internal sealed class AccessHandler(
         if (ShortTokens.IsToken(key)) return Admit(SignIn(await tokens.ReadAsync(key, Context)));
 
         // The programs of hosted workers have keys that only this node accepts.
-        var worker = host.Find(key) is { } instance ? new KnownClient(instance.Worker, new ClientOptions { Role = Roles.Worker }) : null;
+        var worker = Context.Features.Get<WorkerInstance>() is { } instance
+            ? new KnownClient(instance.Worker, new ClientOptions { Role = Roles.Worker })
+            : null;
         if (!access.HasSignIn)
         {
             if (!isLocal) return Refuse("api-key-missing", "This node serves other machines only with keys. Set Gateway:ApiKeys.");

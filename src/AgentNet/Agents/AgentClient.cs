@@ -154,6 +154,8 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
     private IReadOnlyList<RegisteredAgent> FindOnNodes(string agent)
     {
         var agents = Find(agent);
+        if (agents[0] is { IsWorker: true, Host: not "" })
+            throw new AgentNetException("invalid-request", $"{agents[0].Id} is a hosted worker. Restart or pause it with `agentnet workers`.");
         if (agents[0].IsWorker)
             throw new AgentNetException("invalid-request", $"{agents[0].Id} is a worker, which runs outside of the nodes. Stop or start its program; its tasks go to other agents after 20 s.");
 

@@ -21,6 +21,7 @@ internal static class SystemNames
     public const string BlockedClientsKey = "blocked-clients";
     public const string ConnectionsKey = "connections";
     public const string ConnectedServicesKey = "connected-services";
+    public const string HostedWorkerCommandsKey = "hosted-worker-commands";
     public const string NodeResourcesKey = "node-resources";
     public const string WorkerHealthKey = "worker-health";
     public const string WorkerStatusKey = "worker-status";
@@ -29,5 +30,6 @@ internal static class SystemNames
     /// <summary>Whether a key of shared state, outside of any tenant, belongs to the network.</summary>
     public static bool IsStateKey(string key) =>
         key is BlockedClientsKey or ConnectionsKey or ConnectedServicesKey or NodeResourcesKey or WorkerHealthKey or WorkerStatusKey
+            or HostedWorkerCommandsKey
         || key.StartsWith(RefusedRequestsKeyPrefix, StringComparison.Ordinal);
 }

@@ -94,7 +94,7 @@ public sealed partial class WorkerClient(
             HasHealthCheck = healthCheck is not null,
             Client = _client,
             Host = _instance?.Node ?? "",
-            Region = _instance is null ? WorkerRules.RegionOf(descriptor) : options.Region ?? "",
+            Region = _instance is null || string.IsNullOrEmpty(options.Region) ? WorkerRules.RegionOf(descriptor) : options.Region,
             AwayFor = descriptor.AwayFor,
             UntrustedCapabilities = { untrusted },
         };

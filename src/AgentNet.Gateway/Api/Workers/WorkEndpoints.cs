@@ -12,7 +12,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace AgentNet.Gateway.Api.Workers;
 
-/// <summary>The protocol of workers, which run outside of the nodes and fetch their tasks by HTTP: see docs/agents/workers.md.</summary>
+/// <summary>The protocol of workers, which run outside of the nodes and fetch their tasks by HTTP: see docs/reference/worker-protocol.md.</summary>
 internal static class WorkEndpoints
 {
     private const string StoppingHeader = "AgentNet-Stopping";
@@ -24,6 +24,9 @@ internal static class WorkEndpoints
     private static readonly WebSocketAcceptContext Connection = new() { KeepAliveInterval = TimeSpan.FromSeconds(3), KeepAliveTimeout = TimeSpan.FromSeconds(6) };
 
     public static void AddWorkTokens(this IServiceCollection services) => services.AddSingleton<SecretStore>().AddSingleton<WorkTokens>();
+
+    public static void AddHostedRequests(this IServiceCollection services) =>
+        services.AddSingleton<SandboxServer>().AddSingleton<IStartupFilter, HostedRequests>();
 
     public static void MapWorkers(this IEndpointRouteBuilder routes)
     {
@@ -76,7 +79,7 @@ internal static class WorkEndpoints
         body = body with { Id = body.Id ?? "", Capabilities = body.Capabilities ?? [] };
         var descriptor = body.ToDescriptor();
         foreach (var capability in descriptor.Capabilities) http.User.RequireCapability(capability.Name);
-        return AgentResource.Of(await services.IntroduceAsync(body, http.User.WorkerOwner(), http.RequestAborted), registry, descriptor);
+        return AgentResource.Of(await services.IntroduceAsync(body, http.User.WorkerOwner(), FindInstance(http), http.RequestAborted), registry, descriptor);
     }
 
     private static async Task<IResult> LeaveAsync(string id, HttpContext http, WorkerClient workers, ServiceClient services)
@@ -158,5 +161,5 @@ internal static class WorkEndpoints
 
     private static WorkerClient For(this WorkerClient workers, HttpContext http) => workers.As(http.User.WorkerOwner()).For(FindInstance(http));
 
-    private static WorkerInstance? FindInstance(HttpContext http) => http.RequestServices.GetRequiredService<WorkerHost>().Find(AccessHandler.KeyOf(http.Request));
+    private static WorkerInstance? FindInstance(HttpContext http) => http.Features.Get<WorkerInstance>();
 }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
 using AgentNet.Gateway.Workers;
+using AgentNet.HostedWorkers;
 using AgentNet.State;
 using AgentNet.Workers;
 
@@ -23,15 +24,21 @@ internal sealed class ServiceClient(SharedState state, WorkerClient workers, Wor
 
     /// <summary>Registers a worker, or a service if it has an endpoint. One that is to be checked must be healthy now.</summary>
     /// <param name="client">The client that registers it, see <see cref="WorkerClient.As"/>.</param>
-    public async Task<RegisteredAgent> IntroduceAsync(WorkerBody worker, string client, CancellationToken cancellationToken = default)
+    /// <param name="instance">The instance whose program registers it; null for any other client.</param>
+    public async Task<RegisteredAgent> IntroduceAsync(WorkerBody worker, string client, WorkerInstance? instance, CancellationToken cancellationToken = default)
     {
+        // The node would send requests for it, also to the ports at localhost that AgentNet:PrivateHosts allows.
+        if (instance is { IsSandbox: true } && (worker.Endpoint is not null || worker.Health is not null))
+            throw new AgentNetException("not-allowed", $"{instance.Worker} runs in a sandbox, so leave out its endpoint and health address.");
+
         var (descriptor, check) = (worker.ToDescriptor(), worker.ToHealthCheck());
         workers.As(client).RequireOwn(worker.Id);
         if (worker.Endpoint is null) await ForgetAsync(worker.Id, cancellationToken);
         else foreach (var capability in worker.Capabilities) await guard.CheckAsync(worker.AddressOf(WorkerBody.PathOf(capability)), cancellationToken);
         if (check is not null) await probe.RequireHealthyAsync(worker.Id, check, cancellationToken);
 
-        var agent = await workers.As(client).IntroduceAsync(worker.Id, descriptor, check, cancellationToken);
+        var agent = await workers.As(client).For(worker.Endpoint is null ? instance : null).IntroduceAsync(worker.Id, descriptor, check, cancellationToken);
+        if (worker.Endpoint is not null) instance?.Watch.NoteService();
         if (worker.Endpoint is not null) await SaveAsync(worker, cancellationToken);
         return agent;
     }

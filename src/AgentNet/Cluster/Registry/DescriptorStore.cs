@@ -57,9 +57,14 @@ public sealed class DescriptorStore(Database database)
             : _known.GetOrAdd(hash, AgentDescriptor.Parser.ParseFrom(content));
     }
 
-    /// <summary>Stores a part of the registry, so that it survives when all nodes stop. Workers are left out, since they register again by themselves, except for those that may be away.</summary>
-    internal Task SaveAgentsAsync(BucketKey<AgentBucket> key, AgentBucket bucket) =>
-        WriteAsync(key.Id, new RegisteredAgents { Agents = { bucket.Entries.Values.Where(agent => !agent.IsWorker || agent.AwayFor > 0) } });
+    /// <summary>
+    /// Stores a part of the registry, so that it survives when all nodes stop. Workers are left out, since they register again by themselves,
+    /// except for those that may be away, and hosted ones that are paused.
+    /// </summary>
+    internal Task SaveAgentsAsync(BucketKey<AgentBucket> key, AgentBucket bucket) => WriteAsync(key.Id, new RegisteredAgents
+    {
+        Agents = { bucket.Entries.Values.Where(agent => agent is { IsWorker: false } or { AwayFor: > 0 } or { Host: not "", Status: AgentStatus.Inactive }) },
+    });
 
     internal async Task<IReadOnlyList<(BucketKey<AgentBucket> Key, AgentBucket Bucket)>> LoadAgentsAsync()
     {

@@ -198,6 +198,10 @@ public sealed class AgentNetOptions
     /// <summary>The address of the engine that runs the containers of workers, such as unix:///run/podman/podman.sock. The default is that of the command `docker`.</summary>
     public Uri? ContainerEngine { get; set; }
 
+    /// <summary>The image of the container that connects each sandbox to its node. Any image with python3 serves.</summary>
+    [Required]
+    public string ContainerRelayImage { get; set; } = "docker.io/library/python:3.13-slim";
+
     internal bool IsReplicated => Database == ReplicatedDatabase;
 
     internal bool UsesStoreDiscovery => string.Equals(Discovery, "store", StringComparison.OrdinalIgnoreCase);
@@ -268,7 +272,7 @@ public sealed class AgentNetOptions
         options.Uplink?.Check();
         foreach (var (name, cap) in options.Caps) cap.Check(name);
         foreach (var (name, pool) in options.Pools) InstanceRange.Check($"{Section}:Pools:{name}", pool.Instances);
-        foreach (var (name, worker) in options.HostedWorkers) worker.Check(name);
+        foreach (var (name, worker) in options.HostedWorkers) worker.Complete(name, options.HasDefaultsOf("0.4"));
         foreach (var (name, webhook) in options.Webhooks) webhook.Check(name);
         foreach (var (name, schedule) in options.Schedules) schedule.Check(name);
         return options;

@@ -119,13 +119,13 @@ internal static class DiagnosisRules
             var able = network.Agents.Where(one => one.Agent.Capabilities.Contains(work.Name)).ToList();
             if (able.Exists(one => one.Status == AgentStatus.Active)) continue;
 
-            var paused = able.Find(one => IsPaused(one.Status)).Agent?.Name;
-            var reason = paused is not null ? $"{paused}, which offers it, is paused."
+            var paused = able.Find(one => IsPaused(one.Status)).Agent;
+            var reason = paused is not null ? $"{paused.Name}, which offers it, is paused."
                 : able.Count > 0 ? $"{able[0].Agent.Name}, which offers it, is {able[0].Status.ToString().ToLowerInvariant()}."
                 : "no agent offers it now. Start a node that has one.";
             yield return new Finding(
                 "no-active-agent", "tasks", FindingLevel.Wrong, work.Name, $"Tasks for {work.Name} are stuck", $"{work.Queued:N0} wait for '{work.Name}', and {reason}",
-                paused is null ? $"agentnet agents --capability {work.Name}" : $"agentnet agents resume {paused}");
+                paused is null ? $"agentnet agents --capability {work.Name}" : ResumeCommandOf(paused));
         }
     }
 
@@ -196,14 +196,22 @@ internal static class DiagnosisRules
         {
             if (CountOf(pool, status => status == AgentStatus.Unhealthy) is { } unhealthy)
                 yield return Find("agents-unhealthy", FindingLevel.Warning, "unhealthy", $"The health check of {unhealthy} keeps failing. They get no tasks until it succeeds.", $"agentnet agents {pool.Key}");
-            if (CountOf(pool, status => status == AgentStatus.Disconnected) is { } disconnected)
+            var (first, disconnected) = (pool.First().Agent, CountOf(pool, status => status == AgentStatus.Disconnected));
+            if (disconnected is not null && first.IsWorker)
+                yield return Find(
+                    "agents-disconnected", FindingLevel.Warning, "silent", $"The program of {disconnected} has ended, hangs, or cannot reach a node.",
+                    first.Host == "" ? $"agentnet agents {pool.Key}" : $"agentnet workers {first.Client}");
+            else if (disconnected is not null)
                 yield return Find("agents-disconnected", FindingLevel.Warning, "moving", $"The node of {disconnected} is gone or does not answer. They start elsewhere if their service runs on another node.", $"agentnet agents {pool.Key}");
             if (CountOf(pool, IsPaused) is { } paused)
-                yield return Find("agents-paused", FindingLevel.Hint, "paused", $"{paused} get no tasks until they are resumed.", $"agentnet agents resume {pool.Key}");
+                yield return Find("agents-paused", FindingLevel.Hint, "paused", $"{paused} get no tasks until they are resumed.", ResumeCommandOf(first));
 
             Finding Find(string rule, FindingLevel level, string state, string detail, string command) => new(rule, "agents", level, pool.Key, $"{pool.Key} is {state}", detail, command);
         }
     }
+
+    private static string ResumeCommandOf(RegisteredAgent agent) =>
+        agent is { IsWorker: true, Host: not "" } ? $"agentnet workers resume {agent.Client}" : $"agentnet agents resume {agent.Name}";
 
     private static IEnumerable<Finding> CheckVersions(NetworkHealth network)
     {

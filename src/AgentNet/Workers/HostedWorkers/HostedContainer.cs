@@ -22,6 +22,11 @@ internal sealed class HostedContainer(DockerClient client, string name, string w
     private string _lastError = "";
     private DateTimeOffset _printedAt;
 
+    /// <summary>Connects the container to its node, if it is a sandbox. The container owns it.</summary>
+    public SandboxRelay? Relay { get; set; }
+
+    public bool IsCutOff => Relay is { IsAlive: false };
+
     /// <summary>What the engine of this machine can limit.</summary>
     private string Limits => (options.Memory is not null, options.Cpu is not null, engine.MemoryLimit, engine.CPUCfsQuota) switch
     {
@@ -48,6 +53,16 @@ internal sealed class HostedContainer(DockerClient client, string name, string w
     public void Describe(HostedInstance report) => (report.Container, report.Limits) = (name, Limits);
 
     public async Task<string> WaitForEndAsync()
+    {
+        var exit = WaitForExitAsync();
+        if (Relay is null || await Task.WhenAny(exit, Relay.Closed) == exit) return await exit;
+
+        Kill();
+        await exit;
+        return "The relay of its sandbox has ended, or the container engine has restarted";
+    }
+
+    private async Task<string> WaitForExitAsync()
     {
         while (true)
         {
@@ -80,7 +95,14 @@ internal sealed class HostedContainer(DockerClient client, string name, string w
     {
         // An engine that does not answer must not keep the node from stopping.
         _killed.CancelAfter(TimeToEnd);
-        _ = SendAsync(RemoveAsync(client, name));
+        _ = KillAsync();
+
+        async Task KillAsync()
+        {
+            // Before Podman removes a container, it gives the program 10 s to stop.
+            await SendAsync(client.Containers.KillContainerAsync(name, new ContainerKillParameters()));
+            await SendAsync(RemoveAsync(client, name));
+        }
     }
 
     public void CheckMemory(IReadOnlyDictionary<int, SessionUsage> sessions)
@@ -106,9 +128,11 @@ internal sealed class HostedContainer(DockerClient client, string name, string w
 
     public async ValueTask DisposeAsync()
     {
+        Relay?.Dispose();
         try
         {
             await RemoveAsync(client, name);
+            if (options.UsesRelay) await RemoveAsync(client, name + SandboxRelay.NameSuffix);
         }
         catch (Exception failure) when (IsExpected(failure))
         {

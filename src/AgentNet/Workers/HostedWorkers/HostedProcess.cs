@@ -15,6 +15,8 @@ internal sealed class HostedProcess : IInstanceProgram
     private HostedProcess(string worker, HostedWorkerOptions options, ControlGroup? group, InstanceProcess process) =>
         (_worker, _options, _group, _process) = (worker, options, group, process);
 
+    public bool IsCutOff => false;
+
     private string Limits =>
         _group is not null ? "cgroup"
         : _options.Memory is not null && OperatingSystem.IsLinux() ? _options.Cpu is null ? "measured" : "measured, only for memory"

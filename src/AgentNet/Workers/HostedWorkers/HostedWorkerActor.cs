@@ -17,17 +17,25 @@ internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan EmptyReportInterval = TimeSpan.FromSeconds(2);
 
     private readonly WorkerHost _host;
+    private readonly WorkerCommands _commands;
+    private readonly CancellationTokenSource _stop = new();
     private readonly bool _hasWorkers;
     private readonly bool _hasContainers;
 
-    public HostedWorkerActor(WorkerHost host, IRequiredActor<WorkerManager> manager, AgentNetOptions options, Database database)
+    public HostedWorkerActor(WorkerHost host, IRequiredActor<WorkerManager> manager, AgentNetOptions options, Database database, WorkerCommands commands)
     {
         _host = host;
+        _commands = commands;
         var cluster = Cluster.Get(Context.System);
         var node = NodeId.Of(cluster.SelfUniqueAddress);
         _hasWorkers = options.HostedWorkers.Count > 0;
         _hasContainers = options.HostedWorkers.Values.Any(worker => worker.Image is not null);
-        var containers = host.Containers = new ContainerEngine(options.ContainerEngine, database.StoreId, node, () => [.. cluster.State.Members.Select(member => NodeId.Of(member.UniqueAddress))]);
+        var containers = host.Containers = new ContainerEngine(
+            options.ContainerEngine, database.StoreId, node, () => [.. cluster.State.Members.Select(member => NodeId.Of(member.UniqueAddress))])
+        {
+            RelayImage = options.ContainerRelayImage,
+            OpenSandboxServer = () => host.OpenSandboxServer!(),
+        };
 
         // The other nodes have started instances in place of these.
         cluster.RegisterOnMemberRemoved(host.KillAll);
@@ -51,9 +59,14 @@ internal sealed class HostedWorkerActor : ReceiveActor, IWithTimers
     {
         Timers.StartPeriodicTimer("report", new SendReport(), ReportInterval, _hasWorkers ? ReportInterval : EmptyReportInterval);
         if (_hasContainers) Timers.StartPeriodicTimer("clean", new RemoveLeftovers(), CleaningInterval);
+        if (_hasWorkers) _ = Task.Run(() => _commands.WatchAsync(_host.SeeCommands, _stop.Token));
     }
 
-    protected override void PostStop() => _host.KillAll();
+    protected override void PostStop()
+    {
+        _stop.Cancel();
+        _host.KillAll();
+    }
 
     private sealed record SendReport;
     private sealed record RemoveLeftovers;

@@ -13,6 +13,7 @@ public sealed class HostedWorkerOptions
     private const int MaxUnits = 1_000_000;
     private const string DefaultFolder = ".";
 
+    private static readonly TimeSpan DefaultStartTimeout = TimeSpan.FromMinutes(5);
     private static readonly Dictionary<string, long> Units = new() { ["Ki"] = 1L << 10, ["Mi"] = 1L << 20, ["Gi"] = 1L << 30 };
 
     /// <summary>The command that starts the program, such as "python3 countdown.py". A shell runs it.</summary>
@@ -24,7 +25,16 @@ public sealed class HostedWorkerOptions
     /// <summary>The runtime of the container, such as runsc for gVisor. The default is that of the engine.</summary>
     public string? Runtime { get; set; }
 
-    /// <summary>The network of the container. By default it shares that of the machine, and so reaches the node at localhost.</summary>
+    /// <summary>
+    /// Whether the container runs without root, privileges and network, and reaches its node only as this worker. With the defaults of 0.4,
+    /// the default is true.
+    /// </summary>
+    public bool? Sandbox { get; set; }
+
+    /// <summary>The GPUs of each container: "all", a number, or devices such as "device=0,1".</summary>
+    public string? Gpus { get; set; }
+
+    /// <summary>The network of the container, such as bridge. By default a sandbox has none, and other containers share that of the machine.</summary>
     public string? Network { get; set; }
 
     /// <summary>The address at which the container reaches this node, if that is not localhost. Each node needs its own.</summary>
@@ -46,6 +56,18 @@ public sealed class HostedWorkerOptions
     /// <summary>The memory that each instance may use, with all processes that it starts, such as 512Mi or 2Gi.</summary>
     public string? Memory { get; set; }
 
+    /// <summary>
+    /// The time in which a program must ask for its first task, or else is started again. With the defaults of 0.4 it is 5 minutes, and
+    /// otherwise there is no limit.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
+    public TimeSpan? StartTimeout { get; set; }
+
+    /// <summary>Whether the program runs in a sandbox, by <see cref="Sandbox"/> or by the defaults.</summary>
+    internal bool IsSandbox { get; set; }
+
+    internal bool UsesRelay => IsSandbox && Url is null;
+
     /// <summary>Returns <see cref="Memory"/> in bytes, or null if it is not set or not valid.</summary>
     internal long? ReadMemory() =>
         Memory is { Length: > 2 } && Units.TryGetValue(Memory[^2..], out var unit) && long.TryParse(Memory[..^2], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is > 0 and <= MaxUnits
@@ -55,7 +77,16 @@ public sealed class HostedWorkerOptions
     /// <summary>Returns the smallest and the largest number of instances, or null if <see cref="Instances"/> is neither a number nor a range.</summary>
     internal InstanceRange? ReadInstances() => InstanceRange.Parse(Instances);
 
-    internal void Check(string name)
+    /// <summary>Applies the defaults, and checks the result.</summary>
+    /// <param name="hasNewDefaults">Whether the program has the defaults of 0.4 or later.</param>
+    internal void Complete(string name, bool hasNewDefaults)
+    {
+        IsSandbox = Image is not null && (Sandbox ?? hasNewDefaults);
+        if (hasNewDefaults) StartTimeout ??= DefaultStartTimeout;
+        Check(name);
+    }
+
+    private void Check(string name)
     {
         var setting = $"AgentNet:HostedWorkers:{name}";
         if (!Names.IsValid(name)) throw Wrong($"'{setting}' has a name that cannot be used. Use up to 100 letters, digits, '.', '_' and '-'.");
@@ -63,7 +94,11 @@ public sealed class HostedWorkerOptions
         if (Image is not null && (Command != "" || Folder != DefaultFolder)) throw Wrong($"'{setting}' has an Image, so it can have neither Command nor Folder. The image contains the program.");
         if (Image is null && (Runtime ?? Network ?? Url?.OriginalString) is not null) throw Wrong($"'{setting}' has no Image. Runtime, Network and Url are only for containers.");
         if (Url is not null && !(Url.IsAbsoluteUri && Url.Scheme is "http" or "https")) throw Wrong($"'{setting}:Url' cannot be '{Url}'. Write it like https://node1.example.com:8443.");
-        if (!ContainerNetwork.IsShared(Network) && Url is not { IsLoopback: false })
+        if (Image is null && (Sandbox == true || Gpus is not null)) throw Wrong($"'{setting}' has no Image. Sandbox and Gpus are only for containers.");
+        if (Gpus is not null && !ContainerGpus.IsValid(Gpus))
+            throw Wrong($"'{setting}:Gpus' cannot be '{Gpus}'. Write all, a number such as 2, or device=0,1.");
+        if (IsSandbox) SandboxRules.CheckSettings(name, this);
+        if (!UsesRelay && !ContainerNetwork.IsShared(Network) && Url is not { IsLoopback: false })
             throw Wrong($"'{setting}' has a network of its own, '{Network}', from which it cannot reach this node at localhost. Set Url to an address of this node that it can reach, such as https://node1.example.com:8443, or remove Network.");
         InstanceRange.Check(setting, Instances);
         if (Memory is not null && ReadMemory() is null) throw Wrong($"'{setting}:Memory' cannot be '{Memory}'. Write it like 512Mi or 2Gi.");

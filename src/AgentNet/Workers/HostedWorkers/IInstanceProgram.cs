@@ -5,6 +5,9 @@ namespace AgentNet.Workers.HostedWorkers;
 /// <summary>A running program of a hosted worker: a process or a container.</summary>
 internal interface IInstanceProgram : IAsyncDisposable
 {
+    /// <summary>Whether the requests of the program cannot reach the node now, through no fault of its own.</summary>
+    bool IsCutOff { get; }
+
     /// <summary>Adds its process or container to the report, and what limits it.</summary>
     void Describe(HostedInstance report);
 

@@ -4,7 +4,8 @@ using Docker.DotNet.Models;
 namespace AgentNet.Workers.HostedWorkers;
 
 /// <summary>Downloads an image that the engine does not have.</summary>
-internal sealed class ImageDownload(DockerClient client, string worker, string image) : IProgress<JSONMessage>
+/// <param name="setting">The setting that names the image.</param>
+internal sealed class ImageDownload(DockerClient client, string setting, string image) : IProgress<JSONMessage>
 {
     private const string DefaultTag = "latest";
 
@@ -18,9 +19,23 @@ internal sealed class ImageDownload(DockerClient client, string worker, string i
     /// <summary>Returns the tag to download, since an engine downloads all if none is named. It is empty if the image itself has one.</summary>
     internal static string TagOf(string image) => image[(image.LastIndexOf('/') + 1)..].AsSpan().ContainsAny(':', '@') ? "" : DefaultTag;
 
+    /// <summary>Sends a request that needs the image. If the engine lacks it, downloads the image and repeats the request.</summary>
     /// <param name="show">Receives how much has been downloaded.</param>
     /// <exception cref="AgentNetException">There is no such image, or it needs credentials.</exception>
-    public async Task RunAsync(Action<string> show, CancellationToken cancellationToken)
+    public async Task<T> UseAsync<T>(Func<Task<T>> request, Action<string> show, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await request();
+        }
+        catch (DockerImageNotFoundException)
+        {
+            await RunAsync(show, cancellationToken);
+            return await request();
+        }
+    }
+
+    private async Task RunAsync(Action<string> show, CancellationToken cancellationToken)
     {
         _show = show;
         _show($"downloads {image}");
@@ -37,7 +52,7 @@ internal sealed class ImageDownload(DockerClient client, string worker, string i
 
         var advice = SignInWords.Any(word => _error.Contains(word, StringComparison.OrdinalIgnoreCase))
             ? $"If it needs credentials, sign in on this machine with `docker login`, and download it with `docker pull {image}`"
-            : $"Correct AgentNet:HostedWorkers:{worker}:Image";
+            : $"Correct {setting}";
         throw new AgentNetException("container-failed", $"The image {image} cannot be downloaded: {_error.TrimEnd('.')}. {advice}");
     }
 

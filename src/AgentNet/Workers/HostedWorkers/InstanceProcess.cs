@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace AgentNet.Workers.HostedWorkers;
@@ -37,10 +38,13 @@ internal sealed class InstanceProcess : IDisposable
         wait $! 2>/dev/null
         """;
 
+    private const int ContinueSignal = 18;
+
     // A process that has escaped, such as a daemon with its own session, may keep the output open for days.
     private static readonly TimeSpan OutputTimeout = TimeSpan.FromSeconds(3);
 
     private readonly Process _process;
+    private readonly int _id;
     private readonly WindowsJob? _job;
     private readonly TaskCompletionSource _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task _output;
@@ -53,6 +57,7 @@ internal sealed class InstanceProcess : IDisposable
         process.EnableRaisingEvents = true;
         process.Exited += (_, _) => _exited.TrySetResult();
         process.Start();
+        _id = process.Id;
         _input = process.StandardInput.BaseStream;
         if (OperatingSystem.IsWindows())
         {
@@ -71,7 +76,7 @@ internal sealed class InstanceProcess : IDisposable
     }
 
     /// <summary>The id of the shell that runs the program. On Linux it is also the id of the session.</summary>
-    public int Id => _process.Id;
+    public int Id => _id;
 
     /// <param name="write">Receives each line that the program prints.</param>
     /// <param name="group">The control group that the program joins; null for that of this node.</param>
@@ -123,6 +128,9 @@ internal sealed class InstanceProcess : IDisposable
     {
         if (OperatingSystem.IsWindows()) _job!.Dispose();
         else _input.Dispose();
+
+        // After SIGSTOP to the whole group, the shell that reads the pipe is stopped too.
+        if (OperatingSystem.IsLinux() && !_exited.Task.IsCompleted) _ = SendSignal(-_id, ContinueSignal);
     }
 
     public void Dispose()
@@ -130,6 +138,9 @@ internal sealed class InstanceProcess : IDisposable
         Kill();
         _process.Dispose();
     }
+
+    [DllImport("libc", EntryPoint = "kill")]
+    private static extern int SendSignal(int process, int signal);
 
     private void SendLine()
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net;
 using AgentNet.Joining;
 using AgentNet.Messages;
 using AgentNet.Registry;
@@ -39,12 +40,16 @@ public sealed class WorkerHost(
     private long _lastOrder;
     private long _lastNumber;
     private volatile bool _isLeaving;
+    private volatile IReadOnlyDictionary<string, WorkerCommand>? _commands;
 
     /// <summary>The coordinator gives a task to another agent if its worker does not renew it for this long.</summary>
     internal TimeSpan WorkerLease => options.Tasks.WorkerLease;
 
     /// <summary>Runs the workers that are containers. It is null until the node has its place in the cluster.</summary>
     internal ContainerEngine? Containers { get; set; }
+
+    /// <summary>Returns the address at which the HTTP interface serves sandboxes. It is null until that interface starts.</summary>
+    internal Func<Task<IPEndPoint>>? OpenSandboxServer { get; set; }
 
     /// <summary>Whether this node has started, and can run instances.</summary>
     internal bool IsReady => host.ApplicationStarted.IsCancellationRequested;
@@ -62,6 +67,20 @@ public sealed class WorkerHost(
     /// <summary>Finds the instance whose program sends this key; null for the key of any other client.</summary>
     public WorkerInstance? Find(string key) => _instances.GetValueOrDefault(key);
 
+    /// <summary>Returns the last command for a worker. It is null until this node has read the commands.</summary>
+    internal WorkerCommand? CommandOf(string worker) => _commands?.GetValueOrDefault(worker, WorkerCommand.None);
+
+    internal void SeeCommands(IReadOnlyDictionary<string, WorkerCommand> commands)
+    {
+        // The operator may have mended the program.
+        foreach (var (worker, _) in commands.Where(command => command.Value != CommandOf(command.Key))) _failures.TryRemove(worker, out _);
+        _commands = commands;
+    }
+
+    /// <summary>Returns how long the program of these agents may be silent.</summary>
+    internal TimeSpan LeaseOf(IEnumerable<string> agents) =>
+        agents.Select(id => TimeSpan.FromMilliseconds(registry.View.Find(id)?.AwayFor ?? 0)).Append(WorkerLease).Max();
+
     internal HostReport Report(string node)
     {
         Node = node;
@@ -74,6 +93,8 @@ public sealed class WorkerHost(
                 Name = name,
                 MinInstances = min,
                 MaxInstances = max,
+                Command = CommandOf(name)?.Id ?? "",
+                Paused = CommandOf(name)?.Verb == WorkerCommand.Pause,
                 Failures = _failures.GetValueOrDefault(name),
                 Instances = { _instances.Values.Where(instance => instance.Worker == name).Select(Report).OrderBy(instance => instance.Number) },
             });
@@ -170,6 +191,13 @@ public sealed class WorkerHost(
     {
         var isPaused = registry.View.Find(agentId)?.Status is AgentStatus.Inactive or AgentStatus.Maintenance;
         if (!isPaused || status == AgentStatus.Removed) manager.ActorRef.Tell(new SetAgentStatus { AgentId = agentId, Status = status });
+    }
+
+    /// <summary>Keeps an agent without a program in the registry while its worker is paused, so that tasks for it are accepted and wait.</summary>
+    internal void SetPaused(string agentId, bool isPaused)
+    {
+        manager.ActorRef.Tell(new WorkerSeen { AgentId = agentId });
+        manager.ActorRef.Tell(new SetAgentStatus { AgentId = agentId, Status = isPaused ? AgentStatus.Inactive : AgentStatus.Disconnected });
     }
 
     internal void KillAll()

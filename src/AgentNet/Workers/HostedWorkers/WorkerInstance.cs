@@ -5,7 +5,7 @@ using AgentNet.Workers.HostedWorkers;
 
 namespace AgentNet.HostedWorkers;
 
-/// <summary>An instance of a hosted worker: its program, which starts again when it ends, and the tasks that it has fetched.</summary>
+/// <summary>An instance of a hosted worker: its program, which starts again when it ends or hangs, and the tasks that it has fetched.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorkerInstance
 {
@@ -18,6 +18,7 @@ public sealed class WorkerInstance
     private static readonly TimeSpan TimeToProve = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan TimeToEnd = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly WorkerHost _host;
     private readonly HostedWorkerOptions _options;
@@ -32,6 +33,7 @@ public sealed class WorkerInstance
     private HashSet<string> _formerAgents = [];
     private long _idleSince = Stopwatch.GetTimestamp();
     private int _requests;
+    private volatile WorkerCommand? _startedAfter;
 
     internal WorkerInstance(WorkerHost host, string worker, HostedWorkerOptions options, long number) =>
         (_host, Worker, _options, _report) = (host, worker, options, new HostedInstance { Number = number });
@@ -51,7 +53,17 @@ public sealed class WorkerInstance
 
     internal bool IsNodeStopping => _host.IsLeaving;
 
+    internal bool IsSandbox => _options.IsSandbox;
+
+    /// <summary>Watches the present program. Its requests are signs of life.</summary>
+    internal SilenceWatch Watch { get; private set; } = new();
+
     private bool IsStopping => _stop.IsCancellationRequested;
+
+    private WorkerCommand? Command => _host.CommandOf(Worker);
+
+    /// <summary>Whether an operator has restarted or paused the worker since the present program has started.</summary>
+    private bool IsOrderedToEnd => Command is { Verb: WorkerCommand.Restart or WorkerCommand.Pause } command && command != _startedAfter;
 
     private bool IsBusy
     {
@@ -65,13 +77,14 @@ public sealed class WorkerInstance
     internal async Task<RunAttempt?> FetchAsync(string agentId, Func<CancellationToken, Task<RunAttempt?>> fetch, CancellationToken cancellationToken)
     {
         var programEnd = _programEnd.Token;
-        if (IsStopping || programEnd.IsCancellationRequested)
+        if (IsStopping || programEnd.IsCancellationRequested || IsOrderedToEnd)
         {
             // Keeps the program from asking again at once.
             await Task.Delay(FirstPause, cancellationToken);
             return null;
         }
 
+        Watch.NoteFetch();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token, programEnd);
         lock (_lock)
         {
@@ -85,7 +98,7 @@ public sealed class WorkerInstance
             var run = await fetch(end.Token);
             lock (_lock)
             {
-                if (programEnd.IsCancellationRequested)
+                if (programEnd.IsCancellationRequested || IsOrderedToEnd)
                 {
                     if (run is not null) _host.GiveBack(run.Attempt, Worker, "The program had ended before it got the task", isCrash: false);
                     return null;
@@ -132,6 +145,8 @@ public sealed class WorkerInstance
             report.Idle = report.Tasks > 0 ? 0 : (long)Stopwatch.GetElapsedTime(_idleSince).TotalMilliseconds;
             report.AgentIds.Add(_agents.Order(StringComparer.Ordinal));
             if (IsStopping) report.State = InstanceState.Stopping;
+            else if (report.State == InstanceState.Paused && Command?.Verb != WorkerCommand.Pause) report.State = InstanceState.Starting;
+            else if (_program is not null && IsOrderedToEnd) report.Activity = report.Tasks > 0 ? "finishes its tasks" : "ends its program";
             return report;
         }
     }
@@ -169,33 +184,77 @@ public sealed class WorkerInstance
 
     private async Task RunAsync()
     {
-        while (!IsStopping)
+        var hangs = 0;
+        while (await WaitUntilResumedAsync())
         {
             var started = Stopwatch.GetTimestamp();
+            Watch = new SilenceWatch(hangs);
             _programEnd = new();
-            var reason = await RunProgramAsync();
+            var (reason, kind) = await RunProgramAsync();
 
             // The server may not know yet that the program's connections are closed, and its waiting request would get the same task again.
             await _programEnd.CancelAsync();
-            GiveBackTasks(ProgramEnd.RemoveDetails(reason));
+            GiveBackTasks(ProgramEnd.RemoveDetails(reason), kind);
             if (IsStopping) return;
 
-            var failures = _host.CountEnd(Worker, isFailure: Stopwatch.GetElapsedTime(started) < TimeToProve);
-            var pause = FirstPause * Math.Pow(2, Math.Min(failures, 10) - 1);
-            if (pause > LongestPause) pause = LongestPause;
+            hangs = kind == EndKind.Hang ? Watch.Hangs : 0;
             lock (_lock)
             {
-                (_report.State, _report.LastEnd, _report.ProcessId, _report.Container, _report.Activity) = (InstanceState.Failed, reason, 0, "", "");
-                _report.NextStartAt = (DateTimeOffset.UtcNow + pause).ToUnixTimeMilliseconds();
+                (_report.LastEnd, _report.ProcessId, _report.Container, _report.Activity) = (reason, 0, "", "");
+                _report.State = kind == EndKind.Ordered ? InstanceState.Starting : InstanceState.Failed;
             }
 
-            _host.Log(Worker, LogLevel.Warning, $"{reason.TrimEnd('.')}. It starts again in {pause.TotalSeconds} s.");
-            await Task.Delay(pause, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (kind == EndKind.Ordered) _host.Log(Worker, LogLevel.Information, $"{reason}.");
+            else await BackOffAsync(reason, isFailure: kind == EndKind.Hang ? !Watch.IsStable : Stopwatch.GetElapsedTime(started) < TimeToProve);
         }
     }
 
+    /// <summary>Waits while the worker is paused, or the node does not know that yet. Returns false if the instance stops.</summary>
+    private async Task<bool> WaitUntilResumedAsync()
+    {
+        var isPaused = false;
+        while (!IsStopping)
+        {
+            var command = Command;
+            if (command is { Verb: not WorkerCommand.Pause })
+            {
+                if (isPaused) ShowPause(isPaused: false);
+                _startedAfter = command;
+                return true;
+            }
+
+            if (command is not null && !isPaused) ShowPause(isPaused = true);
+            await Task.Delay(isPaused ? WatchInterval : LookInterval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return false;
+    }
+
+    private void ShowPause(bool isPaused)
+    {
+        lock (_lock)
+        {
+            _report.State = isPaused ? InstanceState.Paused : InstanceState.Starting;
+            _report.NextStartAt = 0;
+            foreach (var agent in _formerAgents) _host.SetPaused(agent, isPaused);
+        }
+    }
+
+    /// <summary>Waits before the next start. The command of an operator ends the wait.</summary>
+    private async Task BackOffAsync(string reason, bool isFailure)
+    {
+        var pause = FirstPause * Math.Pow(2, Math.Min(_host.CountEnd(Worker, isFailure), 10) - 1);
+        if (pause > LongestPause) pause = LongestPause;
+        lock (_lock) _report.NextStartAt = (DateTimeOffset.UtcNow + pause).ToUnixTimeMilliseconds();
+
+        _host.Log(Worker, LogLevel.Warning, $"{reason.TrimEnd('.')}. It starts again in {pause.TotalSeconds} s.");
+        var command = Command;
+        for (var left = pause; left > TimeSpan.Zero && !IsStopping && !IsOrderedToEnd && Command == command; left -= WatchInterval)
+            await Task.Delay(WatchInterval, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     /// <summary>Runs the program once, and returns why it has ended.</summary>
-    private async Task<string> RunProgramAsync()
+    private async Task<(string Reason, EndKind Kind)> RunProgramAsync()
     {
         try
         {
@@ -212,17 +271,61 @@ public sealed class WorkerInstance
 
             // It may have been stopped while it was starting.
             if (IsStopping) program.Kill();
-            return await program.WaitForEndAsync();
+            return await SuperviseAsync(program);
         }
         catch (Exception failure)
         {
             // Whatever is wrong with a program must not disturb its node.
-            return $"The program cannot be started: {failure.Message}";
+            return ($"The program cannot be started: {failure.Message}", EndKind.Exit);
         }
         finally
         {
             _program = null;
         }
+    }
+
+    /// <summary>Waits until the program ends. Ends it if it hangs, or an operator orders that.</summary>
+    private async Task<(string Reason, EndKind Kind)> SuperviseAsync(IInstanceProgram program)
+    {
+        var end = program.WaitForEndAsync();
+        while (await Task.WhenAny(end, Task.Delay(WatchInterval)) != end)
+        {
+            if (IsStopping) continue;
+            if (IsOrderedToEnd)
+            {
+                var reason = Command?.Verb == WorkerCommand.Pause ? "An operator has paused it" : "An operator has restarted it";
+                await FinishAsync(program, end);
+                return (reason, EndKind.Ordered);
+            }
+
+            TimeSpan lease;
+            lock (_lock) lease = _host.LeaseOf(_agents);
+            if (Watch.Advance(WatchInterval, lease, _options.StartTimeout) is not { } silence) continue;
+
+            var verdict = program.IsCutOff ? ("The relay of its sandbox does not answer", EndKind.CutOff) : (silence, EndKind.Hang);
+            await _programEnd.CancelAsync();
+            program.Kill();
+            await end;
+            return verdict;
+        }
+
+        return (await end, EndKind.Exit);
+    }
+
+    /// <summary>Ends the program after its tasks. A command with force, which may also come later, ends it at once.</summary>
+    private async Task FinishAsync(IInstanceProgram program, Task end)
+    {
+        await _programEnd.CancelAsync();
+        while (IsBusy && !end.IsCompleted && Command?.Force != true) await Task.Delay(LookInterval);
+
+        if (Command?.Force != true)
+        {
+            program.Terminate();
+            await Task.WhenAny(end, Task.Delay(TimeToEnd));
+        }
+
+        if (!end.IsCompleted) program.Kill();
+        await end;
     }
 
     private async Task<IInstanceProgram> StartProgramAsync(Dictionary<string, string> access) => _options.Image is null
@@ -237,13 +340,17 @@ public sealed class WorkerInstance
     }
 
     /// <summary>Gives the tasks of a program that has ended to other agents. Its agents stay known until the next program registers its own.</summary>
-    private void GiveBackTasks(string cause)
+    private void GiveBackTasks(string cause, EndKind kind)
     {
         lock (_lock)
         {
             // Later attempts count as crashes. Otherwise a task could end its program again and again.
             foreach (var (attempt, fetched) in _attempts)
-                _host.GiveBack(attempt, Worker, cause, isCrash: !IsStopping && fetched.Number > FetchedAttempt.MaxFreeRetries);
+            {
+                var isCrash = kind == EndKind.Hang || (kind == EndKind.Exit && fetched.Number > FetchedAttempt.MaxFreeRetries);
+                _host.GiveBack(attempt, Worker, cause, isCrash && !IsStopping);
+            }
+
             _attempts.Clear();
             foreach (var agent in _agents) _host.SetStatus(agent, AgentStatus.Disconnected);
             _formerAgents = [.. _formerAgents, .. _agents];
@@ -265,6 +372,14 @@ public sealed class WorkerInstance
         var expired = _attempts.Where(one => Stopwatch.GetElapsedTime(one.Value.RenewedAt) > _host.WorkerLease).ToList();
         foreach (var (attempt, _) in expired) _attempts.Remove(attempt);
         return _attempts.Count;
+    }
+
+    private enum EndKind
+    {
+        Exit,
+        Hang,
+        CutOff,
+        Ordered,
     }
 
     /// <param name="Number">1 for the first attempt of the task.</param>

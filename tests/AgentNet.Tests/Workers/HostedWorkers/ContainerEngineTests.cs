@@ -22,7 +22,11 @@ public sealed class ContainerEngineTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _standIn = await EngineStandIn.StartAsync();
-        _engine = new ContainerEngine(_standIn.Address, "shop", "n1", () => _nodes);
+        _engine = new ContainerEngine(_standIn.Address, "shop", "n1", () => _nodes)
+        {
+            RelayImage = "python:3",
+            OpenSandboxServer = () => Task.FromResult(new IPEndPoint(IPAddress.Loopback, 0)),
+        };
     }
 
     public async Task DisposeAsync() => await _standIn.DisposeAsync();
@@ -48,6 +52,71 @@ public sealed class ContainerEngineTests : IAsyncLifetime
         $"{report.Container} {report.Limits}".ShouldBe($"{_standIn.Containers.Keys.Single()} container");
         (await program.MeasureAsync(new Dictionary<int, SessionUsage>())).ShouldBe(new SessionUsage(TimeSpan.FromMilliseconds(352), 15 << 20, 2));
         File.Delete(authority);
+    }
+
+    [TheoryIf(Has.Unix)]
+    [InlineData(null, "none")]
+    [InlineData("internal", "internal")]
+    public async Task A_sandbox_and_its_relay_have_no_root_no_privileges_and_no_way_to_localhost(string? network, string networkOfRelay)
+    {
+        (_options.IsSandbox, _options.Network) = (true, network);
+
+        var program = await StartAsync(("AGENTNET_URL", "https://localhost:8443/agents"), ("AGENTNET_KEY", "secret"), ("AGENTNET_CA", "/no/such.crt"));
+
+        var name = _standIn.Containers.Keys.MinBy(key => key.Length)!;
+        Describe(name).ShouldBe($"countdown:1 65532:65532 container:{name}-relay ALL no-new-privileges 4096");
+        Describe($"{name}-relay").ShouldBe($"python:3 65532:65532 {networkOfRelay} ALL no-new-privileges 4096");
+        $"{_standIn.Containers[$"{name}-relay"].Settings["HostConfig"]!["LogConfig"]!["Type"]}".ShouldBe("none");
+        _standIn.Containers[name].Settings["Env"]!.AsArray().Select(one => $"{one}").ShouldContain("AGENTNET_URL=http://127.0.0.1:18558/agents");
+
+        // The next node removes both if this one is killed.
+        await _engine.RemoveLeftoversAsync();
+        _standIn.Containers.Count.ShouldBe(2);
+        await new ContainerEngine(_standIn.Address, "shop", "n2", () => ["n2"]).RemoveLeftoversAsync();
+        _standIn.Containers.ShouldBeEmpty();
+        await program.DisposeAsync();
+
+        string Describe(string container)
+        {
+            var (settings, host) = (_standIn.Containers[container].Settings, _standIn.Containers[container].Settings["HostConfig"]!);
+            return $"{settings["Image"]} {settings["User"]} {host["NetworkMode"]} {host["CapDrop"]![0]} {host["SecurityOpt"]![0]} {host["PidsLimit"]}";
+        }
+    }
+
+    [TheoryIf(Has.Unix)]
+    [InlineData("bridge", null, "the network 'bridge' can reach all ports at localhost")]
+    [InlineData(null, "manifest unknown", "Correct AgentNet:ContainerRelayImage")]
+    public async Task A_sandbox_that_cannot_be_isolated_does_not_start(string? network, string? refusal, string reason)
+    {
+        (_options.IsSandbox, _options.Network, _standIn.DownloadRefusal) = (true, network, refusal);
+
+        (await Should.ThrowAsync<AgentNetException>(() => StartAsync(("AGENTNET_URL", "http://localhost:8080")))).Message.ShouldContain(reason);
+
+        _standIn.Containers.ShouldBeEmpty();
+    }
+
+    [TheoryIf(Has.Unix)]
+    [InlineData("Engine", "all", "-1 gpu ")]
+    [InlineData("Engine", "2", "2 gpu ")]
+    [InlineData("Engine", "device=0,GPU-3a", "0 gpu 0,GPU-3a")]
+    [InlineData("Podman Engine", "all", "0 cdi nvidia.com/gpu=all")]
+    [InlineData("Podman Engine", "2", "0 cdi nvidia.com/gpu=0,nvidia.com/gpu=1")]
+    public async Task A_container_gets_its_GPUs(string product, string gpus, string request)
+    {
+        (_standIn.Product, _options.Gpus) = (product, gpus);
+
+        await StartAsync();
+
+        var asked = Container.Settings["HostConfig"]!["DeviceRequests"]![0]!;
+        $"{asked["Count"] ?? 0} {asked["Driver"]}{asked["Capabilities"]?[0]![0]} {string.Join(',', asked["DeviceIDs"]!.AsArray())}".ShouldBe(request);
+    }
+
+    [FactIf(Has.Unix)]
+    public async Task A_container_does_not_start_without_its_GPUs()
+    {
+        (_standIn.Product, _standIn.Version, _options.Gpus) = ("Podman Engine", "4.9.3", "all");
+
+        (await Should.ThrowAsync<AgentNetException>(() => StartAsync())).Message.ShouldStartWith("Podman 4.9.3 passes no GPUs");
     }
 
     [TheoryIf(Has.Unix)]

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Tests.HostedWorkers;
@@ -26,7 +27,19 @@ public sealed class EngineStandIn : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(server => server.ListenUnixSocket(_folder["engine.sock"]));
         _app = builder.Build();
-        _app.MapGet("/info", () => Json("""{"MemoryLimit":true,"CpuCfsQuota":true,"OperatingSystem":"Debian GNU/Linux 12 (bookworm)"}"""));
+        _app.MapGet("/info", () => Json(
+            """{"MemoryLimit":true,"CpuCfsQuota":true,"PidsLimit":true,"OSType":"linux","OperatingSystem":"Debian GNU/Linux 12 (bookworm)"}"""));
+        _app.MapGet("/version", () => Json($$"""{"Version":"{{Version}}","Components":[{"Name":"{{Product}}"}]}"""));
+        _app.MapGet("/networks/{name}", (string name) => Json($$"""{"Name":"{{name}}","Driver":"bridge","Internal":{{Word(name == "internal")}} }"""));
+        _app.MapGet("/images/{**path}", (string path) => Images.Contains(path[..^"/json".Length])
+            ? Json("""{"Config":{"User":""} }""")
+            : Refuse(404, "No such image"));
+        _app.MapPost("/containers/{name}/attach", async (string name, HttpContext http) =>
+        {
+            var container = Containers[name];
+            await container.Relay.RunAsync(await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync(), container.Ended.Task);
+        });
+        _app.MapPost("/containers/{name}/kill", (string name) => Containers.GetValueOrDefault(name)?.End(137));
         _app.MapGet("/containers/json", List);
         _app.MapPost("/containers/create", CreateAsync);
         _app.MapPost("/images/create", (string fromImage, string? tag) =>
@@ -50,6 +63,9 @@ public sealed class EngineStandIn : IAsyncDisposable
         _app.MapPost("/containers/{name}/stop", (string name) => Containers[name].End(143));
         _app.MapDelete("/containers/{name}", (string name) =>
         {
+            // Podman refuses this, and Docker does not.
+            if (Containers.Values.Any(other => $"{other.Settings["HostConfig"]?["NetworkMode"]}" == $"container:{name}"))
+                return Refuse(500, $"container {name} has dependent containers which must be removed before it");
             if (!Containers.TryRemove(name, out var removed)) return Refuse(404, $"No such container: {name}");
             removed.End(137);
             return Results.NoContent();
@@ -62,6 +78,11 @@ public sealed class EngineStandIn : IAsyncDisposable
     public Uri Address => new($"unix://{_folder.Path}/engine.sock");
 
     public ConcurrentBag<string> Images { get; } = ["countdown:1"];
+
+    /// <summary>The name that the engine gives itself. That of Podman is "Podman Engine".</summary>
+    public string Product { get; set; } = "Engine";
+
+    public string Version { get; set; } = "5.4.2";
 
     public ConcurrentDictionary<string, Container> Containers { get; } = [];
 
@@ -141,6 +162,11 @@ public sealed class EngineStandIn : IAsyncDisposable
     public sealed record Container(JsonNode Settings)
     {
         public JsonNode Labels => Settings["Labels"]!;
+
+        /// <summary>The key of its worker; null for a relay.</summary>
+        public string? Key => Settings["Env"]?.AsArray().Select(one => $"{one}".Split('=')).FirstOrDefault(one => one[0] == "AGENTNET_KEY")?[1];
+
+        public RelayStandIn Relay { get; } = new();
 
         public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -23,6 +23,8 @@ public sealed class HostedWorkerOptionsTests
     [InlineData("Comand", "python3", "There is no setting 'AgentNet:HostedWorkers:countdown:Comand'; did you mean 'Command'?")]
     [InlineData("Image", "countdown:1", "has an Image, so it can have neither Command nor Folder.")]
     [InlineData("Runtime", "runsc", "has no Image. Runtime, Network and Url are only for containers.")]
+    [InlineData("Sandbox", "true", "has no Image. Sandbox and Gpus are only for containers.")]
+    [InlineData("StartTimeout", "0s", "StartTimeout")]
     public void Wrong_settings_are_refused(string setting, string value, string reason) => Refuse(reason, ("Command", "python3 countdown.py"), (setting, value));
 
     [Theory]
@@ -35,6 +37,30 @@ public sealed class HostedWorkerOptionsTests
         Refuse("has a network of its own", ("Image", "countdown:1"), ("Network", "lan"));
         Read(("Image", "countdown:1"), ("Network", network), ("Url", "https://node1.example.com:8443"));
         Read(("Image", "countdown:1"), ("Network", "container:node"));
+    }
+
+    [Theory]
+    [InlineData("Network", "host", "The network 'host' could reach all ports at localhost")]
+    [InlineData("Network", "container:node", "could reach all ports at localhost")]
+    [InlineData("Network", "slirp4netns:allow_host_loopback=true", "could reach all ports at localhost")]
+    [InlineData("Url", "http://host.docker.internal:8080", "Remove Url")]
+    [InlineData("Runtime", "runsc", "Set Network and Url")]
+    [InlineData("Gpus", "0,1", "Gpus' cannot be '0,1'. Write all, a number such as 2, or device=0,1.")]
+    public void A_sandbox_rejects_what_would_open_or_break_it(string setting, string value, string reason) =>
+        Refuse(reason, ("Image", "countdown:1"), ("Sandbox", "true"), (setting, value));
+
+    [Theory]
+    [InlineData(false, null, false)]
+    [InlineData(false, true, true)]
+    [InlineData(true, null, true)]
+    [InlineData(true, false, false)]
+    public void A_container_is_a_sandbox_with_the_new_defaults(bool hasNewDefaults, bool? setting, bool isSandbox)
+    {
+        var worker = new AgentNet.HostedWorkers.HostedWorkerOptions { Image = "countdown:1", Sandbox = setting };
+
+        worker.Complete("countdown", hasNewDefaults);
+
+        (worker.IsSandbox, worker.StartTimeout is not null).ShouldBe((isSandbox, hasNewDefaults));
     }
 
     [Fact]

@@ -24,6 +24,17 @@ public sealed class InstanceProcessTests
     }
 
     [FactIf(Has.Linux)]
+    public async Task A_program_whose_whole_group_is_stopped_can_be_killed()
+    {
+        using var process = Start("kill -STOP 0");
+        await Wait.UntilAsync(() => File.ReadAllText($"/proc/{process.Id}/stat"), status => status.Contains(") T ", StringComparison.Ordinal));
+
+        process.Kill();
+
+        await Wait.UntilAsync(() => SessionUsage.Measure(), sessions => !sessions.ContainsKey(process.Id));
+    }
+
+    [FactIf(Has.Linux)]
     public async Task A_program_that_ends_leaves_no_process_behind()
     {
         using var process = Start("sleep 100 & echo 'no such file' >&2; exit 3");
