@@ -56,7 +56,7 @@ internal sealed partial class ChatStories
         await visitor.CheckAsync(pictures, "inbox-of-person");
 
         await page.GoBackAsync();
-        await page.Locator("tr", new() { HasText = "The shade of my lamp" }).GetByRole(AriaRole.Link).ClickAsync();
+        await page.Locator("tr", new() { HasText = "The shade of my lamp" }).GetByRole(AriaRole.Link, new() { Name = "support@" }).ClickAsync();
         await visitor.SeeAsync("Let me ask our staff.");
         await visitor.CheckAsync(pictures, "conversation");
 
