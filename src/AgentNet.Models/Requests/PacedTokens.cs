@@ -79,6 +79,9 @@ internal sealed class PacedTokens(IChatClient model, TokenPace pace, TimeProvide
     /// <summary>Tokens that follow each other in one message.</summary>
     private sealed class Piece
     {
+        // A budget cuts an answer off only between two pieces.
+        private const int MaxLength = 400;
+
         private readonly StringBuilder _text = new();
         private ChatResponseUpdate? _first;
 
@@ -106,6 +109,7 @@ internal sealed class PacedTokens(IChatClient model, TokenPace pace, TimeProvide
         public bool TryJoin(ChatResponseUpdate update)
         {
             if (_first is null || TextOf(update) is not { } text || KindOf(update) != KindOf(_first)) return false;
+            if (_text.Length + text.Length > MaxLength) return false;
 
             _text.Append(text);
             Count++;

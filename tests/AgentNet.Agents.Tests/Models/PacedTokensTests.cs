@@ -51,6 +51,15 @@ public sealed class PacedTokensTests
     });
 
     [Fact]
+    public Task A_piece_is_small_enough_for_a_budget_to_cut_the_answer_off() => RunAsync(streams: 100, () =>
+    {
+        Write([.. Enumerable.Repeat(new string('x', 150), 6)]);
+        _clock.Advance(10 * Gap);
+
+        _read.Select(piece => piece.Length).ShouldBe([150, 300, 150, 150, 150]);
+    });
+
+    [Fact]
     public Task Other_contents_keep_their_place() => RunAsync(streams: 100, () =>
     {
         Write("a", "b");
