@@ -102,7 +102,11 @@ public sealed partial class Database
         }
         catch (Exception wrong) when (wrong is ArgumentException or NotSupportedException)
         {
-            throw new AgentNetException("invalid-setting", $"AgentNet:Database is not a connection string of PostgreSQL: {wrong.Message}", wrong);
+            // Npgsql quotes what it cannot read. After a wrong scheme or separator, that text has the password, as the inner exceptions may.
+            var reason = wrong is ArgumentException { ParamName: { } name } && name.Any(sign => sign is ':' or '@' or '/')
+                ? "Write it as postgresql://USER:PASSWORD@HOST/DATABASE, or as Host=HOST;Username=USER;Password=PASSWORD."
+                : wrong.Message;
+            throw new AgentNetException("invalid-setting", $"AgentNet:Database is not a connection string of PostgreSQL: {reason}");
         }
     }
 

@@ -35,12 +35,14 @@ public sealed class PostgresAddressTests
     [InlineData("postgresql://db/shop?sslmode=always", "")]
     [InlineData("postgresql://db/shop?sslmode=require&sslrootcert=system", "verify-full")]
     [InlineData("host=db password=secret dbnam=shop", "dbnam")]
+    [InlineData("postgre://ada:secret@db/shop?sslmode=require", "postgresql://USER")]
+    [InlineData("Host=db;Port=5432 Password=secret", "port")]
     public void A_wrong_address_is_refused_and_the_reason_keeps_the_password_secret(string address, string reason)
     {
         var refusal = Should.Throw<AgentNetException>(() => Read(address));
         refusal.Code.ShouldBe("invalid-setting");
         refusal.Message.ShouldContain(reason, Case.Insensitive);
-        refusal.Message.ShouldNotContain("cret");
+        refusal.ToString().Split("   at ")[0].ShouldNotContain("cret");
     }
 
     private static IEnumerable<string> Read(string connection) => new Database(new AgentNetOptions { Database = connection }).ConnectionString.Split(';').Order();
