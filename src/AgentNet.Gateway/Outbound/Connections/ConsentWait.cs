@@ -77,7 +77,8 @@ internal sealed class ConsentWait(AccessTokenFinder tokens, TaskClient tasks, Wo
         if (isNew || number == 1) return;
 
         var named = scopes.Length > 0 ? $"'{string.Join(' ', scopes)}'" : "that the tool needs";
-        throw new PermanentTaskException("scope-missing", $"The person was asked again, and their {request.Connection} account still lacks the scope {named}.");
+        var code = options.HasDefaultsOf("0.4") ? "scope-missing" : "tool-failed";
+        throw new PermanentTaskException(code, $"The person was asked again, and their {request.Connection} account still lacks the scope {named}.");
     }
 }
 
