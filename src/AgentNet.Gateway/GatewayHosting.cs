@@ -50,6 +50,14 @@ public static class GatewayHosting
     /// The release whose defaults the program uses. New programs write "0.4". The setting AgentNet:Defaults overrides it.
     /// </param>
     /// <param name="configure">Adds the agents.</param>
+    /// <example><code>
+    /// var builder = WebApplication.CreateBuilder(args);
+    /// builder.AddAgentNet(defaults: "0.4", net => net.AddAgent("greeter", "greet", (string name) => $"Hello, {name}!"));
+    ///
+    /// var app = builder.Build();
+    /// app.MapAgentNet();
+    /// app.Run();
+    /// </code></example>
     public static WebApplicationBuilder AddAgentNet(
         this WebApplicationBuilder builder, string defaults, Action<AgentNetBuilder>? configure = null)
     {

@@ -13,6 +13,10 @@ public static class FunctionApproval
     /// </summary>
     /// <param name="question">A text with parameters in braces, such as "Refund order {order}?". The default names the function and its arguments.</param>
     /// <exception cref="ArgumentException">The question names a parameter that the function does not have.</exception>
+    /// <example><code>
+    /// var refund = AIFunctionFactory.Create((int order) => $"Order {order} is refunded.", "refund");
+    /// var billing = chatClient.AsAIAgent(name: "billing", tools: [refund.ApprovedBy(Addressee.Role("staff"))]);
+    /// </code></example>
     public static AIFunction ApprovedBy(this AIFunction function, Addressee addressee, string? question = null) =>
         function.ApprovedBy(addressee, question, editable: []);
 

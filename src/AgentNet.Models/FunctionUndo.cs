@@ -15,7 +15,7 @@ public static class FunctionUndo
         return function.WithUndo<TResult>((result, _) => undo(result));
     }
 
-    /// <inheritdoc cref="WithUndo{TResult}(AIFunction, Func{TResult, Task})"/>
+    /// <inheritdoc cref="WithUndo{TResult}(AIFunction, Func{TResult, Task})" path="/summary"/>
     /// <param name="undo">Gets the result of the call, and its arguments with the services of the task.</param>
     public static AIFunction WithUndo<TResult>(this AIFunction function, Func<TResult, AIFunctionArguments, Task> undo)
     {

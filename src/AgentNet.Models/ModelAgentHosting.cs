@@ -28,6 +28,10 @@ public static class ModelAgentHosting
     /// It offers one capability, which has the same name. As "writer@alice" it remembers its conversation with Alice.
     /// </summary>
     /// <param name="tools">Capabilities of the network that its model may use, in addition to the agent's own functions.</param>
+    /// <example><code>
+    /// var support = chatClient.AsAIAgent(name: "support", instructions: "Help customers with their orders.");
+    /// builder.AddAgentNet(defaults: "0.4", net => net.AddAgent(support));
+    /// </code></example>
     public static AgentNetBuilder AddAgent(this AgentNetBuilder net, AIAgent agent, params string[] tools) =>
         net.AddAgent(agent, options => options.Tools = tools);
 

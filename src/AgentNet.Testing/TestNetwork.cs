@@ -49,6 +49,13 @@ public sealed partial class TestNetwork : IAsyncDisposable
     /// With any defaults, a changed call holds its task, and tasks sleep while they wait for a person.
     /// </summary>
     /// <param name="configure">Adds agents and services, as in AddAgentNet.</param>
+    /// <example><code>
+    /// await using var network = await TestNetwork.StartAsync(net =>
+    ///     net.AddAgent("greeter", "greet", (string name) => $"Hello, {name}!"));
+    ///
+    /// var task = await network.SubmitAsync&lt;string>("greet", "Ada");
+    /// Assert.Equal("Hello, Ada!", await task.ResultAsync());
+    /// </code></example>
     public static async Task<TestNetwork> StartAsync(Action<AgentNetBuilder> configure, TestNetworkOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(configure);

@@ -21,6 +21,16 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
     internal List<Action<AkkaConfigurationBuilder, IServiceProvider>> AkkaConfigurations { get; } = [];
 
     /// <summary>Adds a class with [Agent]. Give it another name to add the same class as a second agent.</summary>
+    /// <example><code>
+    /// builder.AddAgentNet(defaults: "0.4", net => net.AddAgent&lt;Greeter>());
+    ///
+    /// [Agent("greeter")]
+    /// class Greeter
+    /// {
+    ///     [Capability("greet")]
+    ///     public string Greet(string name) => $"Hello, {name}!";
+    /// }
+    /// </code></example>
     public AgentNetBuilder AddAgent<TAgent>(string? name = null)
         where TAgent : class
     {

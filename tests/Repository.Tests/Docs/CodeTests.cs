@@ -96,7 +96,7 @@ public sealed partial class CodeTests
     [InlineData("await AgentNetClient.JoinAsync(id, null, key: id);")]
     public void A_call_without_defaults_is_not_ambiguous(string code) => FindErrors(code).ShouldBeEmpty();
 
-    private static IEnumerable<string> FindErrors(string code)
+    internal static IEnumerable<string> FindErrors(string code)
     {
         var isMember = code.StartsWith('[');
         var isProgram = code.Contains("CreateBuilder(");

@@ -20,6 +20,9 @@ public static class ChatHosting
     /// <param name="agent">The name of the agent, which may run in another program of the network.</param>
     /// <param name="configure">Sets limits, and what people see.</param>
     /// <returns>The routes, for conventions such as <c>RequireAuthorization</c>.</returns>
+    /// <example><code>
+    /// app.MapAgentChat("/chat", "support").RequireAuthorization();
+    /// </code></example>
     public static IEndpointConventionBuilder MapAgentChat(
         this IEndpointRouteBuilder app, string prefix, string agent, Action<AgentChatOptions>? configure = null)
     {

@@ -22,6 +22,9 @@ public sealed partial class TaskContext
 
     /// <summary>Runs a sub-task and waits for its result. When the method runs again, a call with the same input gets the same result.</summary>
     /// <exception cref="SubTaskException">The sub-task was not completed.</exception>
+    /// <example><code>
+    /// var receipt = await context.CallAsync&lt;string>("charge", new { Order = 17, Amount = 25m });
+    /// </code></example>
     [OverloadResolutionPriority(1)]
     public Task<TResult> CallAsync<TResult>(string capability, object? input, Action<TaskRequest>? configure = null) =>
         RunCallAsync<TResult>(capability, input, key: null, configure);

@@ -49,6 +49,10 @@ public sealed partial class TaskContext
     public Task<bool> ApproveAsync(string what, string key) => AskForTextAsync(to: null, what, YesOrNo, Require(key), IsYes);
 
     /// <summary>Asks the person of the task or the staff with a role for approval. One that has expired counts as denied.</summary>
+    /// <example><code>
+    /// if (await context.ApproveAsync(Addressee.Role("staff"), $"Refund {amount} EUR?"))
+    ///     await context.Steps.OnceAsync("refund", () => RefundAsync());
+    /// </code></example>
     public Task<bool> ApproveAsync(Addressee to, string what) => AskForYesAsync(Require(to), what, key: null);
 
     /// <inheritdoc cref="ApproveAsync(string, string)"/>

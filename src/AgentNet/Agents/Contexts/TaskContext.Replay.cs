@@ -39,6 +39,10 @@ public sealed partial class TaskContext
     /// beginning, where calls, steps and earlier delays return what they returned before. See docs/durable/waiting.md.
     /// </summary>
     /// <exception cref="TaskSleepsException">The task sleeps. Do not catch this exception, except to clean up.</exception>
+    /// <example><code>
+    /// await context.DelayAsync(TimeSpan.FromDays(3));
+    /// await context.CallAsync&lt;string>("send-mail", "How do you like your order?");
+    /// </code></example>
     public Task DelayAsync(TimeSpan time) => DelayAsync(time, name: "");
 
     /// <inheritdoc cref="DelayAsync(TimeSpan)"/>

@@ -39,6 +39,10 @@ public sealed partial class TaskContext
     /// <param name="atMost">The time after which this returns null. Without it, or with <see cref="Timeout.InfiniteTimeSpan"/>, the task waits for any time.</param>
     /// <exception cref="PermanentTaskException">The content of the signal is not a <typeparamref name="T"/>.</exception>
     /// <exception cref="TaskSleepsException">The task sleeps. Do not catch this exception, except to clean up.</exception>
+    /// <example><code>
+    /// var receipt = await context.WaitForAsync&lt;string>("paid", key: id, atMost: TimeSpan.FromDays(14));
+    /// if (receipt is null) await context.CallAsync&lt;string>("cancel-order", id);
+    /// </code></example>
     public async Task<T?> WaitForAsync<T>(string name, string key, TimeSpan? atMost = null)
     {
         if (atMost is not null && atMost != Timeout.InfiniteTimeSpan && default(T) is not null)

@@ -10,6 +10,11 @@ public sealed partial class TaskContext
     /// <param name="undo">Gets the result of the sub-task. The undos of a task run once, the last one first. A sub-task that has failed is not undone.</param>
     /// <param name="key">Tells this call from the others of the same capability, such as the id of an order. The input may then differ from run to run.</param>
     /// <exception cref="SubTaskException">The sub-task was not completed.</exception>
+    /// <example><code>
+    /// // If shipping fails, the charge is refunded.
+    /// await context.CallAsync&lt;string>("charge", id, undo: receipt => context.CallAsync&lt;string>("refund", receipt));
+    /// await context.CallAsync&lt;string>("ship", id);
+    /// </code></example>
     // Without the priority, an undo that is passed without its name would be taken for the lambda that configures a request, and run at once.
     [OverloadResolutionPriority(2)]
     public Task<TResult> CallAsync<TResult>(string capability, object? input, Func<TResult, Task>? undo, TaskCallOptions? options = null, string? key = null) =>

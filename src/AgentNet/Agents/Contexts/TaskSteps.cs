@@ -20,6 +20,10 @@ public sealed partial class TaskSteps(string taskId, PayloadStore payloads, Canc
     /// Does work once for its name, and stores its result. A failure that the code catches is stored too. If the process dies during the work, it runs
     /// again: pass on the name of the step, so that the other side can tell.
     /// </summary>
+    /// <example><code>
+    /// // After a crash, a finished step returns its stored result, and the refund is not paid again.
+    /// await context.Steps.OnceAsync("refund", () => RefundAsync());
+    /// </code></example>
     public Task<T> OnceAsync<T>(string step, Func<Task<T>> work) => RunOnceAsync(step, work, undo: null);
 
     /// <summary>Does work that has no result once for its name, such as sending a mail.</summary>

@@ -35,6 +35,10 @@ public sealed class SignalClient(SignalStore store, Triggers triggers, IRequired
     /// <param name="id">Sending the same id and content again has no effect. A signal without an id gets one.</param>
     /// <param name="forAll">Whether all tasks get the signal that wait for it, or begin to while it is kept.</param>
     /// <param name="keepFor">From a minute to a year; by default AgentNet:Signals:KeepFor.</param>
+    /// <example><code>
+    /// app.MapPost("/orders/{order}/paid", (string order, AgentNet.Signals.SignalClient signals) =>
+    ///     signals.SendAsync("paid", key: order, "receipt-17")).RequireAuthorization();
+    /// </code></example>
     public Task<SentSignal> SendAsync(
         string name, string key, object? content = null, string? id = null, bool forAll = false, TimeSpan? keepFor = null,
         CancellationToken cancellationToken = default) =>

@@ -147,6 +147,10 @@ public sealed partial class TaskClient(
     }
 
     /// <summary>Submits a task and waits until it has ended, successfully or not. Cancelling the wait does not cancel the task.</summary>
+    /// <example><code>
+    /// var ended = await tasks.RunAsync(new TaskRequest { Capability = "greet", Input = Payload.FromObject("Ada") });
+    /// var greeting = await tasks.ReadAsync&lt;string>(ended.Result);
+    /// </code></example>
     public async Task<TaskEnded> RunAsync(TaskRequest task, CancellationToken cancellationToken = default)
     {
         var submitted = await SubmitAsync(task, cancellationToken);

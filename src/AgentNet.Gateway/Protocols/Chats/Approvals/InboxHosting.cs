@@ -16,6 +16,9 @@ public static class InboxHosting
     /// <param name="prefix">A path such as /inbox.</param>
     /// <param name="configure">Sets what approvers see.</param>
     /// <returns>The routes, for conventions such as <c>RequireAuthorization</c>.</returns>
+    /// <example><code>
+    /// app.MapAgentInbox("/approvals").RequireAuthorization();
+    /// </code></example>
     public static IEndpointConventionBuilder MapAgentInbox(this IEndpointRouteBuilder app, string prefix, Action<AgentInboxOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(prefix);
