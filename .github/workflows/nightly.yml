@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [gate, slow, random, updates, profiles-1, profiles-2, newest, outside, containers, packages, stories-1, stories-2, stories-3, stories-4, stories-5, wear, aged, upgrade]
+        part: [gate, slow, random, updates, profiles-1, profiles-2, newest, outside, containers, site, packages, stories-1, stories-2, stories-3, stories-4, stories-5, wear, aged, upgrade]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:

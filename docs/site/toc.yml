@@ -1,0 +1,5 @@
+- name: Manual
+  href: docs/
+  topicHref: docs/README.md
+- name: API
+  href: api/
