@@ -19,7 +19,8 @@ internal static class TaskHosting
         {
             Retention = provider.GetRequiredService<AgentNetOptions>().Tasks.EventRetention,
         }.Watch(provider.GetRequiredService<Database>()))
-        .AddLeaderJob<UploadQuota>()
+        .AddLeaderJob<UploadStore>()
+        .AddSingleton<UploadQuota>()
         .AddWithInternalConstructor<TaskAdmission>()
         .AddSingleton<TaskClient>()
         .AddSingleton<BalancingStrategies>()

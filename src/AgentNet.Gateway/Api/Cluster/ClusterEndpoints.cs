@@ -1,6 +1,7 @@
 using System.Data.Common;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Access.Tenants;
+using AgentNet.Gateway.Api.Cluster;
 using AgentNet.Gateway.Http;
 using AgentNet.Node;
 using AgentNet.Node.Versions;

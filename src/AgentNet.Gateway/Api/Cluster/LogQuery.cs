@@ -2,7 +2,7 @@ using System.Diagnostics;
 using AgentNet.Gateway.Http;
 using Microsoft.Extensions.Logging;
 
-namespace AgentNet.Gateway.Cluster;
+namespace AgentNet.Gateway.Api.Cluster;
 
 /// <summary>A search in the logs as a user has written it, in the API or on the dashboard. Null or empty means any.</summary>
 internal sealed record LogQuery(string? Text, string? Level, string? Trace, string? Task, string? Since, string? Until)

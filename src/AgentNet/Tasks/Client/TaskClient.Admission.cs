@@ -48,7 +48,7 @@ public sealed partial class TaskClient
             : default;
 
     /// <summary>Counts the large inputs of a person against the caps on uploads. Returns null if nothing was counted.</summary>
-    private async ValueTask<(List<UploadQuota.Count> Counts, long Bytes)?> CountUploadAsync(TaskRequest[] requests, CancellationToken cancellationToken)
+    private async ValueTask<(List<UploadCount> Counts, long Bytes)?> CountUploadAsync(TaskRequest[] requests, CancellationToken cancellationToken)
     {
         if (!Tenant.Current.IsRestricted || Array.FindAll(requests, task => task.Input?.Inline.Length > PayloadStore.MaxInlineSize) is not [_, ..] large
             || admission.Uploads?.FindCounts() is not [_, ..] counts)
