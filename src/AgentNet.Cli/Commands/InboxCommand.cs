@@ -4,6 +4,7 @@ using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Output;
 using AgentNet.Common.Text;
 using AgentNet.Gateway.People;
+using AgentNet.Gateway.Tasks;
 using AgentNet.People;
 using AgentNet.Tasks.People;
 
@@ -14,7 +15,10 @@ internal static class InboxCommand
 {
     private const int ShownInTerminal = 100;
 
-    private static readonly Argument<string?> Id = new("ID") { Description = "The id of the question, or a part of it that no other id has", Arity = ArgumentArity.ZeroOrOne };
+    // Nearly every generated id contains a shorter text, such as the number of an order.
+    private const int MinPartLength = 4;
+
+    private static readonly Argument<string?> Id = new("ID") { Description = "The id of the question or of its task, or four or more characters of it", Arity = ArgumentArity.ZeroOrOne };
     private static readonly Argument<string[]> Words = new("ANSWER")
     {
         Description = "Your answer, or NAME=VALUE for each field of a form, or after yes for each argument to change; without it the question is shown",
@@ -61,7 +65,7 @@ internal static class InboxCommand
         // Only a part of an id needs the whole inbox.
         var open = await context.GetAsync<List<OpenQuestion>>("/v1/inbox", ("id", id));
         if (open.Count == 0) open = await context.GetAsync<List<OpenQuestion>>("/v1/inbox");
-        var meant = open.Find(question => question.Id == id) is { } exact ? [exact] : open.FindAll(question => question.Id.Contains(id, StringComparison.Ordinal));
+        var meant = open.Find(question => question.Id == id) is { } exact ? [exact] : await FindByPartAsync(open, id, context);
         if (meant.Count > 1 || id == "") throw new AgentNetException("invalid-request", $"'{id}' does not identify a single question. Type more of its id.");
         if (context.Get(Words) is not [_, ..] words)
         {
@@ -81,6 +85,30 @@ internal static class InboxCommand
         context.Print(answer, answer.IsHeld == true
             ? $"Answered, but the task is held, and has not gone on. See why with: agentnet task {meant[0].TaskId}"
             : "Answered.");
+    }
+
+    /// <summary>Once the question of "order-17" is closed, that id must not stand for the question of "order-170" or "big-order-17".</summary>
+    private static async Task<List<OpenQuestion>> FindByPartAsync(List<OpenQuestion> open, string part, CommandContext context)
+    {
+        var found = open.FindAll(question => question.Id.Contains(part, StringComparison.Ordinal));
+        var own = found.FindAll(question => question.Id.StartsWith($"{part}.", StringComparison.Ordinal));
+        if (own.Count > 0 || found.Count == 0 || (part.Length < MinPartLength && context.Get(Words) is [_, ..])) return own;
+
+        // The task may be deleted already, or hidden from this client.
+        found.RemoveAll(question => TaskPrefix.CutsNumber(part, question.Id));
+        return found.Count == 0 || part == "" || !await IsTaskAsync(part, context) ? found : [];
+    }
+
+    private static async Task<bool> IsTaskAsync(string id, CommandContext context)
+    {
+        try
+        {
+            return (await context.GetAsync<TaskResource>($"/v1/tasks/{Uri.EscapeDataString(id)}")).Id == id;
+        }
+        catch (AgentNetHttpException refused) when ((int?)refused.StatusCode is >= 400 and < 500)
+        {
+            return false;
+        }
     }
 
     private static string ReadAnswer(string[] words, AnswerForm? form, bool isOpen)

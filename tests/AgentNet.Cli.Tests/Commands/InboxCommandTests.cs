@@ -24,6 +24,29 @@ public sealed class InboxCommandTests(TestNode node)
         (await node.RunAsync("inbox", "painting")).ExitCode.ShouldBe(2);
     }
 
+    [Theory]
+    [InlineData("wall-17", "wall-170", true)]
+    [InlineData("door-17", "door-170", false)]
+    [InlineData("roof", "flat-roof", true)]
+    [InlineData("9", "gate-9", false)]
+    public async Task The_id_of_a_task_never_answers_the_question_of_another(string id, string other, bool exists)
+    {
+        if (exists)
+        {
+            await node.RunAsync("submit", "ask-boss", "--id", id);
+            await node.RunUntilAsync($" {id}.", "inbox");
+        }
+
+        await node.RunAsync("submit", "ask-boss", "--id", other);
+        await node.RunUntilAsync($" {other}.", "inbox");
+        if (exists) (await node.RunAsync("inbox", id, "red")).ExitCode.ShouldBe(0);
+
+        (await node.RunAsync("inbox", id, "red")).ExitCode.ShouldNotBe(0);
+
+        (await node.RunAsync("inbox", other, "blue")).ExitCode.ShouldBe(0);
+        (await node.RunAsync("task", other, "--wait")).Output.ShouldBe("blue\n");
+    }
+
     [Fact]
     public async Task A_typed_question_shows_its_fields_and_takes_them_by_name()
     {

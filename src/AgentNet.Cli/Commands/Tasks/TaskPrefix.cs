@@ -40,6 +40,14 @@ internal static partial class TaskPrefix
         prefix.Length >= part.Index + MinDigits
         && (prefix.Length < part.Index + part.Length || (prefix.Length == part.Index + part.Length && MarkOfPerson().IsMatch(id[prefix.Length..]))));
 
+    /// <summary>Whether an id has a part only within a longer number that a program has chosen, as "order-170" has "order-17".</summary>
+    internal static bool CutsNumber(string part, string id) => Regex.Matches(id, Regex.Escape(part)).All(found =>
+        IsInNumber(id, found.Index) || IsInNumber(id, found.Index + found.Length));
+
+    private static bool IsInNumber(string id, int cut) =>
+        cut > 0 && cut < id.Length && char.IsAsciiDigit(id[cut - 1]) && char.IsAsciiDigit(id[cut])
+        && !Generated().Matches(id).Concat(HashOfCall().Matches(id)).Any(part => cut > part.Index && cut < part.Index + part.Length);
+
     /// <summary>Returns null if the node's own error says it all.</summary>
     private static async Task<TaskResource?> FindAsync(CommandContext context, string typed)
     {
@@ -81,6 +89,9 @@ internal static partial class TaskPrefix
 
     [GeneratedRegex("[0-9a-f]{24,}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")]
     private static partial Regex Generated();
+
+    [GeneratedRegex(@"\.[0-9a-f]{16}\b")]
+    private static partial Regex HashOfCall();
 
     [GeneratedRegex("^-p[0-9a-f]{24}$")]
     private static partial Regex MarkOfPerson();
