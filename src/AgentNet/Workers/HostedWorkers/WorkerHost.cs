@@ -141,6 +141,7 @@ public sealed class WorkerHost(
             // Other instances remain, so that its agents are not missed.
             foreach (var agent in instance.Report().AgentIds) SetStatus(agent, AgentStatus.Removed);
             await instance.StopAsync(timeForTasks: TimeSpan.MaxValue);
+            instance.RemoveFormerAgents();
             _instances.TryRemove(instance.Key, out _);
         }
     }

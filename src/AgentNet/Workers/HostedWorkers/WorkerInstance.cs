@@ -236,8 +236,14 @@ public sealed class WorkerInstance
         {
             _report.State = isPaused ? InstanceState.Paused : InstanceState.Starting;
             _report.NextStartAt = 0;
-            foreach (var agent in _formerAgents) _host.SetPaused(agent, isPaused);
+            SetAgentsPaused(isPaused);
         }
+    }
+
+    private void SetAgentsPaused(bool isPaused)
+    {
+        lock (_lock)
+            foreach (var agent in _formerAgents.Union(_agents)) _host.SetPaused(agent, isPaused);
     }
 
     /// <summary>Waits before the next start. The command of an operator ends the wait.</summary>
@@ -293,9 +299,12 @@ public sealed class WorkerInstance
             if (IsStopping) continue;
             if (IsOrderedToEnd)
             {
-                var reason = Command?.Verb == WorkerCommand.Pause ? "An operator has paused it" : "An operator has restarted it";
+                // Only paused agents are stored, and the node may die before the tasks have ended.
+                var isPause = Command?.Verb == WorkerCommand.Pause;
+                if (isPause) SetAgentsPaused(true);
                 await FinishAsync(program, end);
-                return (reason, EndKind.Ordered);
+                if (isPause && Command?.Verb != WorkerCommand.Pause) SetAgentsPaused(false);
+                return (isPause ? "An operator has paused it" : "An operator has restarted it", EndKind.Ordered);
             }
 
             TimeSpan lease;
@@ -358,7 +367,7 @@ public sealed class WorkerInstance
         }
     }
 
-    private void RemoveFormerAgents()
+    internal void RemoveFormerAgents()
     {
         lock (_lock)
         {

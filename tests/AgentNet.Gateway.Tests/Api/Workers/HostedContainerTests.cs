@@ -102,14 +102,16 @@ public sealed class HostedContainerTests : IAsyncLifetime
         $"{(await SendAsync("POST /v1/workers/bix/pause"))["code"]}".ShouldBe("unknown-worker");
         var paused = await SendAsync("POST /v1/workers/box/pause", key: "ops");
         $"{paused["paused"]}, {paused["instances"]![0]!["activity"]}".ShouldBe("true, finishes its tasks");
+
+        // The node could die now, before the task has ended.
+        await Wait.UntilAsync(
+            () => _app!.Services.GetRequiredService<DescriptorStore>().LoadAgentsAsync(),
+            stored => stored.Any(part => part.Bucket.Entries.Values.Any(agent => agent.IsWorker)));
         await SubmitAsync("waiting");
         (await first.SendAsync(Fetch)).Status.ShouldBe(204);
         await first.CompleteAsync(token);
         await UntilCompletedAsync("running");
         await UntilPausedAsync();
-        await Wait.UntilAsync(
-            () => _app!.Services.GetRequiredService<DescriptorStore>().LoadAgentsAsync(),
-            stored => stored.Any(part => part.Bucket.Entries.Values.Any(agent => agent.IsWorker)));
         await Wait.UntilAsync(() => SendAsync("GET /v1/audit"), audit => $"{audit}".Contains("workers.pause", StringComparison.Ordinal));
 
         await StopAsync();
