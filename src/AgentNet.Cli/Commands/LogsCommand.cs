@@ -25,7 +25,7 @@ internal static class LogsCommand
         Follow(command, _ => "/v1/cluster/logs", context =>
         [
             ("node", context.Get(node)), ("text", context.Get(text)), ("level", context.Get(level)), ("trace", context.Get(trace)),
-            ("task", context.Get(task)), ("since", ReadTime(context.Get(since))), ("until", ReadTime(context.Get(until))),
+            ("task", context.Get(task)), .. ReadTimes(context.Get(since), context.Get(until), DateTimeOffset.UtcNow, TimeZoneInfo.Local),
         ]);
         return command;
     }
@@ -87,12 +87,24 @@ internal static class LogsCommand
 
     private static IEnumerable<string> MissingNodesOf(LogsResource logs) => logs.SilentNodes.Concat(logs.OutdatedNodes ?? []);
 
-    /// <summary>An age stays as it is, since the node's clock counts.</summary>
-    private static string? ReadTime(string? text)
+    /// <summary>An age stays as it is, since the node's clock counts. After midnight, "23:50" is the time of the day before.</summary>
+    internal static (string Name, string? Value)[] ReadTimes(string? since, string? until, DateTimeOffset now, TimeZoneInfo zone)
     {
-        if (string.IsNullOrEmpty(text) || (!text.Contains(':') && Duration.TryParse(text, out _))) return text;
+        var daysBack = IsTimeOfDay(since) && Read(since!, now) > now ? 1 : 0;
+        return [("since", Write(since)), ("until", Write(until))];
 
-        return PlainTime.Read(text, DateTimeOffset.UtcNow, TimeZoneInfo.Local, looksBack: true).ToString("O");
+        DateTimeOffset Read(string text, DateTimeOffset day) => PlainTime.Read(text, day, zone, looksBack: true);
+
+        string? Write(string? text)
+        {
+            if (string.IsNullOrEmpty(text) || IsAge(text)) return text;
+
+            var earlier = IsTimeOfDay(text) ? Read(text, now.AddDays(-daysBack)) : Read(text, now);
+            return (daysBack > 0 && earlier < Read(since!, now.AddDays(-1)) ? Read(text, now) : earlier).ToString("O");
+        }
+
+        static bool IsAge(string text) => !text.Contains(':') && Duration.TryParse(text, out _);
+        static bool IsTimeOfDay(string? text) => text is [>= '0' and <= '9', ..] && !text.Contains('-') && !IsAge(text);
     }
 
     private static void Write(CommandContext context, IEnumerable<LogLineResource> lines)

@@ -1,3 +1,4 @@
+using AgentNet.Cli.Commands;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -6,6 +7,17 @@ namespace AgentNet.Cli.Tests.Commands;
 [Collection(nameof(TestNode))]
 public sealed class LogsCommandTests(TestNode node)
 {
+    [Theory]
+    [InlineData("23:50", "23:55", "01T23:50 01T23:55")]
+    [InlineData("23:50", "0:10", "01T23:50 02T00:10")]
+    [InlineData("0:10", "1:00", "02T00:10 02T01:00")]
+    public void A_search_never_begins_in_the_future(string since, string until, string expected)
+    {
+        var times = LogsCommand.ReadTimes(since, until, new DateTimeOffset(2027, 1, 2, 0, 38, 0, TimeSpan.Zero), TimeZoneInfo.Utc);
+
+        string.Join(' ', times.Select(time => time.Value![8..16])).ShouldBe(expected);
+    }
+
     [Fact]
     public async Task Logs_of_any_node_are_shown()
     {

@@ -23,7 +23,9 @@ internal sealed class RecentLogs(AgentNetOptions options, TimeProvider clock) : 
     public static void AddDefaultFilter(ILoggingBuilder logging) => logging
         .AddFilter<RecentLogs>("Microsoft.AspNetCore", LogLevel.Warning)
         .AddFilter<RecentLogs>("System.Net.Http", LogLevel.Warning)
-        .AddFilter<RecentLogs>(WorkerCategory, LogLevel.None);
+
+        // What programs print is information. The warnings are the node's own, such as that a program hangs.
+        .AddFilter<RecentLogs>(WorkerCategory, LogLevel.Warning);
 
     /// <summary>The newest lines, in the order in which they were logged.</summary>
     public IReadOnlyList<LogLine> Find(int limit)
