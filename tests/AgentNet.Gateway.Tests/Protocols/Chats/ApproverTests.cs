@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using AgentNet.Audit;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
@@ -60,6 +62,19 @@ public sealed class ApproverTests(InboxApplication app) : IClassFixture<InboxApp
         await Sam.PostAsync($"questions/{id}", new { answer = "no" });
         (await GetAsync(Sam, file)).Status.ShouldBe(404);
         (await GetAsync(Sam, $"questions/{id}")).Status.ShouldBe(404);
+    }
+
+    [Fact]
+    public async Task The_audit_log_has_the_hash_of_the_approver()
+    {
+        await Open("/support", "ada").SayAsync("refund 17", "m1");
+        var id = $"{(await FindQuestionAsync())["id"]}";
+
+        await Sam.PostAsync($"questions/{id}", new { answer = "yes" });
+
+        var rows = JsonSerializer.Serialize(await app.Services.GetRequiredService<AuditLog>().FindAsync(new FindAudit { Target = id }));
+        rows.ShouldContain("inbox.answer");
+        rows.ShouldContain($"\"{PersonId.MarkOf("sam")}\"");
     }
 
     [Fact]

@@ -1,4 +1,6 @@
+using AgentNet.Audit;
 using AgentNet.Exchanges;
+using AgentNet.Gateway.Api.Audit;
 using AgentNet.Gateway.Http;
 using AgentNet.Gateway.People;
 using AgentNet.People;
@@ -18,6 +20,7 @@ internal sealed class ApproverEndpoints(AgentInboxOptions options)
         void Map(string method, string path, Func<HttpContext, InboxClient, Task<IResult>> handle) => group
             .MapMethods(path, [method], (HttpContext http, InboxClient inbox) => handle(http, inbox))
             .WithMetadata(new ProblemFormat(Refuse))
+            .AuditOnlyRefusals()
             .ExcludeFromDescription();
     }
 
@@ -29,8 +32,16 @@ internal sealed class ApproverEndpoints(AgentInboxOptions options)
     private static async Task<OpenQuestion> FindAsync(HttpContext http, InboxClient inbox) => await inbox.FindAsync(IdOf(http), http.RequestAborted)
         ?? throw new AgentNetException("unknown-task", "There is no such question for you. It may have been answered or withdrawn, or it has expired.");
 
-    private static async Task<IResult> AnswerAsync(HttpContext http, InboxClient inbox) =>
-        GatewayJson.Answer(await InboxEndpoints.AnswerAsync(IdOf(http), http, inbox, http.RequestServices.GetRequiredService<GatewayOptions>()));
+    private static async Task<IResult> AnswerAsync(HttpContext http, InboxClient inbox)
+    {
+        var answer = await InboxEndpoints.AnswerAsync(IdOf(http), http, inbox, http.RequestServices.GetRequiredService<GatewayOptions>());
+
+        // An approver is no client of the node. Their hash stands for them, since a name could not be forgotten.
+        var approver = Tenant.Current;
+        http.RequestServices.GetRequiredService<AuditLog>()
+            .Record(new AuditEntry("inbox.answer", IdOf(http)) { Client = approver.Mark, Tenant = approver.Name });
+        return GatewayJson.Answer(answer);
+    }
 
     /// <summary>Returns a page of questions. With ?wait, that is when it differs from ?version.</summary>
     private async Task<IResult> ListAsync(HttpContext http, InboxClient inbox)
