@@ -9,6 +9,7 @@ namespace AgentNet.Node.Diagnosis;
 internal static class FailedEvents
 {
     private const int MaxRead = 100;
+    private const int ManyFailures = 3;
 
     /// <summary>Returns the newest ones that have no retry.</summary>
     public static async Task<IReadOnlyList<TaskInfo>> ReadAsync(TaskClient tasks, CancellationToken cancellationToken)
@@ -25,6 +26,18 @@ internal static class FailedEvents
         var retries = new FindTasks { Ids = { failed.Select(task => RetryRequests.IdOf(task.Request)) }, Limit = failed.Count };
         var retried = (await tasks.FindAsync(retries, cancellationToken)).SelectMany(retry => retry.Request.RetryOf).ToHashSet();
         return [.. failed.Where(task => !retried.Contains(task.Request.Id)).OrderByDescending(task => task.Number)];
+    }
+
+    /// <summary>An event is retried for a week before it fails, and meanwhile no approver hears of their question.</summary>
+    public static IEnumerable<Finding> FindFailing(NetworkHealth network)
+    {
+        var failing = network.Pending.Where(task => QuestionEvents.Is(task.Request) && task.Failures >= ManyFailures).ToList();
+        if (failing is not [var first, ..]) yield break;
+
+        yield return new Finding(
+            "question-handler-failing", "inbox", FindingLevel.Warning, "", "The handler of questions keeps failing",
+            $"Events that wait for another attempt: {failing.Count:N0}. The handler has thrown: {first.Attempts.LastOrDefault()?.Problem?.Message}",
+            $"agentnet task {first.Request.Id}");
     }
 
     public static IEnumerable<Finding> Find(NetworkHealth network)

@@ -25,6 +25,8 @@ public sealed class FailedEventTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync() => _app = await GatewayNode.StartAsync(_folder.Path, net => net.AddQuestionHandler(happened =>
     {
+        if (happened.Tenant == "offline") throw new IOException("The mail server is down.");
+
         var isBroken = _isBroken;
         _tried.Enqueue(happened);
         return isBroken ? throw new PermanentTaskException("no-address", "The role has no address.") : Task.CompletedTask;
@@ -64,6 +66,16 @@ public sealed class FailedEventTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task The_doctor_names_a_handler_that_keeps_failing_before_its_events_expire()
+    {
+        await AskAsync("offline");
+
+        var finding = await Wait.UntilAsync(() => FindAsync("question-handler-failing"), found => found is not null);
+
+        finding!.Detail.ShouldContain("The mail server is down.");
+    }
+
+    [Fact]
     public async Task An_event_whose_question_is_gone_cannot_be_sent_again()
     {
         await AskAsync("");
@@ -83,6 +95,8 @@ public sealed class FailedEventTests : IAsyncLifetime, IDisposable
         Id = TenantId.Add(tenant, "q"), Capability = Question.Capability, Person = "ada", Input = Payload.FromObject(new Question("Pay?")),
     });
 
-    private async Task<Finding?> FindAsync() =>
-        (await _app.Services.GetRequiredService<NetworkDiagnosis>().FindAsync()).SingleOrDefault(finding => finding.Rule == "question-event-failed");
+    private Task<Finding?> FindAsync() => FindAsync("question-event-failed");
+
+    private async Task<Finding?> FindAsync(string rule) =>
+        (await _app.Services.GetRequiredService<NetworkDiagnosis>().FindAsync()).SingleOrDefault(finding => finding.Rule == rule);
 }
