@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using AgentNet.AI.Exchanges.Files;
+using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
 using AgentNet.Tasks;
@@ -29,7 +30,7 @@ internal static class ExchangeNotes
     /// <summary>Describes the calls of an answer that an earlier version of the agent has begun. Null if there are none.</summary>
     public static string? OfBegun(IEnumerable<(FunctionCallContent Call, object? Result)> calls)
     {
-        var messages = calls.Select(made => new ChatMessage(ChatRole.Assistant, [made.Call, new FunctionResultContent(made.Call.CallId, made.Result)]));
+        var messages = calls.Select(made => new ChatMessage(ChatRole.Assistant, [made.Call, ResultOf(made.Call, made.Result)]));
         var done = Describe(messages, withRequests: false);
         return done == "" ? null : $"[The work on the next request has begun already, with these calls. Go on from there, and do not repeat them.\n{done}]";
     }
@@ -46,6 +47,13 @@ internal static class ExchangeNotes
             FunctionResultContent result => $"Result: {Quote(Shorten(TextOf(result.Result)))}\n",
             _ => "",
         });
+
+    /// <summary>The model would otherwise take an edited call for a mistake, and make the original one.</summary>
+    private static FunctionResultContent ResultOf(FunctionCallContent call, object? result) => new(
+        call.CallId,
+        call.AdditionalProperties?.ContainsKey(ExchangeCall.ProposedProperty) == true
+            ? $"[A person has changed arguments of this call before approving it.] {TextOf(result)}"
+            : result);
 
     private static string TextOf(object? result) => ToolResult.PartsOf(result) is { } parts ? ToolResult.TextOf(parts) : $"{result}";
 

@@ -233,6 +233,24 @@ public sealed class UpdateTests
     }
 
     [Fact]
+    public async Task The_new_team_learns_that_an_approver_has_edited_a_call()
+    {
+        await using var network = await TestNetwork.StartAsync(net => net.AddAgent("desk", services => _create(services)));
+        AIFunction Editable() => Refund().ApprovedBy(Addressee.Role("staff"), editable: "amount");
+        _create = _ => Cashier(tools: Editable());
+        _cashier.CallTool("refund", new { amount = 5 });
+        var answer = await SubmitAsync(network, "Refund it.");
+
+        _create = _ => Team(Cashier(tools: Editable()));
+        _triage.Reply("Done.");
+        await network.AnswerAsync(new ApprovalAnswer(true) { Arguments = new { amount = 3 } });
+
+        await answer.ResultAsync();
+        _done.ShouldBe(["refund 3"]);
+        _triage.Requests[^1][^2].Text.ShouldContain("Call: refund {\"amount\":3}\nResult: \"[A person has changed arguments");
+    }
+
+    [Fact]
     public async Task A_member_without_a_model_does_its_work_once()
     {
         await using var network = await StartAsync(services => Sequence(services), net => net.AddAgent("shipper", "ship", (string _) => Note("ship")));
