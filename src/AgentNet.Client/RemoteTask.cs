@@ -87,6 +87,9 @@ public sealed record RemoteTask(
     /// <summary>Whether the task waits until its code is corrected or it is retried. Its state is pending, and its problem says why.</summary>
     public bool IsHeld { get; init; }
 
+    /// <summary>Since when the task or one of its sub-tasks sleeps or waits for an answer.</summary>
+    public DateTimeOffset? PausedSince { get; init; }
+
     /// <summary>Whether the task undoes its work before it ends. Its state is that of an open task.</summary>
     public bool IsUndoing { get; init; }
 

@@ -78,7 +78,8 @@ public sealed class TaskShapeTests(GatewayNode node)
     /// <summary>The client follows both paths itself. Attempts and steps are the timeline, which is for operators.</summary>
     [Fact]
     public void The_client_reads_every_field_of_a_task() =>
-        NamesOf(typeof(TaskResource)).Except(NamesOf(typeof(RemoteTask))).ShouldBe(["ResultPath", "InputPath", "Attempts", "Steps"], ignoreOrder: true);
+        NamesOf(typeof(TaskResource)).Except(NamesOf(typeof(RemoteTask)))
+            .ShouldBe(["ResultPath", "InputPath", "Attempts", "Steps", "Title"], ignoreOrder: true);
 
     [Fact]
     public async Task The_description_of_the_API_has_every_field()

@@ -40,7 +40,7 @@ public sealed class ReplayCommandTests(ReplayNode node) : IClassFixture<ReplayNo
     }
 
     [Theory]
-    [InlineData("--capability count --set Strategy=fastest", 4, "Known are least-loaded")]
+    [InlineData("--capability count --set Strategy=quickest", 4, "Known are least-loaded")]
     [InlineData("--capability count --set Strategy=round-robin --set Model=small", 2, "only simulated")]
     [InlineData("", 2, "Name the tasks")]
     [InlineData("some-id --limit 3", 2, "--limit is for a new replay")]

@@ -64,9 +64,11 @@ public sealed class ProtobufSerializerTests : IDisposable
         {
             if (field.FieldType == FieldType.Message && depth == 0) continue;
 
-            if (field.IsMap) ((IDictionary)field.Accessor.GetValue(message)).Add("key", ValueOf(field.MessageType.FindFieldByName("value"), depth));
+            if (field.IsMap) ((IDictionary)field.Accessor.GetValue(message)).Add(PartOf("key"), PartOf("value"));
             else if (field.IsRepeated) ((IList)field.Accessor.GetValue(message)).Add(ValueOf(field, depth));
             else field.Accessor.SetValue(message, ValueOf(field, depth));
+
+            object PartOf(string name) => ValueOf(field.MessageType.FindFieldByName(name), depth);
         }
 
         return message;
