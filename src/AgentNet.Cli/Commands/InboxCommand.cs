@@ -92,7 +92,8 @@ internal static class InboxCommand
     {
         var found = open.FindAll(question => question.Id.Contains(part, StringComparison.Ordinal));
         var own = found.FindAll(question => question.Id.StartsWith($"{part}.", StringComparison.Ordinal));
-        if (own.Count > 0 || found.Count == 0 || (part.Length < MinPartLength && context.Get(Words) is [_, ..])) return own;
+        if (own.Count > 0 || found.Count == 0) return own;
+        if (part.Length < MinPartLength && context.Get(Words) is [_, ..]) return found.Count > 1 ? found : [];
 
         // The task may be deleted already, or hidden from this client.
         found.RemoveAll(question => TaskPrefix.CutsNumber(part, question.Id));

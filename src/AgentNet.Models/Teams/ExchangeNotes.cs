@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using AgentNet.AI.Exchanges.Files;
-using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
 using AgentNet.Tasks;
@@ -28,9 +27,9 @@ internal static class ExchangeNotes
         ToMessage($"[This earlier request has ended meanwhile. Do not repeat it.\n{Describe(exchange, withRequests: false)}]");
 
     /// <summary>Describes the calls of an answer that an earlier version of the agent has begun. Null if there are none.</summary>
-    public static string? OfBegun(IEnumerable<(FunctionCallContent Call, object? Result)> calls)
+    public static string? OfBegun(IEnumerable<(FunctionCallContent Call, object? Result, bool IsEdited)> calls)
     {
-        var messages = calls.Select(made => new ChatMessage(ChatRole.Assistant, [made.Call, ResultOf(made.Call, made.Result)]));
+        var messages = calls.Select(made => new ChatMessage(ChatRole.Assistant, [made.Call, ResultOf(made.Call, made.Result, made.IsEdited)]));
         var done = Describe(messages, withRequests: false);
         return done == "" ? null : $"[The work on the next request has begun already, with these calls. Go on from there, and do not repeat them.\n{done}]";
     }
@@ -49,11 +48,8 @@ internal static class ExchangeNotes
         });
 
     /// <summary>The model would otherwise take an edited call for a mistake, and make the original one.</summary>
-    private static FunctionResultContent ResultOf(FunctionCallContent call, object? result) => new(
-        call.CallId,
-        call.AdditionalProperties?.ContainsKey(ExchangeCall.ProposedProperty) == true
-            ? $"[A person has changed arguments of this call before approving it.] {TextOf(result)}"
-            : result);
+    private static FunctionResultContent ResultOf(FunctionCallContent call, object? result, bool isEdited) =>
+        new(call.CallId, isEdited ? $"[A person has changed arguments of this call before approving it.] {TextOf(result)}" : result);
 
     private static string TextOf(object? result) => ToolResult.PartsOf(result) is { } parts ? ToolResult.TextOf(parts) : $"{result}";
 

@@ -144,7 +144,7 @@ internal sealed class Handover(TaskContext context)
         // These would tell approvers of an earlier answer, which there is not.
         foreach (var call in calls) results.Remove(call.Made.Name);
 
-        var note = ExchangeNotes.OfBegun(calls.Select(call => (call.Made, call.Result)));
+        var note = ExchangeNotes.OfBegun(calls.Select(call => (call.Made, call.Result, IsEdited: call.Made != call.Proposed)));
         var active = (work.LastOrDefault(one => one.Calls.Count > 0) ?? work.LastOrDefault())?.Member;
         return new Result(note, results, active == "" ? null : active, context.TaskHistory.ListOperationsHere().LastOrDefault()?.Number ?? 0);
     }

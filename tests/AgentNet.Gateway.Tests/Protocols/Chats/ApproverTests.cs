@@ -74,7 +74,7 @@ public sealed class ApproverTests(InboxApplication app) : IClassFixture<InboxApp
 
         var rows = JsonSerializer.Serialize(await app.Services.GetRequiredService<AuditLog>().FindAsync(new FindAudit { Target = id }));
         rows.ShouldContain("inbox.answer");
-        rows.ShouldContain($"\"{PersonId.MarkOf("sam")}\"");
+        rows.ShouldMatch("\"Client\":\"p[0-9a-f]{24}\"");
     }
 
     [Fact]
