@@ -228,7 +228,11 @@ public sealed class WorkerHost(
         var report = instance.Report();
         var agents = report.AgentIds.Select(registry.View.Find).OfType<RegisteredAgent>().ToList();
         report.MaxTasks = agents.Sum(agent => agent.MaxConcurrency);
-        if (report.State == InstanceState.Running && agents.Count > 0 && agents.TrueForAll(agent => agent.Status is AgentStatus.Inactive or AgentStatus.Maintenance)) report.State = InstanceState.Paused;
+
+        // The pause of a worker pauses its agents first. Its instance is paused only when the program has ended and is removed.
+        var isEnding = CommandOf(instance.Worker)?.Verb == WorkerCommand.Pause;
+        var areAgentsPaused = agents.Count > 0 && agents.TrueForAll(agent => agent.Status is AgentStatus.Inactive or AgentStatus.Maintenance);
+        if (report.State == InstanceState.Running && areAgentsPaused && !isEnding) report.State = InstanceState.Paused;
         return report;
     }
 }
