@@ -65,7 +65,10 @@ internal static class LoggedSession
 
     /// <summary>Moves the messages of any session to the log.</summary>
     public static JsonElement Pack(JsonElement session, SessionMessages? log) =>
-        log is null || session.ValueKind != JsonValueKind.Object ? session : MessageLists.Pack(JsonObject.Create(session)!, list => Store(list, log));
+        log is null || session.ValueKind != JsonValueKind.Object ? session : Pack(JsonObject.Create(session)!, log);
+
+    public static JsonElement Pack(JsonObject session, SessionMessages? log) =>
+        log is null ? JsonSerializer.SerializeToElement(session) : MessageLists.Pack(session, list => Store(list, log));
 
     private static List<int>? Store(JsonArray list, SessionMessages log) =>
         MessageLists.HasMessages(list) ? [.. list.Select(message => log.Store(MessageLists.ToJson(message)))] : null;

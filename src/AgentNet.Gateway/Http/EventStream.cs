@@ -82,11 +82,9 @@ internal static class EventStream
 
     private static string Format(SseItem<string> item)
     {
-        var text = new StringBuilder();
-        if (item.EventType != SseParser.EventTypeDefault) text.Append("event: ").Append(item.EventType).Append('\n');
-        foreach (var line in item.Data.Split('\n')) text.Append("data: ").Append(line).Append('\n');
-        if (item.EventId is not null) text.Append("id: ").Append(item.EventId).Append('\n');
-        return text.Append('\n').ToString();
+        var type = item.EventType == SseParser.EventTypeDefault ? "" : $"event: {item.EventType}\n";
+        var id = item.EventId is null ? "" : $"id: {item.EventId}\n";
+        return $"{type}data: {item.Data.Replace("\n", "\ndata: ")}\n{id}\n";
     }
 
     private sealed class Answered(IAsyncEnumerable<SseItem<string>> events, CancellationToken stop) : IResult

@@ -24,51 +24,20 @@ internal sealed class IdleTimeout(TimeSpan limit, HttpMessageHandler network) : 
     // As from OpenAI's library. Clients would turn other exceptions into their own.
     private static TaskCanceledException Expired(TimeSpan limit) => new($"The model has sent nothing for {limit}.", new TimeoutException());
 
-    private sealed class WatchedStream(Stream answer, TimeSpan limit) : Stream
+    private sealed class WatchedStream(Stream answer, TimeSpan limit) : ReadOnlyStream(answer)
     {
-        public override bool CanRead => true;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => false;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
-
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(limit);
             try
             {
-                return await answer.ReadAsync(buffer, timeout.Token);
+                return await Answer.ReadAsync(buffer, timeout.Token);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
                 throw Expired(limit);
             }
-        }
-
-        public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-            ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-        public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count).GetAwaiter().GetResult();
-
-        public override void Flush()
-        {
-        }
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        protected override void Dispose(bool disposing)
-        {
-            if (disposing) answer.Dispose();
-            base.Dispose(disposing);
         }
     }
 }

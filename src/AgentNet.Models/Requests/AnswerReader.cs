@@ -53,21 +53,21 @@ internal sealed partial class AnswerReader : DelegatingChatClient
         await foreach (var update in base.GetStreamingResponseAsync(MarkErrors(messages), options, cancellationToken))
         {
             last = update;
+            var contents = new List<AIContent>(update.Contents.Count);
             foreach (var content in update.Contents)
             {
                 if (content is TextContent text) text.Text = split.Join(text.Text);
                 if (content is TextReasoningContent reasoning) reasoning.Text = split.Join(reasoning.Text);
-            }
 
-            var contents = update.Contents.SelectMany(content => Read(content, thinking)).ToList();
+                // OpenAI's client repeats the total so far, and these totals would be added up.
+                if (_isOpenAI && content is UsageContent total) usage = total;
+                else contents.AddRange(Read(content, thinking));
+            }
 
             // Microsoft.Extensions.AI drops a streamed refusal.
             if (update.RawRepresentation is OpenAI.Chat.StreamingChatCompletionUpdate { RefusalUpdate: { Length: > 0 } refusal })
                 contents.Add(new ErrorContent(refusal) { ErrorCode = ResponsesProtocol.Declined });
-
-            // OpenAI's client repeats the total so far, and these totals would be added up.
-            if (_isOpenAI) usage = contents.OfType<UsageContent>().LastOrDefault() ?? usage;
-            update.Contents = _isOpenAI ? [.. contents.Where(content => content is not UsageContent)] : contents;
+            update.Contents = contents;
             yield return update;
         }
 

@@ -1,64 +1,59 @@
+using System.Buffers;
 using System.Text;
+using System.Text.Unicode;
+using AgentNet.Models.Clients;
 
 namespace AgentNet.Models.Servers;
 
 /// <summary>A streamed answer, whose lines are replaced as they are read.</summary>
-internal abstract class LineStream(Stream answer) : Stream
+internal abstract class LineStream(Stream answer) : ReadOnlyStream(answer)
 {
     protected const string Data = "data:";
 
-    private readonly StreamReader _lines = new(answer, Encoding.UTF8);
-    private ReadOnlyMemory<byte> _replaced;
+    private readonly LineBuffer _lines = new();
+    private readonly ArrayBufferWriter<byte> _output = new();
+    private ReadOnlyMemory<byte> _unread;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
+    protected static ReadOnlySpan<byte> DataBytes => "data:"u8;
 
     protected bool HasEnded { get; set; }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // Each line is returned at once, so that a comment also shows that the server is still working.
-        while (_replaced.IsEmpty && !HasEnded) _replaced = Replace(await _lines.ReadLineAsync(cancellationToken));
+        // No line waits for the next one, so that a comment also shows that the server is still working.
+        while (_unread.IsEmpty && !HasEnded)
+        {
+            _output.ResetWrittenCount();
+            if (!TryWriteLines()) _lines.Add(await Answer.ReadAsync(_lines.GetSpace(), cancellationToken));
+            _unread = _output.WrittenMemory;
+        }
 
-        var count = Math.Min(buffer.Length, _replaced.Length);
-        _replaced[..count].CopyTo(buffer);
-        _replaced = _replaced[count..];
+        var count = Math.Min(buffer.Length, _unread.Length);
+        _unread[..count].CopyTo(buffer);
+        _unread = _unread[count..];
         return count;
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+    /// <summary>Writes a line that needs no repair, with its end. Most lines are of this kind, so they never become strings.</summary>
+    protected abstract bool TryPass(ReadOnlySpan<byte> line, IBufferWriter<byte> output);
 
-    public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count, CancellationToken.None).GetAwaiter().GetResult();
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    /// <summary>Returns the bytes for a line, with its end. They are read before the next call.</summary>
+    /// <summary>Returns the text for any other line, with its end.</summary>
     /// <param name="line">Null at the end of the stream, where <see cref="HasEnded"/> must be set.</param>
-    protected abstract ReadOnlyMemory<byte> Replace(string? line);
+    protected abstract string Replace(string? line);
 
-    protected override void Dispose(bool disposing)
+    /// <summary>Returns false if no whole line has arrived.</summary>
+    private bool TryWriteLines()
     {
-        if (disposing) _lines.Dispose();
-        base.Dispose(disposing);
+        ReadOnlySpan<byte> line;
+        bool hasLine;
+        while ((hasLine = _lines.TryPeek(out line)) && Utf8.IsValid(line) && TryPass(line, _output)) _lines.Advance();
+
+        // A repair may throw, so the reader first gets the lines before it.
+        if (_output.WrittenCount > 0) return true;
+        if (!hasLine && !_lines.IsComplete) return false;
+
+        Encoding.UTF8.GetBytes(Replace(hasLine ? Encoding.UTF8.GetString(line) : null), _output);
+        _lines.Advance();
+        return true;
     }
 }

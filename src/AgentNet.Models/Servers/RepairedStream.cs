@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -12,28 +11,26 @@ internal sealed class RepairedStream(Stream answer) : LineStream(answer)
 
     private readonly AnswerRepair _repair = new();
     private readonly SplitCharacters _split = new();
-    private readonly ArrayBufferWriter<byte> _passed = new();
     private bool _hasData;
 
-    protected override ReadOnlyMemory<byte> Replace(string? line) => TryPass(line) ?? Encoding.UTF8.GetBytes(Repair(line));
-
-    /// <summary>Returns an event that has only text as it is, so that it is not parsed into a tree and written again.</summary>
-    private ReadOnlyMemory<byte>? TryPass(string? line)
+    /// <summary>Passes on an event that has only text, so that it is not parsed into a tree and written again.</summary>
+    protected override bool TryPass(ReadOnlySpan<byte> line, IBufferWriter<byte> output)
     {
-        if (line is not [.., '}'] || !line.StartsWith(Data, StringComparison.Ordinal)) return null;
-        if (line.Contains(@"\ud", StringComparison.OrdinalIgnoreCase)) return null;
+        if (!line.IsEmpty)
+        {
+            if (line is not [.., (byte)'}'] || !line.StartsWith(DataBytes) || TextEvent.Read(line[Data.Length..]) is not { } text) return false;
 
-        _passed.ResetWrittenCount();
-        Encoding.UTF8.GetBytes(line, _passed);
-        if (TextEvent.Read(_passed.WrittenSpan[Data.Length..]) is not { } text) return null;
+            _hasData = true;
+            _repair.AddText(text);
+            output.Write(line);
+            output.Write("\n"u8);
+        }
 
-        _hasData = true;
-        _repair.AddText(text);
-        _passed.Write("\n\n"u8);
-        return _passed.WrittenMemory;
+        output.Write("\n"u8);
+        return true;
     }
 
-    private string Repair(string? line)
+    protected override string Replace(string? line)
     {
         if (line is null || line.AsSpan().TrimEnd().EndsWith(Done))
         {

@@ -89,19 +89,21 @@ internal static class ResponsesRepair
     /// <summary>Parses only the few events that have a response or an item, and passes on those with tokens.</summary>
     private sealed class Events(Stream answer) : LineStream(answer)
     {
-        private readonly ArrayBufferWriter<byte> _line = new();
-
-        protected override ReadOnlyMemory<byte> Replace(string? line)
+        protected override bool TryPass(ReadOnlySpan<byte> line, IBufferWriter<byte> output)
         {
-            HasEnded = line is null;
-            _line.ResetWrittenCount();
-            Encoding.UTF8.GetBytes(line is not null && MayNeedRepair(line) ? Repair(line) : line, _line);
-            _line.Write("\n"u8);
-            return _line.WrittenMemory;
+            if (line.IndexOf("\"response\":"u8) >= 0 || line.IndexOf("\"item\":"u8) >= 0) return false;
+
+            output.Write(line);
+            output.Write("\n"u8);
+            return true;
         }
 
-        private static bool MayNeedRepair(string line) => line.StartsWith(Data, StringComparison.Ordinal) && line.AsSpan().TrimEnd() is [.., '}']
-            && (line.Contains("\"response\":", StringComparison.Ordinal) || line.Contains("\"item\":", StringComparison.Ordinal));
+        protected override string Replace(string? line)
+        {
+            HasEnded = line is null;
+            var isEvent = line is not null && line.StartsWith(Data, StringComparison.Ordinal) && line.AsSpan().TrimEnd() is [.., '}'];
+            return $"{(isEvent ? Repair(line!) : line)}\n";
+        }
 
         private static string Repair(string line)
         {

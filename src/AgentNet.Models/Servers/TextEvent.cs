@@ -5,8 +5,22 @@ namespace AgentNet.Models.Servers;
 /// <summary>Recognizes the usual event of a stream, which has only a piece of text and needs no repair.</summary>
 internal static class TextEvent
 {
-    /// <summary>Returns the text, or null if the event has any other field or value.</summary>
+    /// <summary>Returns the text, or null if the event has any other field or value, or is no JSON.</summary>
     public static string? Read(ReadOnlySpan<byte> json)
+    {
+        // It may be half of a character.
+        if (json.IndexOf(@"\ud"u8) >= 0 || json.IndexOf(@"\uD"u8) >= 0) return null;
+        try
+        {
+            return ReadFields(json);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private static string? ReadFields(ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(json);
         string? text = null;

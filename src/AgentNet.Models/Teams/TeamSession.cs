@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -29,29 +31,31 @@ internal static partial class TeamSession
     }
 
     /// <summary>Returns the session with its shape and the ids of its members, and without the checkpoints that no turn will read.</summary>
-    public static JsonElement Pack(JsonElement session, TeamMembers team)
+    public static JsonObject Pack(JsonElement session, TeamMembers team)
     {
         var json = JsonObject.Create(session)!;
         Prune(json, current: null);
         json[Ids] = JsonSerializer.SerializeToNode(team.ByName.ToDictionary(member => member.Key, member => member.Value.Id));
         json[Shape] = team.Shape;
-        return JsonSerializer.SerializeToElement(json);
+        return json;
     }
 
     /// <summary>Replaces the random ids that the members had in another process. The framework uses them in keys, values and the ids of executors.</summary>
     public static JsonElement Unpack(JsonElement session, IReadOnlyDictionary<string, AIAgent> members)
     {
         var ids = session.TryGetProperty(Ids, out var stored) ? stored.Deserialize<Dictionary<string, string>>() : null;
-        var text = session.GetRawText();
+        var original = JsonMarshal.GetRawUtf8Value(session);
+        byte[]? json = null;
         foreach (var (name, member) in members)
         {
-            var earlier = ids is null ? GuessId(text, name, member) : ids.GetValueOrDefault(name);
+            var earlier = ids is null ? GuessId(session.GetRawText(), name, member) : ids.GetValueOrDefault(name);
             if (earlier == member.Id || !Guid.TryParse(earlier, out _)) continue;
 
-            text = text.Replace($"\"{earlier}\"", JsonSerializer.Serialize(member.Id)).Replace(InExecutorId(earlier), InExecutorId(member.Id));
+            json = Replace(json ?? original.ToArray(), $"\"{earlier}\"", JsonSerializer.Serialize(member.Id));
+            json = Replace(json, InExecutorId(earlier), InExecutorId(member.Id));
         }
 
-        return JsonElement.Parse(text);
+        return json is null ? session : JsonElement.Parse(json);
     }
 
     public static List<ChatMessage> MissedOf(JsonElement? session) =>
@@ -68,6 +72,16 @@ internal static partial class TeamSession
     private static string GuessId(string session, string name, AIAgent member) => session.Contains($"\"{InExecutorId($"{member.Name}_{member.Id}")}\"")
         ? member.Id
         : Regex.Match(session, $"\"{InExecutorId($"{name}_")}([0-9a-f]{{32}})\"").Groups[1].Value;
+
+    /// <summary>A team that is created for each turn gets new ids of the same length, which need no copy of the session.</summary>
+    private static byte[] Replace(byte[] json, string earlier, string present)
+    {
+        var (from, to) = (Encoding.UTF8.GetBytes(earlier), Encoding.UTF8.GetBytes(present));
+        if (from.Length != to.Length) return Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(json).Replace(earlier, present));
+
+        for (var rest = json.AsSpan(); rest.IndexOf(from) is >= 0 and var found; rest = rest[(found + to.Length)..]) to.CopyTo(rest[found..]);
+        return json;
+    }
 
     private static string InExecutorId(string text) => Separators().Replace(text, "_");
 
