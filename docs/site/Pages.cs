@@ -29,6 +29,13 @@ internal sealed partial class Pages(string repository, string target)
 
     public void Write(string name, string text) => File.WriteAllText(Prepare(target, name), text);
 
+    /// <summary>Turns the paths by which XML comments name a page into links.</summary>
+    public void LinkManualIn(string folder)
+    {
+        foreach (var file in Directory.GetFiles(Path.Combine(target, folder), "*.yml"))
+            File.WriteAllText(file, PathOfPage().Replace(File.ReadAllText(file), "[$0](~/$0)"));
+    }
+
     /// <summary>llms.txt links to the Markdown of each page.</summary>
     public void CopyMarkdownTo(string site)
     {
@@ -56,6 +63,8 @@ internal sealed partial class Pages(string repository, string target)
 
     private string Relink(string text, string page) => CodeOrLink().Replace(text, found =>
     {
+        // The site would guess a language for plain output, and colour some of its words.
+        if (found.Groups["plain"] is { Success: true } plain) return found.Value.Insert(plain.Index - found.Index, "text");
         if (found.Groups["file"] is not { Success: true, Value: var link }) return found.Value;
 
         var folder = Path.GetDirectoryName(Path.Combine(target, NameOf(page)))!;
@@ -76,6 +85,9 @@ internal sealed partial class Pages(string repository, string target)
         static string Block(string file) => $"`````{Path.GetExtension(file).TrimStart('.')}\n{File.ReadAllText(file)}\n`````\n";
     }
 
-    [GeneratedRegex(@"^ *```.*?^ *```|\]\((?!\w+:)(?<file>[^)#\s]+)", RegexOptions.Multiline | RegexOptions.Singleline)]
+    [GeneratedRegex(@"^ *```(?<plain>\r?\n)?.*?^ *```|\]\((?!\w+:)(?<file>[^)#\s]+)", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex CodeOrLink();
+
+    [GeneratedRegex(@"(?<= )docs/[\w./-]+\.md(#[\w-]+)?")]
+    private static partial Regex PathOfPage();
 }
