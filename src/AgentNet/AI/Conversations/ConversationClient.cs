@@ -10,7 +10,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace AgentNet.Agents;
 
 /// <summary>Finds and deletes conversations.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ConversationClient(TaskClient tasks, AgentRegions regions, ConversationStore store)
 {
     private const int TasksAtOnce = 10_000;   // in one message
