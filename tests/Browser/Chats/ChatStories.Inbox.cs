@@ -99,6 +99,7 @@ internal sealed partial class ChatStories
         await node.StartAsync();
 
         await ben.SeeAsync("Nobody has approved the van in time.");
+        await ben.SeeAsync("rent: approval expired");
         await FindLinkAsync($"Expired: {Van}");
         Expect(model.LastRequest.Last().Contains("Nobody has approved it in time."), "The model has not learned of the expiry.");
         await CheckAsync(ben, "purchase-expired");

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Serialization;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Requests;
+using AgentNet.Durable;
 using AgentNet.People;
 
 namespace AgentNet.Gateway.Protocols.Chats;
@@ -43,6 +44,10 @@ internal sealed record CallView(string Id, string Name, JsonElement Arguments, [
     public ToolCallState State { get; set; }
 
     public JsonElement? Result { get; set; }
+
+    /// <summary>True if the call has not run because its approval has expired, and otherwise null.</summary>
+    public bool? IsExpired =>
+        State is ToolCallState.Denied or ToolCallState.Failed && Error!.EndsWith(StoredVerdict.Expired, StringComparison.Ordinal) ? true : null;
 
     /// <summary>The pictures and documents of the result. Null if it has none.</summary>
     public List<FileView>? Files { get; set; }

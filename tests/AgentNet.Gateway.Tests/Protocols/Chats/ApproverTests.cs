@@ -214,6 +214,27 @@ public sealed class ApproverTests(InboxApplication app) : IClassFixture<InboxApp
     }
 
     [Theory]
+    [InlineData("/buyer")]
+    [InlineData("/buyers")]
+    public async Task The_requester_can_tell_an_expired_approval_from_a_declined_one(string chat)
+    {
+        var (declined, expired) = (Open(chat, "ada"), Open(chat, "ada"));
+        await declined.SayAsync("amend 17");
+        await Sam.PostAsync($"questions/{(await FindQuestionAsync())["id"]}", new { answer = "no" });
+        await expired.SayAsync("book 17");
+
+        (await DescribeCallAsync(declined)).ShouldBe("denied ");
+        (await DescribeCallAsync(expired)).ShouldBe("denied true");
+
+        static async Task<string> DescribeCallAsync(ChatPage page)
+        {
+            var exchanges = await Wait.UntilAsync(page.GetExchangesAsync, found => $"{found[0]!["state"]}" == "completed");
+            var call = exchanges[0]!["steps"]!.AsArray().SelectMany(step => step!["calls"]!.AsArray()).Single()!;
+            return $"{call["state"]} {call["isExpired"]}";
+        }
+    }
+
+    [Theory]
     [InlineData("buyer")]
     [InlineData("buyers")]
     public async Task A_tool_knows_the_thread_in_which_the_person_has_written(string agent)

@@ -29,6 +29,7 @@ public sealed class InboxApplication : NodeFixture
             [
                 AIFunctionFactory.Create(([MinLength(3)] string order) => $"{order} amended", "amend")
                     .ApprovedBy(Addressee.Role("staff"), "Amend?", editable: "order"),
+                AIFunctionFactory.Create((string order) => $"{order} booked", "book").ApprovedBy(Addressee.Role("staff").Within(TimeSpan.FromMilliseconds(1))),
                 AIFunctionFactory.Create((string order, TaskContext task) => task.GetThreadAsync(), "find"),
             ]));
             net.AddAgent("buyers", services => AgentWorkflowBuilder.BuildSequential(services.GetRequiredKeyedService<AIAgent>("buyer")).AsAIAgent());

@@ -3,7 +3,7 @@
 /**
  * @typedef {{ url: string, mediaType: string, name?: string }} ChatFile
  * @typedef {{ id: string, text: string, files: ChatFile[] }} Message
- * @typedef {{ id: string, name: string, arguments?: unknown, result?: unknown, state?: CallState, files?: ChatFile[] }} Call
+ * @typedef {{ id: string, name: string, arguments?: unknown, result?: unknown, state?: CallState, isExpired?: boolean, files?: ChatFile[] }} Call
  * @typedef {"pending" | "completed" | "failed" | "denied" | "undone" | "interrupted"} CallState
  * @typedef {{ url?: string, title?: string, snippet?: string }} Source
  * @typedef {{ member?: string, reasoning: string, text: string, files: ChatFile[], calls: Call[], sources?: Source[] }} Step

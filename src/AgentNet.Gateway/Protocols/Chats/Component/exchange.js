@@ -64,7 +64,7 @@ export function nameOfTool(texts, name) {
 /** The element stays when the call ends, so that it stays open. @param {Chat} chat @param {Call} call @returns {(Part | undefined)[]} */
 function partsOfCall(chat, call) {
   // During an update, a node of the last release may answer. Its calls have no state.
-  const state = call.state ?? (call.result === undefined ? "pending" : "completed");
+  const state = call.isExpired ? "expired" : call.state ?? (call.result === undefined ? "pending" : "completed");
   const title = fill(chat.texts.call, { name: nameOfTool(chat.texts, call.name), state: chat.texts.callStates[state] });
   const values = [call.arguments, call.result].filter(value => value !== undefined && value !== null).map(format).filter(text => text !== "{}");
   const update = (/** @type {Element} */ details) => {

@@ -54,7 +54,9 @@ export const defaultTexts = {
   handoff: "Handoff to another assistant",
   readMemory: "Reading notes about you",
   changeMemory: "Updating notes about you",
-  callStates: { pending: "in progress", completed: "done", failed: "failed", denied: "declined", undone: "undone", interrupted: "interrupted" },
+  callStates: {
+    pending: "in progress", completed: "done", failed: "failed", denied: "declined", expired: "approval expired", undone: "undone", interrupted: "interrupted",
+  },
 
   approve: "Approve",
   decline: "Decline",

@@ -9,7 +9,7 @@ const pageSize = 20;
 const maxStreams = 2;
 
 /** @type {Record<string, CallState>} */
-const callEndings = { "tool-output-available": "completed", "tool-output-error": "failed", "tool-output-denied": "denied" };
+const callEndings = { "tool-output-available": "completed", "tool-output-error": "failed" };
 
 /** Adds an event of the stream to an answer. @param {LiveAnswer} live @param {any} event */
 function apply(live, event) {
@@ -214,6 +214,9 @@ export class Thread {
     this.#streams.add(id);
     await this.#api.stream(`${this.#path}/exchanges/${id}/stream?format=ai-sdk`, this.#closed.signal, event => {
       apply(live, event);
+
+      // Only the list says whether an approver has declined the call, or its approval has expired.
+      if (event.type === "tool-output-denied") this.refresh();
 
       // After a lost connection, the text of the earlier stream stays until this one has some.
       if (event.type !== "start" && event.type !== "start-step") this.#live.set(id, live);
