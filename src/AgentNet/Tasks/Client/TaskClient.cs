@@ -39,6 +39,8 @@ public sealed partial class TaskClient(
     /// <summary>Reads the inputs of tasks for their agents.</summary>
     internal InputResolver Inputs => field ??= new(this, payloads.Patient);
 
+    internal AgentNetOptions Options => admission.Options;
+
     /// <summary>Programs for 0.2 may repeat an id at each start, and expect its task to exist even after it has expired.</summary>
     private bool RefusesDeletedIds => admission.Options.HasDefaultsOf("0.3");
 

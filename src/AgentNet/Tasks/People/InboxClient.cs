@@ -83,6 +83,10 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         ? !question.IsHiddenFromPerson
         : caller.Roles.Any(role => question.Request.Addressee == TaskRequest.ToRole + role));
 
+    /// <summary>A key proves no name, but the same rule holds for the name that its client gives.</summary>
+    private static bool IsOwnApproval(TaskInfo question, Answer answer) => answer is { Text: Question.Yes, By: { Length: > 0 } by }
+        && by == question.Owner && question.EndedAt == 0 && question.Request.Addressee.StartsWith(TaskRequest.ToRole, StringComparison.Ordinal);
+
     /// <summary>A person may name a task of their own, or one of a customer.</summary>
     private static IEnumerable<string> StoredIdsOf(string taskId) =>
         ((string[])[Tenant.Current.Enter(taskId), TenantId.Add(Tenant.Current.Name, taskId)]).Distinct();
@@ -143,6 +147,9 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         if (task.Request.Capability != Question.Capability) throw new AgentNetException("invalid-request", $"Task '{questionId}' is not a question. See `agentnet inbox`.");
 
         var answer = FourEyes.Check(task, caller, Check(task, await ReadAsync(task, cancellationToken), text) with { By = by });
+        if (IsOwnApproval(task, answer) && tasks.Options.HasDefaultsOf("0.4"))
+            throw new AgentNetException(Problem.NotAllowed, $"'{by}' has asked for this, and cannot approve it. The question stays open for a colleague.");
+
         try
         {
             var content = await tasks.SaveAsync(questionId, answer, cancellationToken);
