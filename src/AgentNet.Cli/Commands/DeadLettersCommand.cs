@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Output;
 using AgentNet.Gateway.Messaging;
 
@@ -6,6 +7,10 @@ namespace AgentNet.Cli.Commands;
 
 internal static class DeadLettersCommand
 {
+    // The dead letter of a durable message has the id of its task. All others have short ids.
+    private static readonly TaskPrefix.Kind Letters =
+        new("dead letter", "unknown-dead-letter", task => task.Capability == ".message" && TaskOutput.HasFailed(task));
+
     public static CliCommand Create()
     {
         var page = new PageOption();
@@ -30,13 +35,12 @@ internal static class DeadLettersCommand
     {
         var (id, all) = (CreateId(), new Option<bool>("--all") { Description = "Send all of them, those with the highest priority first" });
         var command = new CliCommand("resend", "Sends a dead letter again, and prints the reply; if that fails, it stays", "agentnet deadletters resend --all") { id, all };
-        command.SetAction(async context =>
+        command.SetAction(context => ChangeAsync(context, id, all, "Resend", async path =>
         {
-            var path = PathOf(context, id, all);
             if (!context.Get(all)) return SendCommand.PrintReply(context, await context.PostOnceAsync<MessageResource>($"{path}/resend", new { }));
 
             return SendCommand.PrintReplies(context, await context.PostOnceAsync<List<MessageResource>>($"{path}/resend", new { }));
-        });
+        }));
         return command;
     }
 
@@ -44,20 +48,22 @@ internal static class DeadLettersCommand
     {
         var (id, all) = (CreateId(), new Option<bool>("--all") { Description = "Delete all of them" });
         var command = new CliCommand("delete", "Deletes a dead letter", "agentnet deadletters delete --all") { id, all };
-        command.SetAction(async context =>
+        command.SetAction(context => ChangeAsync(context, id, all, "Delete", async path =>
         {
-            var deleted = await context.SendAsync<DeletedResource>(HttpMethod.Delete, PathOf(context, id, all));
+            var deleted = await context.SendAsync<DeletedResource>(HttpMethod.Delete, path);
             context.Print(deleted, $"Deleted {deleted.Deleted}.");
-        });
+            return ExitCode.Done;
+        }));
         return command;
     }
 
     private static Argument<string?> CreateId() => new("ID") { Description = "The dead letter, as `agentnet deadletters` lists it", Arity = ArgumentArity.ZeroOrOne };
 
-    private static string PathOf(CommandContext context, Argument<string?> id, Option<bool> all)
+    /// <param name="run">Gets the path of the dead letter, or of all.</param>
+    private static Task<int> ChangeAsync(CommandContext context, Argument<string?> id, Option<bool> all, string verb, Func<string, Task<int>> run)
     {
         if (string.IsNullOrEmpty(context.Get(id)) != context.Get(all)) throw new AgentNetException("invalid-request", "Name one dead letter, or say --all.");
-        return context.Get(all) ? "/v1/deadletters" : $"/v1/deadletters/{context.GetId(id!)}";
+        return context.Get(all) ? run("/v1/deadletters") : TaskPrefix.RunAsync(context, id!, verb, found => run($"/v1/deadletters/{found}"), Letters);
     }
 
     private static string?[] ToRow(DeadLetterResource letter) =>

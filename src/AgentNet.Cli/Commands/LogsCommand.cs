@@ -22,23 +22,25 @@ internal static class LogsCommand
         {
             node, text, level, trace, task, since, until,
         };
-        Follow(command, _ => "/v1/cluster/logs", context =>
+        Follow(command, _ => "/v1/cluster/logs", async context =>
         [
             ("node", context.Get(node)), ("text", context.Get(text)), ("level", context.Get(level)), ("trace", context.Get(trace)),
-            ("task", context.Get(task)), .. ReadTimes(context.Get(since), context.Get(until), DateTimeOffset.UtcNow, TimeZoneInfo.Local),
+            ("task", await TaskPrefix.ExpandAsync(context, context.Get(task))),
+            .. ReadTimes(context.Get(since), context.Get(until), DateTimeOffset.UtcNow, TimeZoneInfo.Local),
         ]);
         return command;
     }
 
     /// <summary>Makes a command print the log lines of a path, and new ones too if that is requested.</summary>
-    public static void Follow(CliCommand command, Func<CommandContext, string> pathOf, Func<CommandContext, (string Name, string? Value)[]>? filtersOf = null)
+    public static void Follow(
+        CliCommand command, Func<CommandContext, string> pathOf, Func<CommandContext, Task<(string Name, string? Value)[]>>? filtersOf = null)
     {
         var limit = new Option<int?>("--limit") { HelpName = "N", Description = "How many lines to show of each node, up to 1000", DefaultValueFactory = _ => 100, CustomParser = Number.Between(1, 1000) };
         var follow = new Option<bool>("--follow", "-f") { Description = "Also print new lines, until Ctrl+C" };
         command.Add([limit, follow]);
         command.SetAction(async context =>
         {
-            var filters = filtersOf?.Invoke(context) ?? [];
+            var filters = filtersOf is null ? [] : await filtersOf(context);
             var logs = await ReadAsync($"{context.Get(limit)}");
             if (!context.Get(follow))
             {

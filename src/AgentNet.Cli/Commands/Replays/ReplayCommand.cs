@@ -17,7 +17,7 @@ internal static class ReplayCommand
 
     public static CliCommand Create()
     {
-        var id = new Argument<string>("id") { Arity = ArgumentArity.ZeroOrOne, Description = "An earlier replay, whose result is shown again" };
+        var id = new Argument<string>("id") { Arity = ArgumentArity.ZeroOrOne, Description = "An earlier replay to show again, by its id or a unique prefix" };
         var capability = new Option<string?>("--capability") { HelpName = "NAME", Description = "The capability whose completed tasks are replayed" };
         var since = new Option<string?>("--since") { HelpName = "TIME", Description = "The age of the oldest task. The default is 7d" };
         var limit = new Option<int?>("--limit")
@@ -48,7 +48,7 @@ internal static class ReplayCommand
             {
                 if (((Option[])[capability, since, limit, set, budget]).FirstOrDefault(option => context.Typed.GetResult(option) is not null) is { } extra)
                     throw Invalid($"{extra.Name} is for a new replay. Leave out either that or the id.");
-                return await ShowAsync(context, context.GetId(id), context.Get(html));
+                return await TaskPrefix.RunAsync(context, id, change: null, found => ShowAsync(context, found, context.Get(html)));
             }
 
             var name = context.Get(capability) ?? throw Invalid("Name the tasks to replay, as in: --capability support");

@@ -24,13 +24,15 @@ internal static class TasksCommand
         });
         command.SetAction(async context =>
         {
+            var run = await TaskPrefix.ExpandAsync(context, context.Get(filters.Run));
             if (context.Get(watch))
             {
-                await TaskWatch.RunAsync(context, context.Get(filters.Run));
+                await TaskWatch.RunAsync(context, run);
                 return;
             }
 
-            var page = await FindAsync(context, filters.Read(context), context.Get(limit)!.Value, context.Get(token));
+            var chosen = Array.ConvertAll(filters.Read(context), filter => filter.Name == "run" ? (filter.Name, run) : filter);
+            var page = await FindAsync(context, chosen, context.Get(limit)!.Value, context.Get(token));
             Column[] input = page.Tasks.Any(task => task.Title is not null) ? [Column.Optional("INPUT")] : [];
             context.Print(page, () => context.PrintTable(
                 ["ID", "STATE", "CAPABILITY", Column.Optional("SUBMITTED"), .. input, "NOTE"], page.Tasks.Select(task => ToRow(task, input.Length > 0))));

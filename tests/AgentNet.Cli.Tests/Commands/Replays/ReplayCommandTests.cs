@@ -20,6 +20,8 @@ public sealed class ReplayCommandTests(ReplayNode node) : IClassFixture<ReplayNo
         (json.ExitCode, shown.ExitCode).ShouldBe((1, 1));
         shown.Output.ShouldMatch(@"changed answers +1\n(.*\n)*cost +no price +no price\n.*\nkind \(code\) +1\.00 \(n=1\) +0\.00 \(n=1\)");
 
+        (await node.RunAsync("replay", $"{JsonNode.Parse(json.Output)!["id"]}"[..^2])).Output.ShouldBe(shown.Output);
+
         var page = await File.ReadAllTextAsync(folder["replay.html"]);
         page.ShouldContain("<td>Be <del>kind. </del>&lt;script&gt;alert(1)&lt;/script&gt;</td><td>Be <ins>brief. </ins>");
         page.ShouldNotContain("<script");

@@ -62,5 +62,33 @@ public sealed class TaskPrefixTests(TestNode node)
         (await node.RunAsync("task", "broken-5f0c12")).Output.ShouldContain("retried as");
     }
 
+    [Fact]
+    public async Task A_prefix_changes_no_dead_letter_without_a_confirmation()
+    {
+        await node.RunAsync("send", "tester-2", "dance", "--durable", "--id", $"letter-{Hash}");
+        await AskAsync($"letter-5f0c12bb{Hash}", "Ada");
+        await node.RunUntilAsync($"letter-{Hash}", "deadletters");
+
+        foreach (var verb in (string[])["resend", "delete"])
+        {
+            (await node.RunAsync("deadletters", verb, "letter-5f0c12")).Error.ShouldContain($"letter-{Hash} (confirmation-needed)");
+            (await node.RunAsync("deadletters", verb, "letter-5")).Error.ShouldMatch(@"(?s)no dead letter 'letter-5'.*\(unknown-dead-letter\)");
+        }
+
+        (await node.RunAsync("deadletters", "delete", $"letter-{Hash}")).Output.ShouldBe("Deleted 1.\n");
+    }
+
+    [Fact]
+    public async Task A_filter_takes_a_prefix_and_leaves_the_id_of_a_script_as_it_is()
+    {
+        await node.RunAsync("ask", "fail", "--id", $"logged-{Hash}a");
+        await node.RunUntilAsync($"logged-{Hash}a", "logs", "--task", "logged-5f0c12");
+        (await node.RunAsync("logs", "--task", "logged-5")).ShouldBe(new Outcome(0, "", "No lines match.\n"));
+
+        await AskAsync($"logged-{Hash}b", "Bob");
+        (await node.RunAsync("logs", "--task", "logged-5f0c12")).Error.ShouldContain("ambiguous-task");
+        (await node.RunAsync("tasks", "--run", "logged-5f0c12")).Error.ShouldContain("ambiguous-task");
+    }
+
     private Task<Outcome> AskAsync(string id, string name) => node.RunAsync("ask", "greet", $"name={name}", "--id", id);
 }
