@@ -1,26 +1,43 @@
+using AgentNet.Common.Settings;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.Cli.Hosting;
 
-/// <summary>
-/// A HOCON file as a source of .NET configuration: agentnet.tasks.max-open becomes AgentNet:Tasks:MaxOpen. Settings below
-/// "akka" keep their names, and configure the actor system.
-/// </summary>
-internal sealed class HoconFile(FileConfigurationSource source) : FileConfigurationProvider(source)
+/// <summary>A HOCON file as a source of .NET configuration.</summary>
+internal sealed class HoconFile(HoconFile.Definition source) : FileConfigurationProvider(source)
 {
     /// <summary>The names of the top-level sections, except those that only hold values for substitutions.</summary>
     public IReadOnlyList<string> Sections { get; private set; } = [];
 
+    private Definition File => (Definition)Source;
+
+    /// <summary>
+    /// Reads the files again if the defaults of 0.4 apply, which any later source may choose. Up to 0.3, "my-worker" names the worker "myworker", and
+    /// scripts, URLs and stored threads rely on such names.
+    /// </summary>
+    public static void ApplyDefaults(IConfigurationRoot configuration)
+    {
+        if (!DefaultSettings.Includes(configuration[DefaultSettings.Key], "0.4")) return;
+
+        foreach (var provider in configuration.Providers.OfType<HoconFile>().Where(provider => !provider.File.KeepsNames))
+        {
+            provider.File.KeepsNames = true;
+            provider.Load();
+        }
+    }
+
     public override void Load(Stream stream)
     {
+        Data.Clear();
         var path = Source.FileProvider!.GetFileInfo(Source.Path!).PhysicalPath!;
         var text = HoconText.Read(path);
         if (ConfigurationFactory.ParseString(text).Root is not { } root) return;
 
         Add([], root);
-        if (root.IsObject()) Sections = [.. root.GetObject().Items.Where(item => item.Value.IsObject()).Select(item => item.Key).Except(HoconText.FindReferenced(text))];
+        if (root.IsObject())
+            Sections = [.. root.GetObject().Items.Where(item => item.Value.IsObject()).Select(item => item.Key).Except(HoconText.FindReferenced(text))];
     }
 
     private void Add(string[] place, HoconValue value)
@@ -36,22 +53,14 @@ internal sealed class HoconFile(FileConfigurationSource source) : FileConfigurat
         }
         else if (place.Length > 0)
         {
-            Data[KeyOf(place)] = value.GetString();
+            Data[HoconKeys.Of(place, File.KeepsNames)] = value.GetString();
         }
-    }
-
-    private static string KeyOf(string[] place)
-    {
-        if (place[0] == "akka") return ConfigurationPath.Combine(place);
-
-        // The names of a model's headers and fields go to its server.
-        var names = Array.ConvertAll(place, name => name.Replace("-", ""));
-        var isSent = Array.ConvertAll(names, name => name.ToLowerInvariant()) is ["models", _, "headers" or "extrafields", ..];
-        return ConfigurationPath.Combine(isSent ? [.. names[..3], .. place[3..]] : names);
     }
 
     internal sealed class Definition : FileConfigurationSource
     {
+        public bool KeepsNames { get; set; }
+
         public override IConfigurationProvider Build(IConfigurationBuilder builder)
         {
             EnsureDefaults(builder);

@@ -1,11 +1,7 @@
 using System.Text.Json;
 using AgentNet.Common;
 using AgentNet.Common.Settings;
-using AgentNet.Dashboard;
 using AgentNet.Gateway;
-using AgentNet.Gateway.Connections;
-using AgentNet.ReadyAgents;
-using AgentNet.ReadyAgents.Models;
 using AgentNet.Tasks;
 using Microsoft.Extensions.Configuration;
 
@@ -17,11 +13,7 @@ namespace AgentNet.Cli.Hosting;
 /// </summary>
 internal static class HoconSections
 {
-    private static readonly string[] Known =
-    [
-        AgentNetOptions.Section, GatewayOptions.Section, DashboardOptions.Section, ReadyAgentsOptions.Section, ModelOptions.Section,
-        ModelAgentOptions.Section, ConnectionOptions.Section, "akka", "Logging", "Kestrel",
-    ];
+    private static readonly string[] Known = [.. HoconKeys.Sections.Keys, "akka", "Logging", "Kestrel"];
 
     // The usual names of these subjects in other systems.
     private static readonly Dictionary<string, string> Meant = new(StringComparer.OrdinalIgnoreCase)

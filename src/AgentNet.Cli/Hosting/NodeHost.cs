@@ -57,6 +57,7 @@ internal static class NodeHost
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         builder.Services.AddSentenceEmbeddings();
         if (!isDeployed && FindDefaultsOfProgram(context.Options) is { } defaults) builder.Configuration[DefaultSettings.Key] = defaults;
+        HoconFile.ApplyDefaults(builder.Configuration);
         builder.AddAgentNet(net => net.AddReadyAgents(configure).AddConfiguredAgents());
 
         var app = builder.Build();

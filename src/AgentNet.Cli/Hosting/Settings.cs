@@ -17,6 +17,7 @@ internal static class Settings
             .AddEnvironmentVariables("ASPNETCORE_")
             .AddEnvironmentVariables()
             .AddInMemoryCollection(ReadCommandLine(typed));
+        HoconFile.ApplyDefaults(configuration);
         return configuration;
     }
 

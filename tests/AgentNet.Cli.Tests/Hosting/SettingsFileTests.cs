@@ -1,3 +1,5 @@
+using AgentNet.Cli.Hosting;
+
 namespace AgentNet.Cli.Tests.Hosting;
 
 public sealed class SettingsFileTests : IDisposable
@@ -56,6 +58,37 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("shared { name = n6 }\nagentnet.name = ${?shared.name}")]
     [InlineData("urls = \"http://localhost:1\"\nakka.loglevel = INFO\nlogging.log-level.default = Warning\nready-agents {}\ngateway {}")]
     public async Task Sections_that_are_used_get_no_warning(string text) => (await ShowAsync("node.conf", text)).Error.ShouldBeEmpty();
+
+    [Theory]
+    [InlineData("agentnet.hosted-workers.my-worker.start-timeout", "agentnet:hostedworkers:my-worker:starttimeout")]
+    [InlineData("agentnet.hosted-workers.w.environment.my-mode", "agentnet:hostedworkers:w:environment:my-mode")]
+    [InlineData("agentnet.schedules.each-day.input.ship-to.zip-code", "agentnet:schedules:each-day:input:ship-to:zip-code")]
+    [InlineData("agentnet.tasks.limits.send-mail", "agentnet:tasks:limits:send-mail")]
+    [InlineData("gateway.clients.my-app.speaks-for-people", "gateway:clients:my-app:speaksforpeople")]
+    [InlineData("models.my-model.input-price", "models:my-model:inputprice")]
+    [InlineData("agents.my-agent.report-only", "agents:my-agent:reportonly")]
+    [InlineData("connections.my-crm.client-id", "connections:my-crm:clientid")]
+    [InlineData("logging.log-level.my-category", "logging:loglevel:my-category")]
+    public void Only_the_names_that_the_user_chooses_keep_their_hyphens(string path, string key)
+    {
+        HoconKeys.Of(path.Split('.'), keepsNames: true).ShouldBe(key);
+        HoconKeys.Of(path.Split('.'), keepsNames: false).ShouldBe(key.Replace("-", ""));
+    }
+
+    [Theory]
+    [InlineData("0.3", null, "myworker")]
+    [InlineData("0.4", null, "my-worker")]
+    [InlineData("0.3", "0.4", "my-worker")]
+    [InlineData("0.4", "0.3", "myworker")]
+    public async Task The_defaults_of_any_source_decide_about_the_hyphens(string inFile, string? typed, string name)
+    {
+        File.WriteAllText(_folder["node.conf"], $"agentnet.defaults = \"{inFile}\"\nagentnet.hosted-workers.my-worker.command = work");
+        string[] set = typed is null ? [] : ["--set", $"AgentNet:Defaults={typed}"];
+
+        var shown = await Outcome.OfAsync(["config", "show", "--config", _folder["node.conf"], .. set]);
+
+        shown.Output.Split('\n').Where(line => line.Contains(":Command ")).ShouldHaveSingleItem().ShouldStartWith($"AgentNet:HostedWorkers:{name}:Command ");
+    }
 
     [Fact]
     public async Task Text_that_is_not_UTF_8_is_refused()
