@@ -1,6 +1,8 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
+using AgentNet.HostedWorkers;
+using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tests.HostedWorkers;
 using Microsoft.AspNetCore.Builder;
@@ -135,6 +137,38 @@ public sealed class HostedContainerTests : IAsyncLifetime
         await UntilCompletedAsync("waiting");
         await UntilCompletedAsync("later");
         await UntilEndedAsync("An operator has restarted it");
+    }
+
+    [FactIf(Has.Unix)]
+    public async Task The_agent_of_a_stopped_instance_is_removed()
+    {
+        await StartAsync(("AgentNet:Tasks:WorkerLease", "10m"), ("Gateway:AllowWithoutKeys", "true"));
+        var first = await UntilStartedAsync();
+        await first.SendAsync("POST /v1/agents", """{"id":"shout-1","capabilities":[{"name":"shout"}]}""");
+        await Wait.UntilAsync(() => first.SendAsync("GET /v1/work?agent=shout-1"), answer => answer.Status == 204);
+        await Wait.UntilAsync(ListAgentsAsync, agents => agents.Contains("shout-1", StringComparison.Ordinal));
+        var host = _app!.Services.GetRequiredService<WorkerHost>();
+        var report = host.Report(host.Node);
+
+        host.Follow(new InstanceOrder { Number = report.LastOrder + 1, Stop = { report.Workers[0].Instances[0].Number } });
+
+        // The only instance is replaced when it has ended.
+        await UntilStartedAsync(after: first);
+        await Wait.UntilAsync(ListAgentsAsync, agents => !agents.Contains("shout-1", StringComparison.Ordinal));
+
+        async Task<string> ListAgentsAsync() => $"{await SendAsync("GET /v1/agents?capability=shout&status=any")}";
+    }
+
+    [FactIf(Has.Unix)]
+    public async Task A_search_of_the_logs_finds_the_warning_about_a_worker_but_not_its_output()
+    {
+        await StartAsync(("Gateway:AllowWithoutKeys", "true"));
+
+        (await UntilStartedAsync()).Container.End(3, output: "Good night.\n");
+
+        await Wait.UntilAsync(() => SendAsync("GET /v1/workers/box/logs"), logs => $"{logs}".Contains("Good night.", StringComparison.Ordinal));
+        await Wait.UntilAsync(() => SendAsync("GET /v1/cluster/logs?level=warning"), logs => $"{logs}".Contains("exit code 3", StringComparison.Ordinal));
+        (await SendAsync("GET /v1/cluster/logs?text=night"))["lines"]!.AsArray().ShouldBeEmpty();
     }
 
     private async Task StartAsync(params (string Key, string Value)[] settings) => _app = await GatewayNode.StartAsync(
