@@ -224,6 +224,7 @@ internal sealed class HostedContainer(DockerClient client, string name, string w
 
         void Write(string line)
         {
+            // The engine compares this time with its own clock, so that of the node does not apply.
             _printedAt = DateTimeOffset.UtcNow;
             write(line);
         }

@@ -56,6 +56,8 @@ public sealed class WorkerHost(
 
     internal bool IsLeaving => _isLeaving;
 
+    internal TimeProvider Clock => clock;
+
     /// <summary>Npgsql reads PGPASSWORD if the connection string has no password.</summary>
     internal string? DatabasePassword => options.Database is null || options.IsReplicated
         ? null

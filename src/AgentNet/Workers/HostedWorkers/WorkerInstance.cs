@@ -251,7 +251,7 @@ public sealed class WorkerInstance
     {
         var pause = FirstPause * Math.Pow(2, Math.Min(_host.CountEnd(Worker, isFailure), 10) - 1);
         if (pause > LongestPause) pause = LongestPause;
-        lock (_lock) _report.NextStartAt = (DateTimeOffset.UtcNow + pause).ToUnixTimeMilliseconds();
+        lock (_lock) _report.NextStartAt = (_host.Clock.GetUtcNow() + pause).ToUnixTimeMilliseconds();
 
         _host.Log(Worker, LogLevel.Warning, $"{reason.TrimEnd('.')}. It starts again in {pause.TotalSeconds} s.");
         var command = Command;
@@ -272,7 +272,7 @@ public sealed class WorkerInstance
                 // A container may have sent its first request before the engine confirms its start.
                 _report.State = _agents.Count > 0 ? InstanceState.Running : InstanceState.Starting;
                 (_report.Activity, _report.NextStartAt) = ("", 0);
-                _report.StartedAt = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+                _report.StartedAt = _host.Clock.GetUtcNow().ToUnixTimeMilliseconds();
             }
 
             // It may have been stopped while it was starting.

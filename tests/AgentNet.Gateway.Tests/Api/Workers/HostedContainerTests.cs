@@ -18,6 +18,7 @@ public sealed class HostedContainerTests : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
     private readonly HttpClient _http = new();
     private EngineStandIn _engine = null!;
+    private TimeProvider _clock = TimeProvider.System;
     private WebApplication? _app;
 
     public async Task InitializeAsync() => _engine = await EngineStandIn.StartAsync();
@@ -171,9 +172,22 @@ public sealed class HostedContainerTests : IAsyncLifetime
         (await SendAsync("GET /v1/cluster/logs?text=night"))["lines"]!.AsArray().ShouldBeEmpty();
     }
 
+    [FactIf(Has.Unix)]
+    public async Task The_start_of_an_instance_has_the_time_of_its_node()
+    {
+        _clock = new TomorrowClock();
+        var before = _clock.GetUtcNow().AddSeconds(-1);
+        await StartAsync(("Gateway:AllowWithoutKeys", "true"));
+
+        var started = await Wait.UntilAsync(
+            async () => (await SendAsync("GET /v1/workers/box"))["instances"]?.AsArray().FirstOrDefault()?["startedAt"], time => time is not null);
+
+        ((DateTimeOffset)started!).ShouldBeGreaterThan(before);
+    }
+
     private async Task StartAsync(params (string Key, string Value)[] settings) => _app = await GatewayNode.StartAsync(
         _folder.Path,
-        _ => { },
+        net => net.Services.AddSingleton(_clock),
         [
             ("AgentNet:Defaults", "0.4"), ("AgentNet:ContainerEngine", $"{_engine.Address}"), ("AgentNet:HostedWorkers:box:Image", "countdown:1"),
             .. settings,
@@ -219,6 +233,11 @@ public sealed class HostedContainerTests : IAsyncLifetime
         if (body is not null) message.Content = new StringContent(body, Encoding.UTF8, "application/json");
         using var answer = await _http.SendAsync(message);
         return JsonNode.Parse(await answer.Content.ReadAsStringAsync())!;
+    }
+
+    private sealed class TomorrowClock : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddDays(1);
     }
 
     private sealed record Box(EngineStandIn.Container Container, RelayStandIn Relay)
