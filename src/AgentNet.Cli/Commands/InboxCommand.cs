@@ -53,7 +53,10 @@ internal static class InboxCommand
         var limit = context.Get(Limit) ?? (context is { Out: SafeWriter, WantsJson: false } ? ShownInTerminal : null);
         var open = await context.GetAsync<List<OpenQuestion>>("/v1/inbox", ("pageSize", limit?.ToString()), ("after", context.Get(Page)));
         var models = open.Count == 0 ? [] : await Authorship.FindModelsAsync(context);
-        Column[] columns = [Column.Optional("ASKED"), "AGENT", "ID", Column.Optional("FOR"), "ANSWERS", "QUESTION"];
+
+        // An operator must see when an answer counts in the place of a user or a role.
+        var addressee = new Column("FOR", IsOptional: open.TrueForAll(question => question.Addressee is null));
+        Column[] columns = [Column.Optional("ASKED"), "AGENT", "ID", addressee, "ANSWERS", "QUESTION"];
         context.Print(open, () => context.PrintTable(columns, open.Select(question => ToRow(question, models))));
 
         // A node of an earlier version answers with all questions, without numbers.

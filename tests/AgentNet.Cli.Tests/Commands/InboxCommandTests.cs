@@ -86,6 +86,20 @@ public sealed class InboxCommandTests(TestNode node)
     }
 
     [Fact]
+    public async Task A_narrow_terminal_still_shows_who_is_asked()
+    {
+        const string Id = "chat-5f0c12bb0123456789abcdef01234567";
+        await node.RunAsync("submit", "ask-boss", "--id", Id);
+        await node.RunUntilAsync(Id, "inbox");
+        var output = new StringWriter();
+
+        await CommandLine.RunAsync(["inbox", "--data", node.DataFolder], output, TextWriter.Null, width: 80);
+        await node.RunAsync("inbox", Id, "blue");
+
+        output.ToString().ShouldContain("role:boss");
+    }
+
+    [Fact]
     public async Task A_page_of_questions_says_how_to_get_the_next_one()
     {
         var (tasks, input) = (node.Services.GetRequiredService<TaskClient>(), Payload.FromObject(new Question("Go?")));
