@@ -52,7 +52,7 @@ internal static class AuditCommand
             context.Print(report, () =>
             {
                 foreach (var problem in report.Problems) context.Out.WriteLine(problem);
-                if (report.Problems.Count == 0) context.Out.WriteLine($"All {report.Rows} rows are intact, and so are {report.Tasks} ended tasks. The newest row is {report.Head}");
+                if (report.Problems.Count == 0) context.Out.WriteLine($"{report.DescribeIntact()} The newest row is {report.Head}");
             });
             return report.Problems.Count == 0 ? ExitCode.Done : ExitCode.Failed;
         });

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Builder;
+
 namespace AgentNet.Cli.Tests.Commands;
 
 [Collection(nameof(TestNode))]
@@ -26,6 +28,19 @@ public sealed class AuditCommandTests(TestNode node) : IDisposable
         (await node.RunAsync("audit", "verify")).ShouldSatisfyAllConditions(done => done.ExitCode.ShouldBe(0), done => done.Output.ShouldMatch(@"All \d+ rows are intact"));
         (await Outcome.OfAsync("audit", "verify", _folder["copy"])).Output.ShouldMatch(@"All \d+ rows are intact");
         (await Outcome.OfAsync("audit", "verify", "--data", _folder["restored"])).Output.ShouldMatch(@"All \d+ rows are intact");
+    }
+
+    [Theory]
+    [InlineData(8, 1, "All 8 rows are intact, and so is 1 ended task.")]
+    [InlineData(8, 2, "All 8 rows are intact, and so are 2 ended tasks.")]
+    [InlineData(1, 0, "The only row is intact.")]
+    public async Task Counts_have_the_right_number(int rows, int tasks, string sentence)
+    {
+        await using var other = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0", "--Logging:LogLevel:Default", "None"]).Build();
+        other.MapGet("/v1/audit/verify", () => new { rows, tasks, head = "8-ab", problems = Array.Empty<string>() });
+        await other.StartAsync();
+
+        (await Outcome.OfAsync("audit", "verify", "--url", other.Urls.First())).Output.ShouldBe($"{sentence} The newest row is 8-ab\n");
     }
 
     [Fact]
