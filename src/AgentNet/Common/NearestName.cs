@@ -15,6 +15,9 @@ internal static class NearestName
         int DistanceTo(string candidate) => Distance(name.ToUpperInvariant(), candidate.ToUpperInvariant());
     }
 
+    /// <summary>Adds a full stop to a text, unless it ends with a question such as a suggestion.</summary>
+    public static string EndSentence(string text) => text.EndsWith('?') ? text : $"{text.TrimEnd('.')}.";
+
     /// <summary>Whether a name is most likely a known one with a typing error.</summary>
     public static bool IsNear(string name, string known) =>
         Math.Abs(name.Length - known.Length) <= 2 && Distance(name.ToUpperInvariant(), known.ToUpperInvariant()) <= (known.Length < 8 ? 1 : 2);

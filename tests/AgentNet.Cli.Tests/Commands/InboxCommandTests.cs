@@ -62,6 +62,7 @@ public sealed class InboxCommandTests(TestNode node)
 
         var refused = await node.RunAsync("inbox", "refund", "amount=all");
         (refused.ExitCode, refused.Error.Contains("/amount")).ShouldBe((4, true));
+        (await node.RunAsync("inbox", "refund", """{"amount":80,"amout":3}""")).Error.ShouldContain("did you mean 'amount'? The question stays open");
         (await node.RunAsync("inbox", "refund", "amount=80", "late")).Error.ShouldContain("'late' is not NAME=VALUE");
         (await node.RunAsync("inbox", "refund", "amount=80", "note=17")).ShouldBe(new Outcome(0, "Answered.\n", ""));
 

@@ -38,7 +38,7 @@ internal sealed class Trigger
             }
             catch (FormatException wrong)
             {
-                throw Wrong($"'{setting}:Input:{field}' cannot be '{value}': {wrong.Message}.");
+                throw Wrong($"'{setting}:Input:{field}' cannot be '{value}': {NearestName.EndSentence(wrong.Message)}");
             }
         }
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.People;
 
 namespace AgentNet.Tasks.People;
@@ -154,6 +155,7 @@ internal sealed class AnswerForm
 
     private AnswerField? Find(string name) => Fields.FirstOrDefault(field => field.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
-    private AgentNetException Invalid(string problem) => new("invalid-answer", $"The answer does not fit: {problem.TrimEnd('.')}. The question stays open, "
+    private AgentNetException Invalid(string problem) => new(
+        "invalid-answer", $"The answer does not fit: {NearestName.EndSentence(problem)} The question stays open, "
         + (Single is { } only ? $"and takes {only.Takes}." : $"and has the fields {string.Join(", ", Fields.Select(Describe))}."));
 }

@@ -25,7 +25,7 @@ internal sealed class RuleStartCheck(
 
     /// <summary>Returns what to do about a name that is not optional.</summary>
     public string Advise(string name) =>
-        $"It guards nothing{NearestName.Suggest(name, _known)}. {string.Concat(_failures)}".Replace("?.", "?", StringComparison.Ordinal)
+        $"It guards nothing{NearestName.EndSentence(NearestName.Suggest(name, _known))} {string.Concat(_failures)}"
         + "Correct the name, or attach the rule to its function with WithCallRule. If the tool is known only later, like one of another program "
         + $"or an MCP server, add net.MarkToolsOptional(\"{name}\"). See docs/secure/call-rules.md.";
 
