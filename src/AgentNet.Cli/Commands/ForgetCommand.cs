@@ -42,9 +42,9 @@ internal static class ForgetCommand
     private static string Describe(string person, ForgetResult result)
     {
         var deleted = result.Turns + result.Tasks == 0
-            ? $"There is no task or conversation of {person}."
-            : $"Deleted all tasks and conversations of {person} (tasks: {result.Tasks}, turns: {result.Turns}).";
-        return $"{deleted} Their notes and OAuth tokens are gone. This may remain:{string.Concat(result.Remains.Select(place => $"\n  {place}"))}";
+            ? $"There is no task or conversation of {person}. If this person had notes or OAuth tokens, those are deleted."
+            : $"Deleted all tasks and conversations of {person} (tasks: {result.Tasks}, turns: {result.Turns}). Their notes and OAuth tokens are gone.";
+        return $"{deleted} This may remain:{string.Concat(result.Remains.Select(place => $"\n  {place}"))}";
     }
 
     private static string Describe(ForgottenResource forgotten)

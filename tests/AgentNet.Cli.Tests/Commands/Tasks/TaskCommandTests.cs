@@ -90,7 +90,7 @@ public sealed class TaskCommandTests(TestNode node)
         await node.RunAsync("ask", "greet", "name=Zoe", "--id", "of-zoe", "--person", "zoe", "--agent", "tester@t1");
         (await node.RunAsync("tasks", "--person", "zoe")).Output.ShouldContain("of-zoe");
 
-        (await node.RunAsync("forget", "--person", "zoe", "--tenant", "acme")).Output.ShouldContain("There is no task or conversation of zoe.");
+        (await node.RunAsync("forget", "--person", "zoe", "--tenant", "acme")).Output.ShouldContain("no task or conversation of zoe. If this person had notes");
         (await node.RunAsync("forget", "--person", "zoe")).Output.ShouldContain("(tasks: 1, turns: 1). Their notes and OAuth tokens are gone.");
         (await node.RunAsync("tasks", "--person", "zoe")).Output.ShouldNotContain("of-zoe");
         (await node.RunAsync("forget")).Error.ShouldContain("either a CONVERSATION or --person ID");
