@@ -149,7 +149,7 @@ internal sealed partial class ChatStories
         await AnswerAsync(27);
 
         await clerk.ClickAsync("Show later questions");
-        await clerk.SeeAsync("Open questions: 1+");
+        await clerk.SeeAsync("Later questions: 1");
         await CheckAsync(clerk, "inbox-later");
         await clerk.ClickAsync("Show the oldest questions");
         await clerk.SeeAsync("Who pays invoice 1?");

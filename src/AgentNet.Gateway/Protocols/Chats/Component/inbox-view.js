@@ -120,7 +120,7 @@ export class InboxView {
     if (focused && !focused.isConnected) this.#list.focus({ preventScroll: true });
 
     // A screen reader would repeat a text that is set again.
-    const count = page ? fill(texts.inboxCount, { count: `${questions.length}${nextPageToken || pageToken ? "+" : ""}` }) : "";
+    const count = page ? fill(pageToken ? texts.laterCount : texts.inboxCount, { count: `${questions.length}${nextPageToken ? "+" : ""}` }) : "";
     const connection = !problem ? "" : problem.isTransient ? texts.reconnecting : explain(texts, problem);
     if (this.#count.textContent !== count) this.#count.textContent = count;
     if (this.#connection.textContent !== connection) this.#connection.textContent = connection;

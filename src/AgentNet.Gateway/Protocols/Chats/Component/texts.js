@@ -71,6 +71,7 @@ export const defaultTexts = {
 
   inbox: "Open questions",
   inboxCount: "Open questions: {count}",
+  laterCount: "Later questions: {count}",
   inboxEmpty: "No questions are waiting for you.",
   laterQuestions: "Show later questions",
   firstQuestions: "Show the oldest questions",
