@@ -15,6 +15,7 @@ using AgentNet.Cli.Commands.Retries;
 using AgentNet.Cli.Commands.Run;
 using AgentNet.Cli.Commands.Tasks;
 using AgentNet.Cli.Output;
+using AgentNet.Common;
 using AgentNet.Gateway;
 using AgentNet.Messages;
 
@@ -32,6 +33,8 @@ internal static class CommandLine
         var invocation = new Invocation { Width = width, Output = output, Error = error, EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
         if (typed.Action is ParseErrorAction wrong)
         {
+            if (ExplainUnknownVerb(typed) is { } hint) return Fail(ExitCode.Usage, "invalid-request", hint);
+
             wrong.ShowHelp = typed.CommandResult.Command.Action is null && typed.UnmatchedTokens.Count == 0;
 
             // Suggestions for a mistyped command are not a result.
@@ -69,6 +72,17 @@ internal static class CommandLine
             error.WriteLine(typed.GetValue(GlobalOptions.Json) ? JsonSerializer.Serialize(new Problem { Code = code, Message = message }, GatewayJson.Options) : SafeText.Of($"{message} ({code})"));
             return exitCode;
         }
+    }
+
+    /// <summary>In `agentnet workers puase x`, the parser takes the mistyped verb for the name, and complains about the name that follows.</summary>
+    private static string? ExplainUnknownVerb(ParseResult typed)
+    {
+        var command = typed.CommandResult.Command;
+        if (command is not { Subcommands.Count: > 0, Arguments: [var name] } || typed.UnmatchedTokens is [] or [['-', ..], ..]) return null;
+        if (typed.GetResult(name)?.Tokens is not [{ Value: [not '-', ..] verb }]) return null;
+
+        var suggestion = NearestName.Suggest(verb, [.. command.Subcommands.Where(known => !known.Hidden).Select(known => known.Name)]);
+        return NearestName.EndSentence($"`agentnet {command.Name}` has no command '{verb}'{suggestion}");
     }
 
     private static RootCommand CreateRoot()

@@ -133,6 +133,19 @@ public sealed class UsageTests : IDisposable
         if (outcome.Error.TrimEnd().EndsWith(')')) ProblemCatalog.Find(code).ShouldNotBeNull(code);
     }
 
+    [Theory]
+    [InlineData("workers puase x", "`agentnet workers` has no command 'puase'; did you mean 'pause'?")]
+    [InlineData("workers terminate x --force", "use one of logs, pause, restart, resume.")]
+    [InlineData("agents resuem x", "did you mean 'resume'?")]
+    [InlineData("workers x --colour red", "'--colour'")]
+    public async Task A_mistyped_verb_is_not_taken_for_a_name(string command, string hint)
+    {
+        var outcome = await Outcome.OfAsync([.. command.Split(' '), "--data", _folder.Path]);
+
+        outcome.ExitCode.ShouldBe(2);
+        outcome.Error.ShouldContain(hint);
+    }
+
     [Fact]
     public async Task Help_is_short_and_has_an_example()
     {
