@@ -31,7 +31,7 @@ public sealed class ProgramDefaultsTests(ProgramDefaultsTests.Closed closed, Pro
         using var page = await http.GetAsync($"{closed.Url}/dashboard/");
 
         examined.ExitCode.ShouldBe(1);
-        examined.Output.ShouldContain("Gateway:AllowWithoutKeys=true");
+        examined.Output.Split("Gateway:AllowWithoutKeys=true").Length.ShouldBe(2, examined.Output);
         page.StatusCode.ShouldBe(HttpStatusCode.Forbidden);
         (await page.Content.ReadAsStringAsync()).ShouldContain("api-closed");
     }

@@ -43,7 +43,10 @@ internal static class DoctorCommand
         }
         catch (AgentNetHttpException refused)
         {
-            findings.Add(Finding.Wrong("node", refused.Message, ProblemCatalog.Find(refused.Code)?.Remedy ?? "See its log."));
+            // After its first sentence, a message says what to do. The remedy of its code would repeat that.
+            findings.Add(refused.Message.Split(". ", 2) is [var found, var advice]
+                ? Finding.Wrong("node", $"{found}.", advice)
+                : Finding.Wrong("node", refused.Message, ProblemCatalog.Find(refused.Code)?.Remedy ?? "See its log."));
         }
     }
 
