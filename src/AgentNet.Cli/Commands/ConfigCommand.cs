@@ -60,7 +60,8 @@ internal static class ConfigCommand
 
     /// <summary>Reads a section whose entries are named by the user.</summary>
     private static IEnumerable<Setting> ReadEach<T>(IConfigurationRoot configuration, string section)
-        where T : class, new() => AgentNetOptions.ReadEach<T>(configuration, section).SelectMany(entry => Flatten($"{section}:{entry.Key}", entry.Value, configuration));
+        where T : class, new() => AgentNetOptions.ReadEach<T>(configuration, section)
+            .SelectMany(entry => Flatten($"{section}:{entry.Key}", entry.Value, configuration));
 
     private static IEnumerable<Setting> Flatten(string path, object options, IConfigurationRoot configuration) =>
         options.GetType().GetProperties().SelectMany(property =>

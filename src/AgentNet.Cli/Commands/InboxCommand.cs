@@ -18,7 +18,11 @@ internal static class InboxCommand
     // Nearly every generated id contains a shorter text, such as the number of an order.
     private const int MinPartLength = 4;
 
-    private static readonly Argument<string?> Id = new("ID") { Description = "The id of the question or of its task, or four or more characters of it", Arity = ArgumentArity.ZeroOrOne };
+    private static readonly Argument<string?> Id = new("ID")
+    {
+        Description = "The id of the question or of its task, or four or more characters of it",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
     private static readonly Argument<string[]> Words = new("ANSWER")
     {
         Description = "Your answer, or NAME=VALUE for each field of a form, or after yes for each argument to change; without it the question is shown",

@@ -13,10 +13,18 @@ internal static class LogsCommand
     {
         var node = new Argument<string?>("NODE") { Description = "Only this node, such as n1", Arity = ArgumentArity.ZeroOrOne };
         var text = new Option<string?>("--text") { HelpName = "TEXT", Description = "Only lines that contain this, in upper or lower case" };
-        var level = new Option<string?>("--level") { HelpName = "LEVEL", Description = "Only this level and higher ones: debug, information, warning, error or critical" };
+        var level = new Option<string?>("--level")
+        {
+            HelpName = "LEVEL",
+            Description = "Only this level and higher ones: debug, information, warning, error or critical",
+        };
         var trace = new Option<string?>("--trace") { HelpName = "ID", Description = "Only lines of this trace" };
         var task = new Option<string?>("--task") { HelpName = "ID", Description = "Only lines of this task and its sub-tasks" };
-        var since = new Option<string?>("--since") { HelpName = "TIME", Description = "Only lines since this age or time, such as 15m or 7:00, in your time zone" };
+        var since = new Option<string?>("--since")
+        {
+            HelpName = "TIME",
+            Description = "Only lines since this age or time, such as 15m or 7:00, in your time zone",
+        };
         var until = new Option<string?>("--until") { HelpName = "TIME", Description = "Only lines before this age or time" };
         var command = new CliCommand("logs", "Shows or searches the latest log lines of the nodes", "agentnet logs --level warning --since 15m")
         {

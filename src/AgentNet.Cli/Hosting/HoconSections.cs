@@ -36,16 +36,19 @@ internal static class HoconSections
     {
         var settings = ListSettings().ToList();
         var meant = settings.Where(setting => !Meant.ContainsKey(section.Key) && NearestName.IsNear(section.Key, setting.Name)).Take(1).ToList();
-        if (meant.Count == 0)
-            meant = [.. section.GetChildren().SelectMany(child => settings.Where(one => one.Name.Equals(child.Key, StringComparison.OrdinalIgnoreCase)).Take(1))];
+        if (meant.Count == 0) meant = [.. section.GetChildren().SelectMany(FindNamesake)];
 
         var guess = meant.Count > 0 ? string.Join(" and ", meant.Select(setting => setting.Path))
             : Meant.GetValueOrDefault(section.Key) ?? Array.Find(Known, known => NearestName.IsNear(section.Key, known))?.ToLowerInvariant();
         return $"{(guess is null ? "" : $"Did you mean {guess}? ")}`agentnet config show` lists all settings.";
+
+        IEnumerable<(string Name, string Path)> FindNamesake(IConfigurationSection child) =>
+            settings.Where(one => one.Name.Equals(child.Key, StringComparison.OrdinalIgnoreCase)).Take(1);
     }
 
     private static IEnumerable<(string Name, string Path)> ListSettings() =>
-        from section in ((string Path, Type Type)[])[("agentnet.tasks", typeof(TaskOptions)), ("agentnet", typeof(AgentNetOptions)), ("gateway", typeof(GatewayOptions))]
+        from section in ((string Path, Type Type)[])
+            [("agentnet.tasks", typeof(TaskOptions)), ("agentnet", typeof(AgentNetOptions)), ("gateway", typeof(GatewayOptions))]
         from property in section.Type.GetProperties()
         select (property.Name, $"{section.Path}.{JsonNamingPolicy.KebabCaseLower.ConvertName(property.Name)}");
 }

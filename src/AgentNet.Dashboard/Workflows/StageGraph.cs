@@ -36,7 +36,8 @@ internal static class StageGraph
     }
 
     /// <summary>A stage that only waits does not look busy.</summary>
-    private static TaskState StateOf(StageStatus? stage) => stage is { State: StageState.Running } && (stage.Until is not null || stage.Signal is not null) ? TaskState.Waiting : StateOf(stage?.State);
+    private static TaskState StateOf(StageStatus? stage) =>
+        stage is { State: StageState.Running } && (stage.Until is not null || stage.Signal is not null) ? TaskState.Waiting : StateOf(stage?.State);
 
     public static TaskState StateOf(StageState? stage) => stage switch
     {

@@ -262,9 +262,10 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
     private bool CanDo(RegisteredAgent agent, OpenTask task) => Fits(agent, task) && Locations.MayTake(task, agent);
 
     /// <summary>Whether a task would start on a node once the tasks that run there have ended.</summary>
-    internal bool CouldRunOn(OpenTask task, string node) => TakesWork(node) && Resources.Covers(node, task) && agents().Offering(task.Request.Capability).Any(agent =>
-        agent.ResourceNode == node && agent.Status == AgentStatus.Active && CanDo(agent, task) && !task.Info.DeclinedBy.Contains(agent.Id)
-        && (agent.IsWorker || Locations.MayRunOn(task, node)));
+    internal bool CouldRunOn(OpenTask task, string node) => TakesWork(node) && Resources.Covers(node, task)
+        && agents().Offering(task.Request.Capability).Any(agent =>
+            agent.ResourceNode == node && agent.Status == AgentStatus.Active && CanDo(agent, task) && !task.Info.DeclinedBy.Contains(agent.Id)
+            && (agent.IsWorker || Locations.MayRunOn(task, node)));
 
     private int TasksSinceTrial(string capability) => _tasksSinceTrial.GetValueOrDefault(capability);
 

@@ -23,7 +23,10 @@ internal sealed class AgentPerformance
     private long _changedAt;
     private long _measuredAt;
 
-    /// <summary>The average time of completed attempts, or 0 if there is none. Unlike the latency, it neither starts at a usual value nor returns to it.</summary>
+    /// <summary>
+    /// The average time of completed attempts, or 0 if there is none. Unlike the latency, it neither starts at a usual value nor
+    /// returns to it.
+    /// </summary>
     public double Seconds { get; private set; }
 
     /// <summary>Whether the agent has neither got nor ended a task for a long time.</summary>

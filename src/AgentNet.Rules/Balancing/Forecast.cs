@@ -9,7 +9,10 @@ internal sealed class Forecast(Dictionary<string, AgentPerformance>? performance
 
     private double? _average;
 
-    /// <summary>A new agent gets one task at once, and counts as average until it has completed one. So an agent that hangs does not attract all tasks.</summary>
+    /// <summary>
+    /// A new agent gets one task at once, and counts as average until it has completed one. So an agent that hangs does not attract
+    /// all tasks.
+    /// </summary>
     public AgentLoad AddTo(AgentLoad load)
     {
         var known = performances?.GetValueOrDefault(load.Agent.Id);

@@ -25,7 +25,10 @@ public class StrategyChoice
     public StrategyChoice(BalancingOptions options, IEnumerable<IBalancingStrategy> own, Random? random = null)
     {
         random ??= Random.Shared;
-        _known = [.. own, new LeastLoaded(), new RoundRobin(), new WeightedRoundRobin(), new WeightedRandom(random), new CapabilityScore(random), new Fastest()];
+        _known =
+        [
+            .. own, new LeastLoaded(), new RoundRobin(), new WeightedRoundRobin(), new WeightedRandom(random), new CapabilityScore(random), new Fastest(),
+        ];
         _default = Read("Default", options.Default);
         _byCapability = new(options.Capabilities.Select(setting => KeyValuePair.Create(setting.Key, Read($"Capabilities:{setting.Key}", setting.Value))));
 

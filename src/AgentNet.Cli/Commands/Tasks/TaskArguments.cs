@@ -18,7 +18,11 @@ internal sealed class TaskArguments
     private readonly Option<string[]> _after = new("--after") { HelpName = "ID", Description = "A task that must complete first; may be repeated" };
     private readonly Option<double?> _timeout = new("--timeout") { HelpName = "SECONDS", Description = "The time limit for each attempt", CustomParser = Number.Between(0.001, MaxSeconds) };
     private readonly Option<int?> _retries = new("--retries") { HelpName = "N", Description = "How often the task is retried after a failure", CustomParser = Number.Between(0, MaxRetries) };
-    private readonly Option<string?> _strategy = new("--strategy") { HelpName = "NAME", Description = "How an agent is chosen: least-loaded, fastest, round-robin, weighted-round-robin, weighted-random or capability-score" };
+    private readonly Option<string?> _strategy = new("--strategy")
+    {
+        HelpName = "NAME",
+        Description = "How an agent is chosen: least-loaded, fastest, round-robin, weighted-round-robin, weighted-random or capability-score",
+    };
     private readonly Option<string[]> _budget = BudgetOption.Create("A limit for the task and its sub-tasks");
     private readonly Option<string[]> _needs = new("--needs") { HelpName = "AMOUNT", Description = "A resource that the task needs on its node, such as gpu=1 or memory=4Gi; may be repeated" };
     private readonly Option<bool> _literal = new("--literal") { Description = "Takes the input as it is: {\"$from\":\"ID\"} is data, not the result of another task" };

@@ -26,7 +26,8 @@ internal static partial class ContainerGpus
 
         // Podman ignores Docker's request without an error. It takes the names of the Container Device Interface.
         if (!System.Version.TryParse(engine.Version.Split('-')[0], out var version) || version < FirstPodman)
-            throw new AgentNetException("container-failed", $"Podman {engine.Version} passes no GPUs through its API. Update it to {FirstPodman}, or use Docker");
+            throw new AgentNetException(
+                "container-failed", $"Podman {engine.Version} passes no GPUs through its API. Update it to {FirstPodman}, or use Docker");
 
         var names = gpus == All ? [All] : devices.Length > 0 ? devices : Enumerable.Range(0, count).Select(index => $"{index}");
         host.DeviceRequests = [new DeviceRequest { Driver = "cdi", DeviceIDs = [.. names.Select(name => $"nvidia.com/gpu={name}")] }];
