@@ -147,14 +147,16 @@ public sealed class HostedContainerTests : IAsyncLifetime
         var first = await UntilStartedAsync();
         await first.SendAsync("POST /v1/agents", """{"id":"shout-1","capabilities":[{"name":"shout"}]}""");
         await Wait.UntilAsync(() => first.SendAsync("GET /v1/work?agent=shout-1"), answer => answer.Status == 204);
-        await Wait.UntilAsync(ListAgentsAsync, agents => agents.Contains("shout-1", StringComparison.Ordinal));
+
+        // The agent of a program that has ended stays known until the next program asks for a task.
+        first.Container.End(1);
+        await UntilStartedAsync(after: first);
+        await Wait.UntilAsync(ListAgentsAsync, agents => agents.Contains("disconnected", StringComparison.Ordinal));
         var host = _app!.Services.GetRequiredService<WorkerHost>();
         var report = host.Report(host.Node);
 
         host.Follow(new InstanceOrder { Number = report.LastOrder + 1, Stop = { report.Workers[0].Instances[0].Number } });
 
-        // The only instance is replaced when it has ended.
-        await UntilStartedAsync(after: first);
         await Wait.UntilAsync(ListAgentsAsync, agents => !agents.Contains("shout-1", StringComparison.Ordinal));
 
         async Task<string> ListAgentsAsync() => $"{await SendAsync("GET /v1/agents?capability=shout&status=any")}";
