@@ -143,7 +143,7 @@ public sealed class ApprovalTermTests
     }
 
     [Fact]
-    public async Task A_person_who_edits_a_call_does_not_approve_it_again()
+    public async Task An_edit_that_brings_in_four_eyes_needs_two_people()
     {
         await using var network = await TestNetwork.StartAsync(
             net =>
@@ -154,9 +154,11 @@ public sealed class ApprovalTermTests
             Options());
         var task = await BeginAsync(network, "approved by");
 
+        // A key may edit, since the model's amount needs no four eyes.
+        await network.AnswerAsync(new ApprovalAnswer(true) { Arguments = new { amount = 5000 } });
         using (CurrentPerson.Use("max", "manager", "finance"))
         {
-            await network.AnswerAsync(new ApprovalAnswer(true) { Arguments = new { amount = 5000 } });
+            await network.AnswerAsync("yes");
             (await InboxOf(network).GetAsync()).ShouldBeEmpty();
         }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
@@ -33,5 +34,6 @@ internal sealed class TypedAnswer(string schema)
     }
 
     private static PermanentTaskException Refuse(string reason) => new(
-        "schema-violation", $"The answer of the language model does not fit the type of the call: {reason}. Use a model that supports structured output.");
+        "schema-violation",
+        $"The answer of the language model does not fit the type of the call: {NearestName.EndSentence(reason)} Use a model that supports structured output.");
 }

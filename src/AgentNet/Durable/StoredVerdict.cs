@@ -23,6 +23,8 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
 
     public const string ExpiredReason = "Nobody has approved it in time.";
 
+    public const string Cancelled = "The question about this call was cancelled.";
+
     /// <summary>The name of the values.</summary>
     public const string Name = "verdict";
 
@@ -98,7 +100,7 @@ internal sealed record StoredVerdict(string Key, string Tool, string Hash, int R
     /// <param name="answer">Null if the question was cancelled.</param>
     public static string? FindDenial(Answer? answer) => answer switch
     {
-        null => "The question about this call was cancelled.",
+        null => Cancelled,
         { Text: Question.Yes } => null,
         _ when answer == Answer.Expired => Expired,
         { Reason: null } => Denied,

@@ -32,6 +32,7 @@ internal static class CallResults
         {
             var text when text.StartsWith(Failed, StringComparison.Ordinal) => ToolCallState.Failed,
             var text when text.StartsWith(Denied, StringComparison.Ordinal) || text.StartsWith(Rejected, StringComparison.Ordinal) => ToolCallState.Denied,
+            var text when text.StartsWith(StoredVerdict.Cancelled, StringComparison.Ordinal) => ToolCallState.Denied,
             _ => ToolCallState.Completed,
         };
 
@@ -41,6 +42,6 @@ internal static class CallResults
         if (result is not JsonElement { ValueKind: JsonValueKind.String } json) return result as string ?? "";
 
         var text = JsonMarshal.GetRawUtf8Value(json)[1..];
-        return Encoding.UTF8.GetString(text[..Math.Min(text.Length, Denied.Length)]);
+        return Encoding.UTF8.GetString(text[..Math.Min(text.Length, StoredVerdict.Cancelled.Length)]);
     }
 }

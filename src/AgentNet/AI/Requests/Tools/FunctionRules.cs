@@ -69,7 +69,7 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
 
         // The new values may need the approval of another person.
         var editor = Approval.FirstApproverOf(function, call.Verdict);
-        var answer = verdict is { Asks: true } ? await Approval.AskForRuleAsync(context, call, verdict, function, edited, approved: [editor]) : null;
+        var answer = verdict is { Asks: true } ? await AskAfterEditAsync(verdict, editor, function, edited) : null;
         var refusal = answer is null ? verdict?.Refusal : StoredVerdict.FindDenial(answer);
         if (refusal is null) return null;
 
@@ -84,6 +84,16 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
 
     private static AIFunctionArguments ArgumentsOf(FunctionInvocationContext invocation) =>
         invocation.Function.GetService<FittedFunction>()?.Unwrap(invocation.Arguments) ?? invocation.Arguments;
+
+    /// <summary>An edit that brings in four eyes may have come from a key, so the editor's role approves again under that rule.</summary>
+    private Task<Answer?> AskAfterEditAsync(StoredVerdict verdict, Addressee? editor, AIFunction function, AIFunctionArguments edited)
+    {
+        if (editor is not { IsPerson: false, NeedsFourEyes: false } || !Array.Exists(verdict.Approvers, to => to is { NeedsFourEyes: true }))
+            return Approval.AskForRuleAsync(context, call, verdict, function, edited, approved: [editor]);
+
+        call.ApprovedBy.Clear();
+        return Approval.AskForRuleAsync(context, call, verdict with { Approvers = [editor, .. verdict.Approvers] }, function, edited, approved: []);
+    }
 
     private async Task<StoredVerdict?> JudgeAsync(CallGate gate, string key, AIFunction function, AIFunctionArguments arguments)
     {
