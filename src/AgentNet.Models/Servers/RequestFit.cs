@@ -29,8 +29,8 @@ internal static class RequestFit
             var calls = (message["tool_calls"] as JsonArray ?? []).OfType<JsonObject>().ToList();
 
             // Mistral, Kimi and Gemini refuse an empty answer, and some templates require that roles alternate, so it cannot be left out.
-            var isEmpty = calls.Count == 0 && message["content"] is not JsonArray { Count: > 0 } && TextOf(message["content"]) == "";
-            if (isEmpty && $"{message["role"]}" == "assistant") message["content"] = " ";
+            var isAnswer = calls.Count == 0 && $"{message["role"]}" == "assistant";
+            if (isAnswer && message["content"] is not JsonArray { Count: > 0 } && TextOf(message["content"]) == "") message["content"] = " ";
 
             // Gemini signs only the first of parallel calls.
             var isSigned = calls.Any(call => call.ContainsKey("extra_content"));
