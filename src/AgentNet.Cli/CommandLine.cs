@@ -74,7 +74,7 @@ internal static class CommandLine
         }
     }
 
-    /// <summary>In `agentnet workers puase x`, the parser takes the mistyped verb for the name, and complains about the name that follows.</summary>
+    /// <summary>After a command such as `workers`, the parser takes a mistyped verb for the name, and complains about the name that follows.</summary>
     private static string? ExplainUnknownVerb(ParseResult typed)
     {
         var command = typed.CommandResult.Command;
