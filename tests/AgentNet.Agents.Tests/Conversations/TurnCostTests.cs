@@ -13,7 +13,7 @@ public sealed class TurnCostTests(ConversationNode node) : IClassFixture<Convers
 
     [Theory]
     [InlineData(0, 7, 17)]
-    [InlineData(2, 13, 30)]
+    [InlineData(2, 15, 34)]
     public async Task A_turn_stays_within_its_commits_and_statements(int calls, int maxCommits, int maxStatements)
     {
         // On PostgreSQL, a setting of the planner comes before each entry of the answer.

@@ -1,7 +1,9 @@
+using AgentNet.Durable.Recording;
 using AgentNet.Node.Updates;
 using AgentNet.People;
 using AgentNet.ReadyAgents.Tests.Models;
 using AgentNet.Retries;
+using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
@@ -141,6 +143,56 @@ public sealed class UpdateTests
 
         (await answer.ResultAsync()).ShouldBe("Refunded.");
         _done.ShouldBe(["refund 5"]);
+    }
+
+    [Fact]
+    public async Task An_approved_call_is_held_if_its_argument_no_longer_fits_the_type()
+    {
+        await using var network = await StartAsync(_ => Cashier(tools: Approved(Refund())));
+        _cashier.CallTool("refund", new { amount = 5 }).Reply("Refunded.");
+        var answer = await SubmitAsync(network, "Refund it.");
+        var changed = Cashier(tools: Approved(AIFunctionFactory.Create((string amount) => Note(amount), "refund")));
+
+        var report = await UpdateCheck.RunAsync(network.Services, program => program.AddAgentNet(net => net.AddAgent("desk", _ => changed)));
+        report.Verdicts.ShouldContain(verdict => verdict.Code != null);
+        _create = _ => changed;
+        await network.AnswerAsync("yes");
+        (await answer.GetAsync()).Problem.Message.ShouldContain("the type of the parameter 'amount'");
+
+        _create = _ => Cashier(tools: Approved(AIFunctionFactory.Create((decimal amount) => Note($"refund {amount}"), "refund")));
+        await network.Services.GetRequiredService<RetryClient>().RetryAsync(answer.Id);
+        (await answer.ResultAsync()).ShouldBe("Refunded.");
+        _done.ShouldBe(["refund 5"]);
+    }
+
+    [Fact]
+    public async Task An_argument_that_has_never_fitted_is_explained_to_the_model_also_beside_a_context()
+    {
+        var refund = AIFunctionFactory.Create((string order, TaskContext context) => Note(order), "refund");
+        await using var network = await StartAsync(_ => Cashier(tools: Approved(refund)));
+        _cashier.CallTool("refund", new { order = 17 }).Reply("Sorry.");
+        var answer = await SubmitAsync(network, "Refund it.");
+        await network.AnswerAsync("yes");
+
+        (await answer.ResultAsync()).ShouldBe("Sorry.");
+        $"{_cashier.Requests[^1][^1].Contents.OfType<FunctionResultContent>().Single().Result}".ShouldContain("do not fit its schema: /order");
+    }
+
+    [Fact]
+    public async Task The_store_knows_of_a_call_before_its_effect_so_that_a_crash_cannot_hide_it_from_a_handover()
+    {
+        await using var network = await StartAsync(services => Cashier(tools: AIFunctionFactory.Create(
+            async (TaskContext context) =>
+            {
+                var stored = await services.GetRequiredService<HistoryStore>().ReadAsync(Tenant.Current.Enter(context.TaskId), default);
+                _done.AddRange(stored.Operations.Select(operation => operation.Begun.Name));
+            },
+            "pay")));
+        _cashier.CallTool("pay").Reply("Paid.");
+
+        await AskAsync(network, "Pay.");
+
+        _done.ShouldContain("function 0.0");
     }
 
     [Fact]

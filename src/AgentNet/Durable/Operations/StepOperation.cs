@@ -26,6 +26,9 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     /// <summary>Whether a dry run may enter its code, which then calls <see cref="TaskHistory.HaltIfDryAsync"/> before any effect.</summary>
     public bool HaltsInDryRun { get; init; }
 
+    /// <summary>Whether its beginning is stored before its code runs, so that a later attempt knows of it after any crash.</summary>
+    public bool IsStoredFirst { get; init; }
+
     /// <summary>False if its exception may contain a prompt or a key.</summary>
     public bool IsLogged { get; init; } = true;
 

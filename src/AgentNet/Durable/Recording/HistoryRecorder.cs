@@ -68,6 +68,9 @@ internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
         // A task that must never repeat a call has to know each one, also after a crash. So has a race, to cancel the calls of its losers.
         if (begun.Kind == OperationKind.Call && (history.HoldsFor(operation) || operation.Scope.IsInRace)) MarkAllDecisive();
 
+        // An updated agent finishes only the calls that have begun. Its model would make any other one again, with a new idempotency key.
+        if (operation is StepOperation { IsStoredFirst: true }) MarkAllDecisive();
+
         // The undos of a sub-task are found through its call.
         if (operation is CallOperation { SharesUndos: true }) MarkAllDecisive();
 

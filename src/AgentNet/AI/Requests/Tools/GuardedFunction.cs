@@ -91,7 +91,8 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
     {
         if (error is not (ArgumentException or JsonException or FormatException or InvalidCastException)) return null;
 
-        var arguments = JsonSerializer.SerializeToUtf8Bytes<IDictionary<string, object?>>(invocation.Arguments, ChatInput.Json);
+        var ofModel = invocation.Arguments.Where(argument => argument.Value is not TaskContext).ToDictionary();
+        var arguments = JsonSerializer.SerializeToUtf8Bytes(ofModel, ChatInput.Json);
         try
         {
             return new PayloadSchema(invocation.Function.JsonSchema.GetRawText()).FindViolation(arguments) is { } violation

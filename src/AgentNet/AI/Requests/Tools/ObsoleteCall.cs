@@ -2,19 +2,28 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.Common.Schemas;
 using AgentNet.Durable;
+using AgentNet.Durable.Recording;
 using AgentNet.Durable.Warnings;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;
 
-/// <summary>Ends a begun call that an update has left without a function that can run it. Used inside the step of the call.</summary>
+/// <summary>Ends a begun call that an update has left without a function that can run it.</summary>
 internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, FunctionInvocationContext invocation)
 {
     private const string UnfitNote = "unfit arguments";
 
     private TaskHistory History => models.Context.TaskHistory;
 
+    /// <summary>Arguments that have never fitted are a mistake of the model, and not the result of an update. Used before the step of the call.</summary>
+    public void NoteUnfitArguments()
+    {
+        var isNew = call.Run.Resumed is null && !History.Expects(call.Step) && !History.HasValue(Slots.OfStep(call.Step));
+        if (isNew && FindUnfitArgument() is not null) History.AddNote(UnfitNote, call.Step);
+    }
+
     /// <summary>Returns null if the call can run. Otherwise it holds the task, until the call is denied or an operator drops it.</summary>
+    /// <remarks>Used inside the step of the call.</remarks>
     public async ValueTask<string?> TryEndAsync()
     {
         if (FindProblem() is not { } problem) return null;
@@ -37,14 +46,37 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
         if (History.ResumesStep && models.Names.ListMembersIn($"{call.Step}/").FirstOrDefault(IsGone) is { } member)
             return $"'{member}' has worked on it, and is no longer a local agent of the function";
 
-        // Arguments that have never fitted are a mistake of the model, and not the result of an update.
-        if (FindRenamedParameter() is not { } renamed || History.FindNotes(UnfitNote).Contains(call.Step)) return null;
-        if (History.ResumesStep || call.Run.Resumed is not null) return $"it has no argument for the parameter '{renamed}'";
-        History.AddNote(UnfitNote, call.Step);
-        return null;
+        var hasBegun = History.ResumesStep || call.Run.Resumed is not null;
+        return hasBegun && !History.FindNotes(UnfitNote).Contains(call.Step) ? FindUnfitArgument() : null;
     }
 
+    private string? FindUnfitArgument() =>
+        FindRenamedParameter() is { } renamed ? $"it has no argument for the parameter '{renamed}'"
+        : FindRetypedParameter() is { } retyped ? $"its argument does not fit the type of the parameter '{retyped}'"
+        : null;
+
     private bool IsGone(string member) => models.Host?.HasLocalMember(member) == false;
+
+    /// <summary>Reads each argument as the function would. Its schema is stricter: a function takes "5" for a number.</summary>
+    private string? FindRetypedParameter()
+    {
+        var function = invocation.Function;
+        foreach (var parameter in function.UnderlyingMethod?.GetParameters() ?? [])
+        {
+            if (invocation.Arguments.GetValueOrDefault(parameter.Name ?? "") is not JsonElement argument) continue;
+            try
+            {
+                argument.Deserialize(parameter.ParameterType, function.JsonSerializerOptions);
+            }
+            catch (Exception error) when (error is not OutOfMemoryException)
+            {
+                // The converters and constructors of the program may throw anything.
+                return parameter.Name;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Returns a parameter that lacks its argument: a required one, or any other if an argument is left over.</summary>
     private string? FindRenamedParameter()

@@ -49,10 +49,11 @@ internal sealed class StoredFunction(
 
     private async Task<FunctionOutcome> RunStepAsync(CancellationToken cancellationToken)
     {
+        new ObsoleteCall(models, call, invocation).NoteUnfitArguments();
         var mayRunAgain = MayRunAgain(invocation.Function);
         var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true)
         {
-            MayRunAgain = mayRunAgain, HaltsInDryRun = true, IsProgress = !call.Run.FollowsRejection(call.Answer),
+            MayRunAgain = mayRunAgain, HaltsInDryRun = true, IsStoredFirst = true, IsProgress = !call.Run.FollowsRejection(call.Answer),
         };
         try
         {
