@@ -169,13 +169,14 @@ public sealed class UpdateTests
     public async Task An_argument_that_has_never_fitted_is_explained_to_the_model_also_beside_a_context()
     {
         var refund = AIFunctionFactory.Create((string order, TaskContext context) => Note(order), "refund");
-        await using var network = await StartAsync(_ => Cashier(tools: Approved(refund)));
-        _cashier.CallTool("refund", new { order = 17 }).Reply("Sorry.");
+        var model = new TestModel((messages, _) => messages[^1].Contents is [FunctionResultContent result]
+            ? new TextContent($"{result.Result}")
+            : new FunctionCallContent("call-1", "refund", new Dictionary<string, object?> { ["order"] = 17 }));
+        await using var network = await StartAsync(_ => model.AsAIAgent(tools: [Approved(refund)]));
         var answer = await SubmitAsync(network, "Refund it.");
         await network.AnswerAsync("yes");
 
-        (await answer.ResultAsync()).ShouldBe("Sorry.");
-        $"{_cashier.Requests[^1][^1].Contents.OfType<FunctionResultContent>().Single().Result}".ShouldContain("do not fit its schema: /order");
+        (await answer.ResultAsync()).ShouldContain("do not fit its schema: /order");
     }
 
     [Fact]

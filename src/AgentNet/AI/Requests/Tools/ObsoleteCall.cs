@@ -4,6 +4,7 @@ using AgentNet.Common.Schemas;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Warnings;
+using AgentNet.Tasks.Inputs;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;
@@ -63,10 +64,11 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
         var function = invocation.Function;
         foreach (var parameter in function.UnderlyingMethod?.GetParameters() ?? [])
         {
-            if (invocation.Arguments.GetValueOrDefault(parameter.Name ?? "") is not JsonElement argument) continue;
+            if (!invocation.Arguments.TryGetValue(parameter.Name ?? "", out var argument)) continue;
             try
             {
-                argument.Deserialize(parameter.ParameterType, function.JsonSerializerOptions);
+                // Some clients return objects, which a replay has as JSON.
+                JsonSerializer.SerializeToElement(argument, ChatInput.Json).Deserialize(parameter.ParameterType, function.JsonSerializerOptions);
             }
             catch (Exception error) when (error is not OutOfMemoryException)
             {
