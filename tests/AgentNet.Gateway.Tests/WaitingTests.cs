@@ -124,7 +124,7 @@ public sealed class WaitingTests : IAsyncLifetime
 
         await Wait.UntilAsync(() => shop.Set<OutboxEntry>().CountAsync(), entries => entries == 0);
         (await GetAsync(app, $"/v1/tasks/{taskId}", Key)).StatusCode.ShouldBe(HttpStatusCode.OK);
-        _warnings.Text.Split('\n').ShouldAllBe(line => line.StartsWith("This node waits") || line.Contains("to a chat was refused with node-waiting"));
+        _warnings.Text.Split('\n').ShouldAllBe(line => line.StartsWith("This node waits") || line.Contains("the chat was refused with node-waiting"));
         await Wait.UntilAsync(() => LocalNode.FindOn(_folder.Path), nodes => nodes is [var own] && own.Url == new Uri(app.Urls.First()));
     }
 
