@@ -37,10 +37,10 @@ public sealed partial class AgentRunner
     }
 
     /// <summary>The first attempt of such a task only asks for a second one, which runs the undos of the task that it continues.</summary>
-    private static ValueTask<Payload> BeginTakingBack(AttemptResult result)
+    private ValueTask<Payload> BeginTakingBackAsync(AttemptResult result, CancellationToken cancellationToken)
     {
         result.HasLosers = true;
-        return new(Payload.FromObject(UndoResult.Undone));
+        return _payloads.SaveAsync(result.Attempt.TaskId, JsonSerializer.SerializeToUtf8Bytes(UndoResult.Undone), cancellationToken: cancellationToken);
     }
 
     private static async Task FinishUndosAsync(TaskHistory history, AttemptResult result, Task? running, CancellationToken unwanted)

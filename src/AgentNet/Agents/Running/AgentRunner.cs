@@ -97,7 +97,7 @@ public sealed partial class AgentRunner(
 
             // An agent that ignores the token goes on, but its attempt ends in time.
             var output = capability is null ? HandleAsync(run, reports, time.End)
-                : run.Task.TakesBack && !result.IsOfUndo ? BeginTakingBack(result)
+                : run.Task.TakesBack && !result.IsOfUndo ? BeginTakingBackAsync(result, time.End)
                 : InvokeAsync(run, capability, history, reports, taskHistory, time.End);
             result.Output = output.IsCompleted ? await output : await (running = output.AsTask()).WaitAsync(time.End);
             result.Outcome = TaskState.Completed;
