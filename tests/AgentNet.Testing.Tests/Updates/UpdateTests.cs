@@ -148,12 +148,13 @@ public sealed class UpdateTests
     [Fact]
     public async Task An_approved_call_is_held_if_its_argument_no_longer_fits_the_type()
     {
-        await using var network = await StartAsync(_ => Cashier(tools: Approved(Refund())));
+        await using var network = await StartAsync(_ => Cashier(tools: Approved(Refund())), defaults: "0.4");
         _cashier.CallTool("refund", new { amount = 5 }).Reply("Refunded.");
         var answer = await SubmitAsync(network, "Refund it.");
         var changed = Cashier(tools: Approved(AIFunctionFactory.Create((string amount) => Note(amount), "refund")));
 
-        var report = await UpdateCheck.RunAsync(network.Services, program => program.AddAgentNet(net => net.AddAgent("desk", _ => changed)));
+        var report = await UpdateCheck.RunAsync(
+            network.Services, program => program.AddAgentNet(defaults: "0.4", net => net.AddAgent("desk", _ => changed)));
         report.Verdicts.ShouldContain(verdict => verdict.Code != null);
         _create = _ => changed;
         await network.AnswerAsync("yes");
@@ -172,7 +173,7 @@ public sealed class UpdateTests
         var model = new TestModel((messages, _) => messages[^1].Contents is [FunctionResultContent result]
             ? new TextContent($"{result.Result}")
             : new FunctionCallContent("call-1", "refund", new Dictionary<string, object?> { ["order"] = 17 }));
-        await using var network = await StartAsync(_ => model.AsAIAgent(tools: [Approved(refund)]));
+        await using var network = await StartAsync(_ => model.AsAIAgent(tools: [Approved(refund)]), defaults: "0.4");
         var answer = await SubmitAsync(network, "Refund it.");
         await network.AnswerAsync("yes");
 
@@ -469,15 +470,17 @@ public sealed class UpdateTests
 
     private static AIFunction Approved(AIFunction function) => function.ApprovedBy(Addressee.Role("manager"));
 
-    private Task<TestNetwork> StartAsync(Func<IServiceProvider, AIAgent> first, Action<AgentNetBuilder>? more = null)
+    private Task<TestNetwork> StartAsync(Func<IServiceProvider, AIAgent> first, Action<AgentNetBuilder>? more = null, string? defaults = null)
     {
         _create = first;
-        return TestNetwork.StartAsync(net =>
-        {
-            net.Services.AddLogging(logging => logging.AddProvider(_log));
-            net.AddAgent("desk", services => _create(services));
-            more?.Invoke(net);
-        });
+        return TestNetwork.StartAsync(
+            net =>
+            {
+                net.Services.AddLogging(logging => logging.AddProvider(_log));
+                net.AddAgent("desk", services => _create(services));
+                more?.Invoke(net);
+            },
+            defaults is null ? null : new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = defaults } });
     }
 
     private string Note(string effect)

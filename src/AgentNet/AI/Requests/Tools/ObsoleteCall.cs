@@ -20,7 +20,7 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
     public void NoteUnfitArguments()
     {
         var isNew = call.Run.Resumed is null && !History.Expects(call.Step) && !History.HasValue(Slots.OfStep(call.Step));
-        if (isNew && FindUnfitArgument() is not null) History.AddNote(UnfitNote, call.Step);
+        if (isNew && (FindRenamedParameter() ?? FindRetypedParameter()) is not null) History.AddNote(UnfitNote, call.Step);
     }
 
     /// <summary>Returns null if the call can run. Otherwise it holds the task, until the call is denied or an operator drops it.</summary>
@@ -48,13 +48,14 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
             return $"'{member}' has worked on it, and is no longer a local agent of the function";
 
         var hasBegun = History.ResumesStep || call.Run.Resumed is not null;
-        return hasBegun && !History.FindNotes(UnfitNote).Contains(call.Step) ? FindUnfitArgument() : null;
-    }
+        if (!hasBegun || History.FindNotes(UnfitNote).Contains(call.Step)) return null;
+        if (FindRenamedParameter() is { } renamed) return $"it has no argument for the parameter '{renamed}'";
 
-    private string? FindUnfitArgument() =>
-        FindRenamedParameter() is { } renamed ? $"it has no argument for the parameter '{renamed}'"
-        : FindRetypedParameter() is { } retyped ? $"its argument does not fit the type of the parameter '{retyped}'"
-        : null;
+        // Earlier releases have noted no types, and a middleware of the program may convert an argument.
+        return models.Context.Options.HasDefaultsOf("0.4") && FindRetypedParameter() is { } retyped
+            ? $"its argument does not fit the type of the parameter '{retyped}'"
+            : null;
+    }
 
     private bool IsGone(string member) => models.Host?.HasLocalMember(member) == false;
 
