@@ -14,17 +14,27 @@ internal sealed partial class TaskHistory
     /// <summary>Whether the attempt stores what it does.</summary>
     public bool IsRecording => End.IsRunning && Finder is null && DryRun is null;
 
-    /// <summary>Adds a value without waiting for its commit. It is stored before any operation begins, and within a second.</summary>
+    /// <summary>Adds a value without waiting for its commit. It is stored before any operation begins, with any later value, and within a second.</summary>
     /// <returns>False if the caller must use <see cref="SaveValueAsync"/>.</returns>
-    public bool TryDeferValue(string step, byte[] content)
+    public bool TryAddValue(string step, byte[] content)
     {
-        var slot = Slots.OfStep(step);
         lock (Lock)
         {
-            if (!IsRecording || HasValue(slot)) return false;
+            if (!IsRecording || HasValue(Slots.OfStep(step))) return false;
 
             RecordValue(step, content);
             Recorder.MarkAllDecisive();
+            return true;
+        }
+    }
+
+    /// <summary>Adds a value like <see cref="TryAddValue"/>, for which <see cref="WriteDeferredAsync"/> waits.</summary>
+    public bool TryDeferValue(string step, byte[] content)
+    {
+        lock (Lock)
+        {
+            if (!TryAddValue(step, content)) return false;
+
             _deferredEntries = Recorder.DecisiveEntries;
             return true;
         }
@@ -41,5 +51,21 @@ internal sealed partial class TaskHistory
         if (End.IsRunning ? await WriteAsync() : await Recorder.WriteAsync()) return;
         CancellationToken.ThrowIfCancellationRequested();
         throw new TaskPostponedException(TimeSpan.Zero, Overtaken);
+    }
+
+    /// <summary>The step has not run, so a failure is not its outcome.</summary>
+    private async Task<bool> TryAnnounceAsync(Func<Task> announce)
+    {
+        try
+        {
+            await announce();
+            return true;
+        }
+        catch (Exception error)
+        {
+            lock (Lock)
+                if (End.DeliversOutcomes) End.Break(error);
+            return false;
+        }
     }
 }

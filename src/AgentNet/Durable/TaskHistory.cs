@@ -320,6 +320,7 @@ internal sealed partial class TaskHistory
     private async Task<Outcome?> WorkAsync(Operation operation)
     {
         if (operation is WaitOperation) return null;
+        if (operation is StepOperation { Announce: { } announce } && !await TryAnnounceAsync(announce)) return null;
         if (!Recorder.HasWritten(operation.NeedsEntries) && !await WriteAsync()) return null;
 
         return operation.Scope.IsWithdrawn || End.StopsWork || CancellationToken.IsCancellationRequested ? null : await operation.WorkAsync();

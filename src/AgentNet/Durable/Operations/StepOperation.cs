@@ -29,6 +29,9 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     /// <summary>Whether its beginning is stored before its code runs, so that a later attempt knows of it after any crash.</summary>
     public bool IsStoredFirst { get; init; }
 
+    /// <summary>Runs when its beginning is recorded and not yet stored, so that what this writes shares that commit. A failure ends the attempt.</summary>
+    public Func<Task>? Announce { get; init; }
+
     /// <summary>False if its exception may contain a prompt or a key.</summary>
     public bool IsLogged { get; init; } = true;
 

@@ -27,6 +27,8 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
         return JsonSerializer.SerializeToElement(read.ToDictionary(), ChatInput.Json);
     }
 
+    public bool ApplyTo(AIFunction function) => context.GateFor(RuledFunction.RulesOf(function)) is not null;
+
     /// <summary>Gets the verdict before the step of the call begins. So a step that has begun without one is older than the rules, and goes on.</summary>
     public async ValueTask JudgeAsync(FunctionInvocationContext invocation)
     {

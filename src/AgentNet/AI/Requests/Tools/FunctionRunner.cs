@@ -16,6 +16,7 @@ namespace AgentNet.AI.Requests.Tools;
 internal sealed class FunctionRunner(TaskModels models, ModelCall call, FunctionInvocationContext invocation, FunctionHook hook)
 {
     private readonly TaskContext _context = models.Context;
+    private Task? _beginning;
 
     public async ValueTask<object?> InvokeAsync(CancellationToken cancellationToken)
     {
@@ -31,7 +32,9 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         try
         {
             await call.Run.HaltIfEndedAsync();
-            await (call.Run.Host?.Calls.BeginCallAsync(call) ?? Task.CompletedTask);
+
+            // An answer that is not stored yet shares its commit with the beginning of the call's step.
+            if (!_context.TaskHistory.HasDeferred) await BeginAsync();
             return call.Run.CheckForLoop(call, Approval.AddNote(await GetResultAsync(cancellationToken), call));
         }
         catch (Exception error)
@@ -45,6 +48,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
             models.Names.AddBusy(call.Run, -1);
         }
     }
+
+    private Task BeginAsync() => _beginning ??= call.Run.Host?.Calls.BeginCallAsync(call) ?? Task.CompletedTask;
 
     private async ValueTask<object?> GetResultAsync(CancellationToken cancellationToken)
     {
@@ -60,6 +65,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
 
         if (_context.Turn.ReplacedCalls is { } replaced && Recall(replaced) is { } earlier)
         {
+            await BeginAsync();
             await (call.Run.Host?.Calls.AddResultAsync(call, earlier, replaced.FindFile(call.Content)) ?? Task.CompletedTask);
             return earlier;
         }
@@ -70,7 +76,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
 
         if (call.Run.Resumed is { Approvals: null } && !HasBegun()) return await KeepAsync(ResumedRun.NotBegun);
 
-        var next = new StoredFunction(models, call, invocation, new GuardedFunction(models, call, invocation, hook), KeepAsync);
+        var next = new StoredFunction(models, call, invocation, new GuardedFunction(models, call, invocation, hook), BeginAsync, KeepAsync);
         return await KeepAsync(await next.InvokeAsync(cancellationToken));
     }
 
@@ -91,6 +97,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
     {
         if (call.Run.Host is not { } host) return result;
 
+        await BeginAsync();
         var file = _context.Exchange is null ? null : FunctionResult.FindFile(result);
         var stored = file is null ? await StoreFilesAsync(result) : result = FunctionResult.Describe(file, invocation.Function);
         await host.Calls.AddResultAsync(call, stored, file);

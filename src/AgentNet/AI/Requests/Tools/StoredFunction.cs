@@ -15,9 +15,10 @@ namespace AgentNet.AI.Requests.Tools;
 /// The second layer of a tool call. It gets the verdict of the rules, and runs the next layer as a step, so that a replay
 /// does not repeat it.
 /// </summary>
+/// <param name="begin">Stores the call in the transcript, unless that is done. No code of the program may see the call before.</param>
 /// <param name="keep">Gets the result of a function that has finished although its attempt was cancelled.</param>
 internal sealed class StoredFunction(
-    TaskModels models, ModelCall call, FunctionInvocationContext invocation, GuardedFunction next, Func<object?, Task<object?>> keep)
+    TaskModels models, ModelCall call, FunctionInvocationContext invocation, GuardedFunction next, Func<Task> begin, Func<object?, Task<object?>> keep)
 {
     private readonly TaskContext _context = models.Context;
     private readonly TaskStep _step = new() { Name = call.Step, What = invocation.Function.Name, Member = call.Run.MemberName };
@@ -26,6 +27,9 @@ internal sealed class StoredFunction(
 
     private TaskHistory History => _context.TaskHistory;
 
+    /// <summary>Whether other calls of the same answer may run at the same time.</summary>
+    private bool Overlaps => invocation.FunctionCount > 1 && call.Run.Loop!.AllowConcurrentInvocation;
+
     public async ValueTask<object?> InvokeAsync(CancellationToken cancellationToken)
     {
         // The network itself stores the result of a sub-task. The agents of the framework's BackgroundAgentsProvider outlive its functions, so a
@@ -33,7 +37,10 @@ internal sealed class StoredFunction(
         var function = invocation.Function;
         if (function.GetService<NetworkFunction>() is not null) return await RunUnstoredAsync(cancellationToken);
 
-        await new FunctionRules(_context, call).JudgeAsync(invocation);
+        // An undo waits for each step that has begun, so a call of a cancelled task must halt before its step.
+        var rules = new FunctionRules(_context, call);
+        if (rules.ApplyTo(function) || History.Undos is not null || Overlaps) await begin();
+        await rules.JudgeAsync(invocation);
         if (IsOfBackgroundAgents(function) || !call.Run.IsStored) return await RunUnstoredAsync(cancellationToken);
 
         var outcome = await RunStepAsync(cancellationToken);
@@ -53,7 +60,8 @@ internal sealed class StoredFunction(
         var mayRunAgain = MayRunAgain(invocation.Function);
         var step = new NamedStep<JsonElement>(call.Step, () => RunStoredAsync(cancellationToken), isOnce: true)
         {
-            MayRunAgain = mayRunAgain, HaltsInDryRun = true, IsStoredFirst = true, IsProgress = !call.Run.FollowsRejection(call.Answer),
+            MayRunAgain = mayRunAgain, HaltsInDryRun = true, IsStoredFirst = true, Announce = begin,
+            IsProgress = !call.Run.FollowsRejection(call.Answer),
         };
         try
         {
@@ -96,6 +104,7 @@ internal sealed class StoredFunction(
 
     private async Task<object?> RunUnstoredAsync(CancellationToken cancellationToken)
     {
+        await begin();
         StepScope.Enter(_context, call);
         _context.NameWork($"{call.Step} {ReplacedCalls.KeyOf(call.Content)}");
         return await next.InvokeAsync(cancellationToken);
@@ -122,7 +131,7 @@ internal sealed class StoredFunction(
         var outcome = effects.AddTo(FunctionResult.Write(_result, call)) with { Amendment = call.Amendment };
 
         // Of calls that overlap, any may have added a tool, and none must run again on a guess.
-        if (invocation.FunctionCount > 1 && call.Run.Loop!.AllowConcurrentInvocation) outcome = outcome with { AddsTools = false };
+        if (Overlaps) outcome = outcome with { AddsTools = false };
 
         // The step of a cancelled attempt never returns.
         if (next.IsCancelled(cancellationToken)) await keep(FunctionResult.Read(outcome, call));
