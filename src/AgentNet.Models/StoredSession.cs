@@ -52,7 +52,7 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
         var known = isRefused || !Fits(agent, members, context.Session) ? null : context.Session;
         var waiting = paused.Count == 0 ? null : ExchangeNotes.OfWaiting(paused, await ExpandAsync(known));
         var now = new Beginning(context.History.LastOrDefault()?.TaskId, context.Session, waiting);
-        var first = await context.Steps.FindOrRunAsync(Slots.TeamSessionStep, () => Task.FromResult(now));
+        var first = await context.Steps.PinAsync(Slots.TeamSessionStep, now);
         var session = await TryReadAsync(
             await ExpandAsync(first.Session) is { } packed && TeamSession.Is(packed) ? TeamSession.Unpack(packed, members.ByName) : first.Session);
         var missed = session is null ? [] : TeamSession.MissedOf(first.Session);

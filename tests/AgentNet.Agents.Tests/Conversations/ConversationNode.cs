@@ -69,6 +69,7 @@ public sealed class ConversationNode : NodeFixture
             .AddAgent("escalator", "escalate", async (string what, TaskContext context) => await context.ApproveAsync(what) ? "granted" : "denied")
             .AddAgent("crasher", "crash", string (string text) => throw new InvalidOperationException("Password=swordfish"))
             .AddAgent("front", _ => AgentWorkflowBuilder.BuildSequential(Keyed("support")).AsAIAgent("front", "front"))
+            .AddAgent("team", _ => AgentWorkflowBuilder.BuildSequential(Model.AsAIAgent(name: "writer")).AsAIAgent("team", "team"))
             .AddAgent("lagging", _ => AgentWorkflowBuilder.BuildConcurrent([Keyed("support"), Keyed("steered")]).AsAIAgent("lagging", "lagging")
                 .AsBuilder().Use(runFunc: null, LagAsync).Build())
             .AddAgent("echo", "echo", (string text) => text)

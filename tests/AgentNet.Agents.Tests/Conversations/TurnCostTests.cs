@@ -1,5 +1,6 @@
 using AgentNet.AI.Exchanges.Streaming;
 using AgentNet.Storage;
+using Microsoft.Agents.AI;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.ReadyAgents.Tests.Conversations;
@@ -12,9 +13,10 @@ public sealed class TurnCostTests(ConversationNode node) : IClassFixture<Convers
     private readonly Database _database = node.Services.GetRequiredService<Database>();
 
     [Theory]
-    [InlineData(0, 7, 17)]
-    [InlineData(2, 15, 34)]
-    public async Task A_turn_stays_within_its_commits_and_statements(int calls, int maxCommits, int maxStatements)
+    [InlineData("support", 0, 7, 17)]
+    [InlineData("support", 2, 13, 30)]
+    [InlineData("team", 0, 9, 22)]
+    public async Task A_turn_stays_within_its_commits_and_statements(string agent, int calls, int maxCommits, int maxStatements)
     {
         // On PostgreSQL, a setting of the planner comes before each entry of the answer.
         if (_database.IsPostgres) maxStatements += (2 * calls) + 1;
@@ -23,7 +25,7 @@ public sealed class TurnCostTests(ConversationNode node) : IClassFixture<Convers
         // The periodic work of the node adds to some turns, so the cheapest one counts.
         for (var tries = 0; tries < MaxTries && (commits > maxCommits || statements > maxStatements); tries++)
         {
-            var cost = await MeasureSecondTurnAsync(calls);
+            var cost = await MeasureSecondTurnAsync(node.Keyed(agent), calls);
             commits = Math.Min(commits, cost.Commits);
             statements = Math.Min(statements, cost.Statements);
         }
@@ -50,9 +52,8 @@ public sealed class TurnCostTests(ConversationNode node) : IClassFixture<Convers
         stored.Count.ShouldBe(storedParts);
     }
 
-    private async Task<(long Commits, long Statements)> MeasureSecondTurnAsync(int calls)
+    private async Task<(long Commits, long Statements)> MeasureSecondTurnAsync(AIAgent agent, int calls)
     {
-        var agent = node.Keyed("support");
         var session = await agent.CreateSessionAsync();
         node.Model.Answer("Hello.");
         await agent.RunAsync("Hello.", session);

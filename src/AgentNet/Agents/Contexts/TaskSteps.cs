@@ -77,6 +77,16 @@ public sealed partial class TaskSteps(string taskId, PayloadStore payloads, Canc
         return result;
     }
 
+    /// <summary>Returns the value that the first attempt had here. It has no commit of its own, and is stored with the first work that follows.</summary>
+    internal async Task<T> PinAsync<T>(string step, T value)
+    {
+        if (await FindAsync(step) is { } pinned) return pinned.Deserialize<T>(AgentJson.Options)!;
+
+        var content = JsonSerializer.SerializeToUtf8Bytes(value, AgentJson.Options);
+        if (History?.TryAddValue(step, content) != true) await SaveAsync(step, JsonElement.Parse(content));
+        return value;
+    }
+
     private Task<T> RunOnceAsync<T>(string step, Func<Task<T>> work, Func<object?, Task>? undo) => Watch(step, DoOnceAsync(step, work, undo));
 
     private Task<T> RunEachAsync<T>(string step, Func<Task<T>> work, string? key, Func<object?, Task>? undo = null) =>
