@@ -143,7 +143,7 @@ internal static class ModelHosting
             ? new OpenAIClient(new ApiKeyCredential(key), settings)
             : new OpenAIClient(new BearerTokenPolicy(tokens, options.TokenScope), settings);
 #pragma warning restore OPENAI001
-        return AnswerReader.Over(new OpenAIModel(server, options));
+        return AnswerReader.Over(PacedTokens.OnRequest(new OpenAIModel(server, options), TokenPace.OfProcess, TimeProvider.System));
     }
 
     /// <summary>Only a warning, since a test replaces a model of the settings by its own client.</summary>

@@ -16,8 +16,27 @@ internal sealed class PacedTokens(IChatClient model, TokenPace pace, TimeProvide
     // A shorter read may have waited for a thread, with more tokens behind it.
     private static readonly TimeSpan MinWaitForModel = TimeSpan.FromMilliseconds(1);
 
-    public override async IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
-        IEnumerable<ChatMessage> messages, ChatOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    private static readonly AsyncLocal<bool> IsRequested = new();
+
+    private bool IsOnRequest { get; init; }
+
+    /// <summary>Wraps a client, unless it has this layer already.</summary>
+    public static IChatClient Over(IChatClient model) =>
+        model.GetService<PacedTokens>() is null ? new PacedTokens(model, TokenPace.OfProcess, TimeProvider.System) : model;
+
+    /// <summary>Wraps the client of a configured model below its other layers. The program's own code also uses that client, and gets each token.</summary>
+    public static IChatClient OnRequest(IChatClient model, TokenPace pace, TimeProvider clock) => new PacedTokens(model, pace, clock) { IsOnRequest = true };
+
+    /// <summary>Turns such a layer on for the streams that the calling method begins.</summary>
+    public static void Request() => IsRequested.Value = true;
+
+    public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => IsOnRequest && !IsRequested.Value
+        ? base.GetStreamingResponseAsync(messages, options, cancellationToken)
+        : JoinAsync(messages, options, cancellationToken);
+
+    private async IAsyncEnumerable<ChatResponseUpdate> JoinAsync(
+        IEnumerable<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await using var updates = base.GetStreamingResponseAsync(messages, options, end.Token).GetAsyncEnumerator(end.Token);

@@ -21,6 +21,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
         IReadOnlyList<ChatMessage> messages, ChatOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (request.Run.IsStored) await context.Models.Prompts.AddAsync(request.Step, meter.Step, messages, options, files.ToReference);
+        PacedTokens.Request();
         await using var answer = ReadAsync(EmptyAnswers.RemoveForwarded(messages), options, cancellationToken).GetAsyncEnumerator(cancellationToken);
         while (await MoveNextAsync()) yield return answer.Current;
 
@@ -42,7 +43,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
     /// <summary>These layers adapt a request to its provider. The recorded prompt is the same for all providers.</summary>
     private static IChatClient Adapt(IChatClient model, StoredRequest request, TaskContext context)
     {
-        model = new CallIds(AnswerReader.Over(new PacedTokens(GeminiModel.Over(model), TokenPace.OfProcess, TimeProvider.System)));
+        model = new CallIds(AnswerReader.Over(PacedTokens.Over(GeminiModel.Over(model))));
         model = PromptCache.Over(model, model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>(), context);
         return request.Run.Policy.AnswersTask && context.Exchange?.Input.ResultSchema is not null ? new StructuredOutput(model) : model;
     }

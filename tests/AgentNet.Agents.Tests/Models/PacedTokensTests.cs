@@ -108,6 +108,25 @@ public sealed class PacedTokensTests
         _read.ShouldBe(["a", "bc"]);
     });
 
+    [Theory]
+    [InlineData(true, "a bc")]
+    [InlineData(false, "a b c")]
+    public Task A_configured_model_joins_tokens_only_for_an_added_agent(bool isRequested, string pieces) => Task.Run(async () =>
+    {
+        var pace = new TokenPace(cores: 1);
+        pace.AddStreams(100);
+        using var configured = PacedTokens.OnRequest(_model, pace, _clock);
+        if (isRequested) PacedTokens.Request();
+        var reading = ReadAsync(PacedTokens.Over(configured), int.MaxValue);
+
+        Write("a", "b", "c");
+        _clock.Advance(10 * Gap);
+        _model.End();
+
+        await reading;
+        _read.ShouldBe(pieces.Split(' '));
+    });
+
     private Task RunAsync(int streams, Action test) => Task.Run(async () =>
     {
         var reading = ReadAsync(new TokenPace(cores: 1), streams, int.MaxValue);
@@ -120,6 +139,11 @@ public sealed class PacedTokensTests
     {
         pace.AddStreams(streams);
         using var paced = new PacedTokens(_model, pace, _clock);
+        await ReadAsync(paced, pieces);
+    }
+
+    private async Task ReadAsync(IChatClient paced, int pieces)
+    {
         await foreach (var update in paced.GetStreamingResponseAsync([]))
         {
             _read.Add(update.Contents[0] is FunctionCallContent call ? call.Name : $"{update.Contents[0]}");
