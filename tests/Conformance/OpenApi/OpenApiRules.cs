@@ -8,7 +8,7 @@ internal static class OpenApiRules
     private const string CSharp = "OpenApi/CSharp";
 
     // These were released without parameters, and have ignored any. Refusing one now would break a client.
-    private static readonly string[] LenientPaths = ["/v1/groups", "/v1/inbox"];
+    private static readonly string[] LenientPaths = ["/v1/findings", "/v1/groups", "/v1/inbox"];
 
     public static async Task CheckAsync(TestNode node, Report report)
     {
