@@ -79,7 +79,7 @@ internal sealed class HostedTurn(
         if (session.IsReplaced && context.Exchange is { } exchange)
         {
             var rebuilt = new RebuiltConversation(exchange, context, services.GetRequiredService<TeamWarnings>());
-            ended = await rebuilt.ReadAsync();
+            ended = await rebuilt.ReadAsync(_members);
             host.ActiveMemberId = await rebuilt.FindActiveMemberAsync(_members, _handover.ActiveMember, shapes.Generation);
         }
 

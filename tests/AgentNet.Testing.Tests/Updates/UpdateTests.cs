@@ -35,7 +35,22 @@ public sealed class UpdateTests
 
         (await AskAsync(network, "17")).ShouldBe(answer);
         (name == "stranger" ? _triage : _cashier).Requests[^1].Select(message => message.Text).ShouldBe(["Refund it.", "Which order?", "17"]);
+        (name == "stranger" ? _triage : _cashier).Requests[^1][1].Role.ShouldBe(name == "stranger" ? ChatRole.User : ChatRole.Assistant);
         _log.Text.Contains("that 'cashier' has answered last").ShouldBe(name == "stranger");
+    }
+
+    [Fact]
+    public async Task The_answers_of_an_agent_that_becomes_a_team_belong_to_the_member_with_its_name()
+    {
+        await using var network = await StartAsync(_ => Cashier());
+        _cashier.Reply("Which order?").Reply("Found.");
+        await AskAsync(network, "Refund it.");
+
+        _create = _ => Team(Cashier().FormerlyNamed("desk"));
+        _triage.CallTool("handoff_to_1");
+
+        (await AskAsync(network, "17")).ShouldBe("Found.");
+        _cashier.Requests[^1].Single(message => message.Text == "Which order?").Role.ShouldBe(ChatRole.Assistant);
     }
 
     [Fact]

@@ -30,8 +30,9 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     public bool IsLastTurnReplaced { get; private init; }
 
     /// <param name="ofCaller">Names the exchanges of a keyed agent that were a part of an answer which its caller replaces.</param>
+    /// <param name="namesAuthors">Whether answers name their members. That changes a team's prompts, which the replay of an earlier release compares.</param>
     public static async Task<UnfinishedExchanges> ReadAsync(
-        ExchangeWriter own, IReadOnlyList<ConversationTurn> history, ReplacedCalls? ofCaller, CancellationToken stop)
+        ExchangeWriter own, IReadOnlyList<ConversationTurn> history, ReplacedCalls? ofCaller, CancellationToken stop, bool namesAuthors = false)
     {
         var known = history.LastOrDefault(turn => turn.LastPosition > 0);
         var (last, wasOpen) = (known?.LastPosition ?? 0, known?.OpenPositions.ToHashSet() ?? []);
@@ -73,14 +74,14 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             }
             else if (IsOpeningWithAnswer(entries) || (entries.Last().IsLast && task is null or { State: TaskState.Completed }))
             {
-                found.Ended.AddRange(Close([.. entries], Uncertain, NotRun, note: ""));
+                found.Ended.AddRange(Close([.. entries], Uncertain, NotRun, note: "", namesAuthors: namesAuthors));
             }
             else if (hasAnswer || task?.State == TaskState.Cancelled)
             {
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
                 var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
                 var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
-                found.Ended.AddRange(Close(await CompleteAsync(whole), Uncertain, NotRun, note + DescribeUndos(task), task));
+                found.Ended.AddRange(Close(await CompleteAsync(whole), Uncertain, NotRun, note + DescribeUndos(task), task, namesAuthors));
             }
 
             async Task<List<TranscriptEntry>> CompleteAsync(List<TranscriptEntry> stored)
@@ -154,7 +155,8 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     /// <summary>Returns an exchange in the form that models require: each call is followed by a result, and the agent has the last word.</summary>
     /// <param name="running">The result for a call that may be running.</param>
     /// <param name="waiting">The result for a call that waits for its turn or for approval.</param>
-    private static List<ChatMessage> Close(List<TranscriptEntry> entries, string running, string waiting, string note, TaskInfo? ended = null)
+    private static List<ChatMessage> Close(
+        List<TranscriptEntry> entries, string running, string waiting, string note, TaskInfo? ended = null, bool namesAuthors = false)
     {
         // The result of an earlier handoff comes again with the next message.
         List<ChatMessage> messages = [.. entries[0].Messages.SkipWhile(message => message.Role == ChatRole.Tool)];
@@ -163,24 +165,28 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
 
         // The request that a filter has blocked differs from the one before it only by the results after the last answer.
         var blockedFrom = ended is { Problem.IsFiltered: true }
-            ? entries.FindLastIndex(entry => entry.Messages is [var said] && said.Role == ChatRole.Assistant)
+            ? entries.FindLastIndex(entry => entry.Messages is [var answer] && answer.Role == ChatRole.Assistant)
             : int.MaxValue;
         foreach (var (index, entry) in entries.Index().Skip(1))
         {
             // Providers refuse reasoning without its signature, and files in other messages than those of the user.
-            if (entry.Messages is [var message])
-                Add(message.Role, message.Contents.Where(content => message.Role == ChatRole.User || content is TextContent), byEntry[index]);
+            if (entry.Messages is not [var message]) continue;
+
+            var said = message.Contents.Where(content => message.Role == ChatRole.User || content is TextContent);
+            Add(message.Role, namesAuthors ? message.AuthorName : null, said, byEntry[index]);
         }
 
-        foreach (var hidden in byEntry[null]) Add(ChatRole.Assistant, [], [hidden]);
-        if (messages[^1].Role == ChatRole.Assistant) messages[^1] = new ChatMessage(ChatRole.Assistant, $"{messages[^1].Text}\n\n{note}".TrimEnd());
-        else messages.Add(new ChatMessage(ChatRole.Assistant, note));
+        foreach (var hidden in byEntry[null]) Add(ChatRole.Assistant, author: null, [], [hidden]);
+        if (messages[^1] is var last && last.Role == ChatRole.Assistant)
+            messages[^1] = new ChatMessage(ChatRole.Assistant, $"{last.Text}\n\n{note}".TrimEnd()) { AuthorName = namesAuthors ? last.AuthorName : null };
+        else
+            messages.Add(new ChatMessage(ChatRole.Assistant, note));
         return messages;
 
-        void Add(ChatRole role, IEnumerable<AIContent> said, IEnumerable<ExchangeCall> made)
+        void Add(ChatRole role, string? author, IEnumerable<AIContent> said, IEnumerable<ExchangeCall> made)
         {
             List<AIContent> contents = [.. said, .. made.Select(call => MemberCopy.WithTask(call, entries))];
-            if (contents.Count > 0) messages.Add(new ChatMessage(role, contents));
+            if (contents.Count > 0) messages.Add(new ChatMessage(role, contents) { AuthorName = author });
             if (made.Any()) messages.Add(new ChatMessage(ChatRole.Tool, [.. made.Select(ResultOf)]));
         }
 
