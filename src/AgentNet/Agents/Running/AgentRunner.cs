@@ -128,7 +128,10 @@ public sealed partial class AgentRunner(
             result.Declined = error is TaskDeclinedException;
             if (error is TaskPostponedException postponed) result.RetryAfter = Math.Max(1, (long)postponed.Delay.TotalMilliseconds);
             result.ModelWait = (error as TaskPostponedException)?.ModelWait;
-            if (!cancellationToken.IsCancellationRequested && !result.Declined && result.RetryAfter == 0)
+
+            // The coordinator may refuse an attempt of a cancelled task before its token is cancelled.
+            var isUnwanted = cancellationToken.IsCancellationRequested || result.Problem.Code == "attempt-outdated";
+            if (!isUnwanted && !result.Declined && result.RetryAfter == 0)
             {
                 // Only unexpected exceptions need a stack trace.
                 logger.LogWarning(
