@@ -30,6 +30,7 @@ internal static class NodeHosting
         ThreadPool.SetMinThreads(Math.Max(workers, configuration["AgentNet:Check"] == "true" ? 4 : 128), completionPorts);
 
         services.AddNodeChecks();
+        LeavingHost.Register(services);
         return services
             .AddSingleton<NodeReleases>()
             .AddSingleton<NodeWait>()
