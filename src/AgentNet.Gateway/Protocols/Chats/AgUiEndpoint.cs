@@ -25,7 +25,7 @@ internal static class AgUiEndpoint
     private static async Task<IResult> RunAsync(ChatRequest request)
     {
         var body = await request.ReadBodyAsync();
-        var thread = new ChatThread(request, body.Text("threadId")) { RequestId = body.Text("runId") };
+        var thread = ChatThread.NamedBy(request, body, "threadId", body.Text("runId"));
         if (thread.RequestId is not { Length: > 0 and <= MaxRunIdLength } runId)
             throw new AgentNetException("invalid-request", $"The request needs a runId of 1 to {MaxRunIdLength} characters.");
 

@@ -24,7 +24,7 @@ internal static class AiSdkEndpoints
     private static async Task<IResult> SendAsync(ChatRequest request)
     {
         var body = await request.ReadBodyAsync();
-        var thread = new ChatThread(request, body.Text("id"));
+        var thread = ChatThread.NamedBy(request, body, "id");
 
         // Pages that send only the new message call it "message".
         var messages = body.Field("message") is { ValueKind: JsonValueKind.Object } only ? [only] : body.Items("messages");

@@ -25,10 +25,10 @@ internal sealed partial class ChatThread
     private readonly ChatRequest _request;
     private byte[]? _salt;
 
-    public ChatThread(ChatRequest request, string? id)
+    public ChatThread(ChatRequest request, string id)
     {
         _request = request;
-        Id = id is not null && ThreadId.IsValid(id) ? id : throw new AgentNetException("invalid-id", ThreadId.Rule);
+        Id = ThreadId.IsValid(id) ? id : throw new AgentNetException("invalid-id", ThreadId.Rule);
     }
 
     public string Id { get; }
@@ -44,6 +44,11 @@ internal sealed partial class ChatThread
     private ExchangeClient Client => _request.Get<ExchangeClient>();
 
     private TranscriptClient Transcripts => _request.Get<TranscriptClient>();
+
+    /// <summary>Returns the thread that a field of the request's body names.</summary>
+    public static ChatThread NamedBy(ChatRequest request, JsonElement body, string field, string? requestId = null) => body.Text(field) is { } id
+        ? new ChatThread(request, id) { RequestId = requestId }
+        : throw new AgentNetException("invalid-id", $"The body needs the field '{field}' with the id of the thread as a string. {ThreadId.Rule}");
 
     public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];
 

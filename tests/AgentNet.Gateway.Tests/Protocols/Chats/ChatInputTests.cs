@@ -75,6 +75,21 @@ public sealed class ChatInputTests(ChatApplication app)
     }
 
     [Theory]
+    [InlineData(AgUi, "threadId")]
+    [InlineData(AiSdk, "id")]
+    public async Task A_request_without_a_thread_is_told_the_field(string protocol, string field)
+    {
+        var page = app.Open("/quiet");
+        var body = page.BodyOf("Hello");
+        body.Remove(field);
+
+        var refused = await page.PostAsync(protocol, body);
+
+        refused.Refusal.ShouldBe("422 invalid-id");
+        refused.Body.ShouldMatch($@"the field \S+{field}");
+    }
+
+    [Theory]
     [MemberData(nameof(Protocols))]
     public async Task Bad_requests_are_refused_with_a_code(string protocol)
     {
