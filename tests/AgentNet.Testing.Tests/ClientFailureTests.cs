@@ -23,5 +23,21 @@ public sealed class ClientFailureTests
         log.Text.ShouldNotContain("secret prompt");
     }
 
+    [Theory]
+    [InlineData("attempt-outdated", false)]
+    [InlineData("till-closed", true)]
+    public async Task The_log_reports_a_failure_unless_its_attempt_was_outdated(string code, bool isLogged)
+    {
+        var log = new LogLines();
+        await using var network = await TestNetwork.StartAsync(net => net.AddAgent("desk", "desk", Fail).Services.AddSingleton<ILoggerProvider>(log));
+
+        var task = await network.SubmitAsync<string>("desk", "Hi.", task => task.MaxRetries = 0);
+
+        (await Should.ThrowAsync<TestNetworkException>(task.ResultAsync)).Problem!.Code.ShouldBe(code);
+        log.Text.Contains("failed at task").ShouldBe(isLogged);
+
+        string Fail(string text) => throw new AgentNetException(code, text);
+    }
+
     private static Task Misbehave() => throw new InvalidOperationException("secret prompt");
 }
