@@ -79,10 +79,11 @@ internal sealed class HostedTurn(
         if (session.IsReplaced && context.Exchange is { } exchange)
         {
             var rebuilt = new RebuiltConversation(exchange, context, services.GetRequiredService<TeamWarnings>());
-            ended = await rebuilt.ReadAsync(_members);
+            ended = await rebuilt.ReadAsync();
             host.ActiveMemberId = await rebuilt.FindActiveMemberAsync(_members, _handover.ActiveMember, shapes.Generation);
         }
 
+        NameAuthors(ended);
         var declared = new DeclaredTools(input, agent, session.Session);
         ended = await KeyedMembers.PinAsync(ended, agent, _members, shapes.Generation, context);
         List<ChatMessage> earlier = session.IsReplaced ? [.. ended, .. session.Missed] : [.. session.Missed, .. ended];
@@ -98,5 +99,12 @@ internal sealed class HostedTurn(
         if (answer == "" && !collector.HasFile && !collector.EndsEmpty && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
         if (savesSession) await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
         return answer;
+    }
+
+    /// <summary>Gives answers the present names of their members. A team passes those of any other author to a member as messages of the user.</summary>
+    private void NameAuthors(List<ChatMessage> messages)
+    {
+        foreach (var answer in messages.Where(message => message.Role == ChatRole.Assistant))
+            answer.AuthorName = _members.Shape == "" ? null : _members.FindDirect(answer.AuthorName ?? context.Capability)?.Agent.Name ?? answer.AuthorName;
     }
 }

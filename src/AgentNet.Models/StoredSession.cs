@@ -86,8 +86,10 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
         // Two sessions of a team cannot be merged.
         if (IsOvertaken && context.Session is { } newer)
         {
-            var calls = ExchangeNotes.OfLate(UnfinishedExchanges.MessagesOf(context.Exchange!));
-            context.Session = TeamSession.AddMissed(newer, [.. input, calls, new ChatMessage(ChatRole.Assistant, answer == "" ? "[Done.]" : answer)]);
+            var late = UnfinishedExchanges.MessagesOf(context.Exchange!);
+            var author = late.FindLast(message => message.Role == ChatRole.Assistant && message.Text == answer)?.AuthorName;
+            var said = new ChatMessage(ChatRole.Assistant, answer == "" ? "[Done.]" : answer) { AuthorName = author };
+            context.Session = TeamSession.AddMissed(newer, [.. input, ExchangeNotes.OfLate(late), said]);
             return;
         }
 

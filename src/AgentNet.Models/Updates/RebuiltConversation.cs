@@ -17,19 +17,12 @@ internal sealed class RebuiltConversation(ExchangeWriter exchange, TaskContext c
     private CancellationToken Stop => context.CancellationToken;
 
     /// <summary>Returns all exchanges that have ended, with their calls.</summary>
-    public async Task<List<ChatMessage>> ReadAsync(TeamMembers members)
+    public async Task<List<ChatMessage>> ReadAsync()
     {
         warnings.NoteRebuilt(context.Capability, "what providers, executors and functions have kept in the session");
 
-        var isTeam = members.Shape != "";
-        var all = await Retry.WhileUnavailableAsync(
-            () => UnfinishedExchanges.ReadAsync(exchange, [], context.Turn.ReplacedCalls, Stop, namesAuthors: isTeam), Stop);
+        var all = await Retry.WhileUnavailableAsync(() => UnfinishedExchanges.ReadAsync(exchange, [], context.Turn.ReplacedCalls, Stop), Stop);
         List<ChatMessage> messages = [.. await ReadTurnsWithoutExchangeAsync(), .. WithoutHandoffs(all.Ended)];
-
-        // A team gives a member the answers of any other author as messages of the user.
-        foreach (var answer in messages.Where(message => isTeam && message.Role == ChatRole.Assistant))
-            answer.AuthorName = members.FindDirect(answer.AuthorName ?? context.Capability)?.Agent.Name ?? answer.AuthorName;
-
         var kept = HistoryFit.Shorten(messages, MaxTokens, question: messages.Count);
         if (!ReferenceEquals(kept, messages)) warnings.NoteRebuilt(context.Capability, $"the oldest messages, beyond {MaxTokens} tokens");
         return [.. kept];

@@ -101,6 +101,23 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
     }
 
     [Theory]
+    [InlineData("team")]
+    [InlineData("front")]
+    public async Task A_member_gets_its_stopped_answer_as_its_own(string team)
+    {
+        _model.Answer("Go to", StagedModel.Never).Answer("Berlin.").Answer("Bye.");
+        var id = await _node.SendAsync($"{team}@own", "Where?");
+        await _node.ReadAsync(id, until: "Go to");
+
+        await _node.Tasks.CancelAsync(new CancelTasks { TaskId = id });
+        await _node.SayAsync($"{team}@own", "Go on.");
+        await _node.SayAsync($"{team}@own", "Thanks.");
+
+        _model.LastRequest.ShouldBe(
+            ["user: Where?", "assistant: Go to\n\n[This answer was stopped.]", "user: Go on.", "assistant: Berlin.", "user: Thanks."]);
+    }
+
+    [Theory]
     [InlineData(false, "It had no effect.")]
     [InlineData(true, "It may or may not have taken effect.")]
     public async Task A_stopped_call_is_uncertain_only_after_its_approval(bool isApproved, string result)

@@ -103,6 +103,23 @@ public sealed class NetworkTeamTests
         _shop.Effects.ShouldBe(["refund"]);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("manager")]
+    public async Task A_member_gets_its_overtaken_answer_as_its_own(string local)
+    {
+        await using var network = await TestNetwork.StartAsync(net => _shop.AddTeam(net, "approval", local));
+        var waiting = new[] { await SayUntilAsleepAsync(network, "One."), await SayUntilAsleepAsync(network, "Two.") };
+        foreach (var _ in waiting) await network.AnswerAsync("yes");
+        foreach (var task in waiting) await task.ResultAsync();
+
+        await SayUntilAsleepAsync(network, "Three.");
+
+        _shop.Requests.Last().ShouldContain("assistant: manager(One.)");
+        _shop.Requests.Last().ShouldContain("assistant: manager(Two.)");
+        _shop.Requests.Last().ShouldNotContain("user: manager(");
+    }
+
     [Fact]
     public async Task Concurrent_members_repeat_nothing_when_one_waits_for_approval()
     {

@@ -30,9 +30,8 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     public bool IsLastTurnReplaced { get; private init; }
 
     /// <param name="ofCaller">Names the exchanges of a keyed agent that were a part of an answer which its caller replaces.</param>
-    /// <param name="namesAuthors">Whether answers name their members. That changes a team's prompts, which the replay of an earlier release compares.</param>
     public static async Task<UnfinishedExchanges> ReadAsync(
-        ExchangeWriter own, IReadOnlyList<ConversationTurn> history, ReplacedCalls? ofCaller, CancellationToken stop, bool namesAuthors = false)
+        ExchangeWriter own, IReadOnlyList<ConversationTurn> history, ReplacedCalls? ofCaller, CancellationToken stop)
     {
         var known = history.LastOrDefault(turn => turn.LastPosition > 0);
         var (last, wasOpen) = (known?.LastPosition ?? 0, known?.OpenPositions.ToHashSet() ?? []);
@@ -74,14 +73,14 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             }
             else if (IsOpeningWithAnswer(entries) || (entries.Last().IsLast && task is null or { State: TaskState.Completed }))
             {
-                found.Ended.AddRange(Close([.. entries], Uncertain, NotRun, note: "", namesAuthors: namesAuthors));
+                found.Ended.AddRange(Close([.. entries], Uncertain, NotRun, note: ""));
             }
             else if (hasAnswer || task?.State == TaskState.Cancelled)
             {
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
                 var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
                 var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
-                found.Ended.AddRange(Close(await CompleteAsync(whole), Uncertain, NotRun, note + DescribeUndos(task), task, namesAuthors));
+                found.Ended.AddRange(Close(await CompleteAsync(whole), Uncertain, NotRun, note + DescribeUndos(task), task));
             }
 
             async Task<List<TranscriptEntry>> CompleteAsync(List<TranscriptEntry> stored)
@@ -155,8 +154,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     /// <summary>Returns an exchange in the form that models require: each call is followed by a result, and the agent has the last word.</summary>
     /// <param name="running">The result for a call that may be running.</param>
     /// <param name="waiting">The result for a call that waits for its turn or for approval.</param>
-    private static List<ChatMessage> Close(
-        List<TranscriptEntry> entries, string running, string waiting, string note, TaskInfo? ended = null, bool namesAuthors = false)
+    private static List<ChatMessage> Close(List<TranscriptEntry> entries, string running, string waiting, string note, TaskInfo? ended = null)
     {
         // The result of an earlier handoff comes again with the next message.
         List<ChatMessage> messages = [.. entries[0].Messages.SkipWhile(message => message.Role == ChatRole.Tool)];
@@ -173,12 +171,12 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             if (entry.Messages is not [var message]) continue;
 
             var said = message.Contents.Where(content => message.Role == ChatRole.User || content is TextContent);
-            Add(message.Role, namesAuthors ? message.AuthorName : null, said, byEntry[index]);
+            Add(message.Role, message.AuthorName, said, byEntry[index]);
         }
 
         foreach (var hidden in byEntry[null]) Add(ChatRole.Assistant, author: null, [], [hidden]);
         if (messages[^1] is var last && last.Role == ChatRole.Assistant)
-            messages[^1] = new ChatMessage(ChatRole.Assistant, $"{last.Text}\n\n{note}".TrimEnd()) { AuthorName = namesAuthors ? last.AuthorName : null };
+            messages[^1] = new ChatMessage(ChatRole.Assistant, $"{last.Text}\n\n{note}".TrimEnd()) { AuthorName = last.AuthorName };
         else
             messages.Add(new ChatMessage(ChatRole.Assistant, note));
         return messages;
