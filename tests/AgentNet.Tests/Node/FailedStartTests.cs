@@ -1,5 +1,6 @@
 using AgentNet.Messages;
 using AgentNet.Tasks;
+using AgentNet.Tenants;
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -16,6 +17,7 @@ public sealed class FailedStartTests
     public async Task An_attempt_finishes_with_its_services_if_the_host_fails_to_start()
     {
         using var folder = new TemporaryFolder();
+        using var noTenant = Tenant.Use("");
         var builder = TestHost.CreateBuilder(folder["data"], ("AgentNet:TimeToFinish", "00:01:00"));
         builder.AddAgentNet(net => net.AddAgent("worker", "work", WorkAsync));
         builder.Services.AddHostedService(services => new FailingService(services.GetRequiredService<IHost>(), _begun.Task));
