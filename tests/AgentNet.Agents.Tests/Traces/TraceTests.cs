@@ -28,7 +28,7 @@ public sealed class TraceTests(TraceNode node) : IClassFixture<TraceNode>
 
         Read(spans, "gen_ai.operation.name").ShouldBe(["invoke_agent", "chat", "execute_tool", "chat"]);
         spans.Skip(1).ShouldAllBe(span => span.ParentSpanId == spans[0].SpanId);
-        Read(spans, "gen_ai.conversation.id").ShouldAllBe(id => id.StartsWith($"{agent}@") && id.EndsWith("t1"));
+        Read(spans, "gen_ai.conversation.id").ShouldAllBe(id => id.StartsWith($"{agent}@") && id.EndsWith(TestProfile.Name("t1")));
         Read(spans, "user.id").ShouldAllBe(id => id.EndsWith("ada"));
         spans[1].GetTagItem("gen_ai.provider.name").ShouldBe(provider);
         spans[1].GetTagItem("gen_ai.agent.name").ShouldBe("helper");
