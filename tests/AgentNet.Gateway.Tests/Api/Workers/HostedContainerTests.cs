@@ -112,7 +112,9 @@ public sealed class HostedContainerTests : IAsyncLifetime
             stored => stored.Any(part => part.Bucket.Entries.Values.Any(agent => agent.IsWorker)));
         await SubmitAsync("waiting");
         (await first.SendAsync(Fetch)).Status.ShouldBe(204);
-        await first.CompleteAsync(token);
+
+        // The node ends the program once the result is stored, and the stand-in may end before it has read the answer.
+        _ = first.CompleteAsync(token);
         await UntilCompletedAsync("running");
         await UntilPausedAsync();
         await Wait.UntilAsync(() => SendAsync("GET /v1/audit"), audit => $"{audit}".Contains("workers.pause", StringComparison.Ordinal));
