@@ -7,7 +7,9 @@ using System.Text.RegularExpressions;
 using AgentNet;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Http;
+using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Registry;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -75,6 +77,12 @@ internal sealed partial class ShopNode : IAsyncDisposable
         var node = new ShopNode(store, settings);
         await node._app.StartNodeAsync();
         await node._app.UntilReadyAsync();
+
+        // The registry begins as the store's copy, whose agents are disconnected until this node has started them. Some answers count the active agents.
+        var registry = node.Get<AgentRegistry>();
+        await Wait.UntilAsync(
+            () => registry.View.Agents.Count(agent => !agent.IsWorker && registry.StatusOf(agent) == AgentStatus.Disconnected),
+            disconnected => disconnected == 0);
         return node;
     }
 
