@@ -30,14 +30,16 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
 
     internal AccessTokenFinder Tokens { get; } = null!;
 
+    /// <summary>The connections in the settings of this node. An account that only functions use has no server, and is left out.</summary>
+    internal IEnumerable<(string Name, Uri? Url)> Configured =>
+        _settings.Where(setting => setting.Value is not { As: ConnectionIdentity.Person, Url: null }).Select(setting => (setting.Key, setting.Value.Url));
+
     public static string AgentOf(string connection) => $"{connection}-1";
 
     /// <summary>Returns the connections that this node can open, now and after each change.</summary>
     internal async IAsyncEnumerable<IReadOnlyCollection<(string Name, Uri? Url)>> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // An account that only functions use has no server.
-        var own = _settings.Where(setting => setting.Value is not { As: ConnectionIdentity.Person, Url: null })
-            .Select(setting => (setting.Key, setting.Value.Url)).ToList();
+        var own = Configured.ToList();
         yield return own;
         await foreach (var entry in state.WatchAsync(StateKey, cancellationToken))
         {

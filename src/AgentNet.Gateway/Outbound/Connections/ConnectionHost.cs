@@ -9,13 +9,17 @@ namespace AgentNet.Gateway.Outbound.Connections;
 /// <summary>Fetches the tasks of connected servers and services, and sends them there. Every node does so, so that the others continue when one dies.</summary>
 internal sealed class ConnectionHost(
     ConnectionClient connections, ServiceClient services, WorkerClient workers, PayloadStore payloads, ConsentWait consent, LastToolLists lists,
-    ILogger<ConnectionHost> logger, IHost host) : BackgroundService
+    AgentRegistry registry, ILogger<ConnectionHost> logger, IHost host) : BackgroundService
 {
     // After this time, the list of tools is read again.
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RenewAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RefusalInterval = TimeSpan.FromSeconds(0.5);
+
+    // A program may call a tool right after its start. The call then waits until the server has listed its tools, or has failed to.
+    private readonly Dictionary<string, TaskCompletionSource> _firstContacts =
+        connections.Configured.ToDictionary(one => one.Name, one => registry.Expected.Add(one.Name));
 
     private delegate Task<byte[]> Call(RunAttempt run, ReadOnlyMemory<byte> input, CancellationToken stop);
 
@@ -71,6 +75,7 @@ internal sealed class ConnectionHost(
 
     private async Task ServeConnectionAsync(string name, CancellationToken stop)
     {
+        var firstContact = _firstContacts.GetValueOrDefault(name);
         try
         {
             using var session = new ToolSession(name, await connections.OpenAsync(name, stop), logger, stop);
@@ -82,6 +87,7 @@ internal sealed class ConnectionHost(
                     : await ConnectionClient.ListToolsAsync(name, server, stop);
                 var tools = ConnectedTool.NameCapabilities(listed, name).ToDictionary(one => one.Value, one => one.Key);
                 var agents = await connections.OfferAsync(name, server.Kind, listed, stop);
+                firstContact?.TrySetResult();
                 Call call = (run, input, end) => CallAsync(name, server, tools.GetValueOrDefault(run.Task.Capability), run, input, end);
                 void Start(RunAttempt run) => session.KeepOpenFor(RunAsync(run, call, stop));
                 await (agents.Count > 0 ? Task.WhenAll(agents.Select(agent => FetchAsync(agent, Start, stop))) : Task.Delay(LookAgainAfter, stop));
@@ -90,7 +96,12 @@ internal sealed class ConnectionHost(
         catch (AgentNetException failure) when (KeyRefusals.Describe(failure, name) is { } message)
         {
             logger.LogWarning("{Reason} The calls of its tools fail until then.", message);
+            firstContact?.TrySetResult();
             await FailCallsAsync(name, message, stop);
+        }
+        finally
+        {
+            firstContact?.TrySetResult();
         }
     }
 

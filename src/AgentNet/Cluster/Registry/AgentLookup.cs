@@ -12,8 +12,10 @@ internal sealed class AgentLookup(AgentRegistry registry, AgentCatalog catalog, 
         var own = catalog.Agents.FirstOrDefault(one => one.Find(name) is not null) ?? catalog.Agents.FirstOrDefault(one => one.Name == name);
         if (own is not null) return own.Descriptor;
 
-        var agent = registry.View.Offering(name).FirstOrDefault() ?? registry.View.FindPool(name);
-        return agent is null ? null : await descriptors.GetAsync(agent, cancellationToken);
+        if (FindRegistered() is null) await registry.Expected.WaitAsync(name, cancellationToken);
+        return FindRegistered() is { } agent ? await descriptors.GetAsync(agent, cancellationToken) : null;
+
+        RegisteredAgent? FindRegistered() => registry.View.Offering(name).FirstOrDefault() ?? registry.View.FindPool(name);
     }
 
     public bool IsWorker(AgentDescriptor agent) => registry.View.FindPool(agent.Name) is { IsWorker: true };

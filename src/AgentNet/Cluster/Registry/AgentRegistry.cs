@@ -35,6 +35,8 @@ public sealed class AgentRegistry(ActorSystem system, AgentNetOptions options, T
 
     public RegistryView View => _view;
 
+    internal ExpectedAgents Expected { get; } = new();
+
     /// <summary>The registry stays empty while this node waits for its store.</summary>
     internal NodeWait Wait => NodeWait.Of(system);
 

@@ -49,8 +49,11 @@ public sealed class WorkflowAgent(TaskClient tasks, PayloadStore payloads, Agent
     /// <summary>Checks all capabilities before the first stage: a misspelt one in the last stage would otherwise show up only after hours.</summary>
     private async Task WaitForAgentsAsync(WorkflowFile workflow, TaskContext context, CancellationToken cancellationToken)
     {
+        var unserved = workflow.Stages.Where(stage => stage.Wait is null && !registry.View.Offering(stage.Task.Capability).Any());
+        foreach (var stage in unserved) await registry.Expected.WaitAsync(stage.Task.Capability, cancellationToken);
+
         var started = clock.GetTimestamp();
-        while (workflow.Stages.FirstOrDefault(stage => stage.Wait is null && !registry.View.Offering(stage.Task.Capability).Any()) is { } stage)
+        while (unserved.FirstOrDefault() is { } stage)
         {
             var capability = stage.Task.Capability;
             var problem = $"No agent offers '{capability}', which the stage '{stage.Id}' needs";

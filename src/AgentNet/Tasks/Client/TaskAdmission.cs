@@ -137,6 +137,7 @@ public sealed class TaskAdmission(
         if (catalog.Agents.Any(agent => agent.Descriptor.Capabilities.Any(offered => offered.Name == capability)))
             await registry.WaitUntilAsync(() => registry.View.Offering(capability).Any(), TimeToStart, cancellationToken);
         if (!registry.View.Offering(capability).Any()) await registry.RefreshAsync(cancellationToken);
+        if (!registry.View.Offering(capability).Any()) await registry.Expected.WaitAsync(capability, cancellationToken);
         if (registry.View.VersionsOffering(capability) is { Length: > 0 } agents) return agents;
         if (catalog.Unavailable.TryGetValue(capability, out var lacks)) throw new AgentNetException("unknown-capability", $"No agent offers '{capability}'. {lacks}");
 

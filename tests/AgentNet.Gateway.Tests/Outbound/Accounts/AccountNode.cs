@@ -61,10 +61,8 @@ public sealed class AccountNode : IAsyncLifetime
     internal async Task OfferToolsAsync()
     {
         await ConnectAsync("admin");
-        await WaitForToolsAsync();
+        await Get<AgentClient>().WaitForCapabilityAsync("tickets.mine", TimeSpan.FromMinutes(1), default);
     }
-
-    internal Task WaitForToolsAsync() => Get<AgentClient>().WaitForCapabilityAsync("tickets.mine", TimeSpan.FromMinutes(1), default);
 
     internal async Task<(ChatResult Page, string? Next)> OpenAsync(string person, string address) => await ShopNetwork.OpenAsync(_app!, person, address);
 

@@ -112,7 +112,6 @@ public sealed class ConsentTests(AccountNode node) : IClassFixture<AccountNode>,
         await node.RestartAsync();
 
         await Wait.UntilAsync(() => node.Log.Text, log => log.Contains("keeps its last list of tools"));
-        await node.WaitForToolsAsync();
         (await node.CallAsync(_ada, "tickets.mine")).ShouldBe("listed");
         (await Should.ThrowAsync<AgentNetException>(() => node.Get<ConnectionClient>().ConnectAsync("tickets"))).Message.ShouldContain(AccountNode.Link);
     }

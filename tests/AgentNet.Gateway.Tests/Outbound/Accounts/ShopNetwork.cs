@@ -125,7 +125,6 @@ public sealed class ShopNetwork : IAsyncLifetime
         app.MapAgentAccounts("/accounts");
         await app.StartNodeAsync();
         await app.UntilReadyAsync();
-        await app.Services.GetRequiredService<AgentClient>().WaitForCapabilityAsync("tickets.mine", TimeSpan.FromMinutes(1), default);
         return app;
     }
 

@@ -20,6 +20,9 @@ internal sealed class ToolServer(WebApplication app) : IAsyncDisposable
     /// <summary>Whether it has refused the request for an agent card, with which a connection begins.</summary>
     public bool HasRefusedProbe { get; private set; }
 
+    /// <summary>It answers no request until this task has ended.</summary>
+    public Task Starting { get; set; } = Task.CompletedTask;
+
     public static async Task<ToolServer> StartAsync(Func<string> describeAdd, bool hasFiles = false, Func<Task>? whileAdding = null)
     {
         var builder = WebApplication.CreateBuilder();
@@ -37,6 +40,11 @@ internal sealed class ToolServer(WebApplication app) : IAsyncDisposable
         });
         var app = builder.Build();
         var tools = new ToolServer(app);
+        app.Use(async (http, next) =>
+        {
+            await tools.Starting.WaitAsync(http.RequestAborted);
+            await next(http);
+        });
         app.Use((http, next) =>
         {
             if (!tools.HasKeyExpired) return next(http);

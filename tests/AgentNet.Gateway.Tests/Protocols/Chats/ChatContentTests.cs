@@ -179,7 +179,6 @@ public sealed class ChatContentTests(ChatContentTests.Application app) : IClassF
             _client = await McpClient.CreateAsync(new HttpClientTransport(new HttpClientTransportOptions { Endpoint = _server.Url }));
             _tools = await _client.ListToolsAsync();
             await base.InitializeAsync();
-            await Services.GetRequiredService<AgentClient>().WaitForCapabilityAsync("srv.chart", TimeSpan.FromMinutes(1), default);
         }
 
         public override async Task DisposeAsync()
