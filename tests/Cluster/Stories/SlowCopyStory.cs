@@ -41,8 +41,7 @@ internal static class SlowCopyStory
         receiver.Kill();
         receiver.Start();
 
-        // The node joins the network once its replica has caught up. What follows is no part of the copy.
-        await TestCluster.UntilAsync($"{receiver.Name} has caught up", CopyLimit, async () => (await TestCluster.GetMembersAsync(witness)).Count == 3);
+        await UntilCaughtUpAsync(receiver, witness);
         stage.Cluster.Network.Heal();
         stage.Tell($"copied in {(DateTime.UtcNow - began).TotalSeconds:0} s");
         stage.Time("slowest submission", stage.Client.SlowestAcceptanceAfter(began), promisedSeconds: 2);
@@ -66,7 +65,12 @@ internal static class SlowCopyStory
         var leader = stage.Cluster.Nodes.Single(node => address.StartsWith($"{node.Host}:", StringComparison.Ordinal));
         leader.Kill();
         stage.Cluster.Network.Heal();
-        stage.Time("leader killed during a copy, all ready after", await stage.Cluster.StartAsync(), promisedSeconds: 45);
+        leader.Start();
+
+        // No time is promised for a copy. Each pass hashes the whole store on both sides, so the processor decides.
+        var took = await UntilCaughtUpAsync(receiver, witness);
+        stage.Tell($"leader killed during a copy, caught up after {took.TotalSeconds:0} s");
+        await stage.Cluster.StartAsync();
         await traffic.StopAsync();
     }
 
@@ -78,6 +82,10 @@ internal static class SlowCopyStory
         await TestCluster.UntilAsync($"{node.Name} has left", TimeSpan.FromMinutes(1), async () => (await TestCluster.GetMembersAsync(witness)).Count == 2);
         await stage.Client.RunAsync(TestTask.Echo(stage.NextId(), "two nodes"));
     }
+
+    /// <summary>The node joins the network once its replica has caught up. What follows is no part of the copy.</summary>
+    private static Task<TimeSpan> UntilCaughtUpAsync(NodeProcess receiver, NodeProcess witness) => TestCluster.UntilAsync(
+        $"{receiver.Name} has caught up", CopyLimit, async () => (await TestCluster.GetMembersAsync(witness)).Any(member => member.Name == receiver.Name));
 
     private static Task UntilCopiedAsync(NodeProcess witness, int megabytes) => TestCluster.UntilAsync($"{megabytes} MB are copied", CopyLimit, async () =>
     {
