@@ -71,11 +71,12 @@ internal sealed class AgentServer(
         if (ListPosition.Parse(request.PageToken ?? "") is not { } position)
             throw new A2AException($"'{request.PageToken}' is not a page token. Use the nextPageToken of the previous page.", A2AErrorCode.InvalidParams);
 
-        // For the store, a task that waits for a person's answer is still running.
+        // For the store, a task that waits for a person's answer is still running, or sleeps.
         var state = request.Status is A2AState.Unspecified ? null : request.Status;
+        A2AState?[] stored = state == A2AState.InputRequired ? [A2AState.Working, A2AState.Submitted] : [state];
         var query = new FindTasks
         {
-            States = { Enum.GetValues<TaskState>().Where(one => state is not null && TaskView.StateOf(one) == (state == A2AState.InputRequired ? A2AState.Working : state)) },
+            States = { Enum.GetValues<TaskState>().Where(one => stored.Contains(TaskView.StateOf(one))) },
             // All tasks of a context, or else only those that A2A clients have submitted: agents submit many more to each other.
             Labels = { string.IsNullOrEmpty(request.ContextId) ? [Label] : Array.Empty<string>() },
             BeforeNumber = position.Before,
