@@ -3,7 +3,7 @@ services:
     image: shop:${SHOP_VERSION:-1.0.0}
     environment:
       AgentNet__Database: Host=database;Username=postgres;Password=${DATABASE_PASSWORD:?}
-      AgentNet__Defaults: "0.4"
+      AgentNet__Defaults: "0.5"
       AgentNet__Discovery: store
       AgentNet__DataFolder: /tmp/agentnet
       Gateway__ApiKeys__0: ${AGENTNET_KEY:?}

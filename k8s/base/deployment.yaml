@@ -42,7 +42,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.name
             - name: AgentNet__Defaults
-              value: "0.4"
+              value: "0.5"
             - name: AgentNet__DataFolder
               value: /data
             - name: AgentNet__ManagementPort

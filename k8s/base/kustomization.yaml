@@ -6,4 +6,4 @@ resources:
   - network-policy.yaml
 images:
   - name: agentnet
-    newTag: 0.4.0
+    newTag: 0.5.0

@@ -1,5 +1,5 @@
 using AgentNet.Common;
-using AgentNet.Common.Settings;
+using AgentNet.Common.Compatibility;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Access.Tenants;
@@ -47,12 +47,12 @@ public static class GatewayHosting
     /// <summary>Adds the node, its agents and its HTTP interface to the application. <c>MapAgentNet</c> maps the routes.</summary>
     /// <param name="builder">The application.</param>
     /// <param name="defaults">
-    /// The release whose defaults the program uses. New programs write "0.4". The setting AgentNet:Defaults overrides it.
+    /// The release whose defaults the program uses. New programs write "0.5". The setting AgentNet:Defaults overrides it.
     /// </param>
     /// <param name="configure">Adds the agents.</param>
     /// <example><code>
     /// var builder = WebApplication.CreateBuilder(args);
-    /// builder.AddAgentNet(defaults: "0.4", net => net.AddAgent("greeter", "greet", (string name) => $"Hello, {name}!"));
+    /// builder.AddAgentNet(defaults: "0.5", net => net.AddAgent("greeter", "greet", (string name) => $"Hello, {name}!"));
     ///
     /// var app = builder.Build();
     /// app.MapAgentNet();
@@ -65,7 +65,7 @@ public static class GatewayHosting
         return builder.AddAgentNet(configure);
     }
 
-    /// <summary>Adds the node, its agents and its HTTP interface, with the defaults of AgentNet:Defaults, or else those of 0.2.</summary>
+    /// <summary>Adds the node, its agents and its HTTP interface, with the defaults of AgentNet:Defaults, or else those of its store.</summary>
     public static WebApplicationBuilder AddAgentNet(this WebApplicationBuilder builder, Action<AgentNetBuilder>? configure = null)
     {
         var node = AgentNetOptions.Read(builder.Configuration);

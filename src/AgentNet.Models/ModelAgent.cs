@@ -129,6 +129,6 @@ internal sealed class ModelAgent(AIAgent agent, AIAgentOptions settings, TaskCli
             return ChatInput.TextOf(await context.ReadContentAsync(turn.Output));
 
         var earlier = await tasks.GetAsync(taskId, context.CancellationToken);
-        return ExchangeServices.StateOf(earlier) == ExchangeState.Failed ? throw new PermanentTaskException(earlier.Problem.Code, earlier.Problem.Message) : "";
+        return ExchangeServices.StateOf(earlier) == ExchangeState.Failed ? throw PermanentTaskException.Of(earlier.Problem) : "";
     }
 }

@@ -30,7 +30,7 @@ public static class ModelAgentHosting
     /// <param name="tools">Capabilities of the network that its model may use, in addition to the agent's own functions.</param>
     /// <example><code>
     /// var support = chatClient.AsAIAgent(name: "support", instructions: "Help customers with their orders.");
-    /// builder.AddAgentNet(defaults: "0.4", net => net.AddAgent(support));
+    /// builder.AddAgentNet(defaults: "0.5", net => net.AddAgent(support));
     /// </code></example>
     public static AgentNetBuilder AddAgent(this AgentNetBuilder net, AIAgent agent, params string[] tools) =>
         net.AddAgent(agent, options => options.Tools = tools);

@@ -3,6 +3,7 @@ using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.AI.Requests.Tools;
+using AgentNet.Common.Compatibility;
 using AgentNet.Messages;
 using AgentNet.Models.Notes;
 using AgentNet.Models.Requests;
@@ -75,7 +76,7 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     public IChatClient BeginRun(IChatClient client)
     {
         // Programs of 0.2 rely on the node's loop around their own, and on its limit.
-        var needsLongerLoop = !context.Options.HasDefaultsOf("0.3")
+        var needsLongerLoop = !context.Options.Has(Change.OwnLoopKeepsItsLimit)
             && client.GetService<FunctionInvokingChatClient>() is { MaximumIterationsPerRequest: UsualIterations } own
             && !ClientLayers.IsOfOneAgent(own);
         if (needsLongerLoop || !ClientLayers.AlwaysReachLoop(client)) client = DurableChatClient.AddLoop(client);

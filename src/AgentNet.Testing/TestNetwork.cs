@@ -1,6 +1,6 @@
 using System.Text.Json;
 using AgentNet.Agents;
-using AgentNet.Common.Settings;
+using AgentNet.Common.Compatibility;
 using AgentNet.People;
 using AgentNet.Signals;
 using AgentNet.Tasks.People;

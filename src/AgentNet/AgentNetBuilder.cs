@@ -22,7 +22,7 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
 
     /// <summary>Adds a class with [Agent]. Give it another name to add the same class as a second agent.</summary>
     /// <example><code>
-    /// builder.AddAgentNet(defaults: "0.4", net => net.AddAgent&lt;Greeter>());
+    /// builder.AddAgentNet(defaults: "0.5", net => net.AddAgent&lt;Greeter>());
     ///
     /// [Agent("greeter")]
     /// class Greeter

@@ -38,7 +38,7 @@ public sealed class AgentNetClient : IAsyncDisposable
 
     /// <summary>Joins a network. Returns once this program is a member and its own agents accept tasks.</summary>
     /// <param name="address">The address of any node, such as http://localhost:8080.</param>
-    /// <param name="defaults">The release whose defaults this program uses, as in AddAgentNet. New programs write "0.4".</param>
+    /// <param name="defaults">The release whose defaults this program uses, as in AddAgentNet. New programs write "0.5".</param>
     /// <param name="configure">Adds this program's agents.</param>
     /// <param name="key">One of the node's API keys, if it has any.</param>
     public static Task<AgentNetClient> JoinAsync(

@@ -8,9 +8,9 @@ using AgentNet.AI.Inspection;
 using AgentNet.AI.Remote;
 using AgentNet.AI.Requests;
 using AgentNet.AI.Turns;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Sealing;
 using AgentNet.Common.Security;
-using AgentNet.Common.Settings;
 using AgentNet.Durable;
 using AgentNet.Joining;
 using AgentNet.Messages;
@@ -55,7 +55,7 @@ public static class AgentNetHosting
     /// <summary>Reads the section "AgentNet" of the configuration, and adds the node and its agents to the host.</summary>
     /// <param name="builder">The host.</param>
     /// <param name="defaults">
-    /// The release whose defaults the program uses. New programs write "0.4". The setting AgentNet:Defaults overrides it.
+    /// The release whose defaults the program uses. New programs write "0.5". The setting AgentNet:Defaults overrides it.
     /// </param>
     /// <param name="configure">Adds the agents.</param>
     public static IHostApplicationBuilder AddAgentNet(
@@ -65,7 +65,7 @@ public static class AgentNetHosting
         return builder.AddAgentNet(configure);
     }
 
-    /// <summary>Adds the node and its agents to the host, with the defaults of AgentNet:Defaults, or else those of 0.2.</summary>
+    /// <summary>Adds the node and its agents to the host, with the defaults of AgentNet:Defaults, or else those of its store.</summary>
     public static IHostApplicationBuilder AddAgentNet(this IHostApplicationBuilder builder, Action<AgentNetBuilder>? configure = null)
     {
         if (builder.Services.Any(service => service.ServiceType == typeof(AgentCatalog)))

@@ -33,7 +33,6 @@ internal sealed partial class ShopNode : IAsyncDisposable
     {
         var builder = TestHost.CreateWebBuilder(store.DataFolder, [
             ("AgentNet:Service", "shop"),
-            ("AgentNet:Defaults", "0.3"),
             ("AgentNet:ForgetConversationsAfter", "365d"),
             ("Models:default:InputPrice", "3"),
             ("Models:default:OutputPrice", "15"),

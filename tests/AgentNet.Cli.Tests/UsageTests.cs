@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 namespace AgentNet.Cli.Tests;
 
 /// <summary>Tests errors and help that need no node.</summary>
+[Trait("Suite", "Smoke")]
 public sealed class UsageTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -17,6 +17,7 @@ using MudBlazor.Services;
 
 namespace AgentNet.Dashboard.Tests;
 
+[Trait("Suite", "Smoke")]
 public sealed class InboxPageTests(GuardedNode node) : IClassFixture<GuardedNode>
 {
     [Fact]

@@ -3,6 +3,7 @@ using AgentNet.Dashboard.Agents;
 
 namespace AgentNet.Dashboard.Tests;
 
+[Trait("Suite", "Smoke")]
 public sealed class SchemaFormTests
 {
     [Fact]

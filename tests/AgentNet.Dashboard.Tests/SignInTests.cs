@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace AgentNet.Dashboard.Tests;
 
+[Trait("Suite", "Smoke")]
 public sealed class SignInTests(GuardedNode node) : IClassFixture<GuardedNode>
 {
     [Fact]

@@ -21,7 +21,6 @@ internal static class TroubledShop
 
     public static (string Key, string Value)[] SettingsFor(ModelServer model) =>
     [
-        ("AgentNet:Defaults", "0.4"),
         ("AgentNet:Service", "shop"),
         ("AgentNet:Seal:Keys:0", Convert.ToBase64String(new byte[32])),
         ("Gateway:AllowWithoutKeys", "true"),

@@ -8,6 +8,7 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace AgentNet.EntityFrameworkCore.Tests;
 
+[Trait("Suite", "Smoke")]
 public sealed class CommitTests : Shop
 {
     [Theory]

@@ -46,7 +46,7 @@ public sealed class ApplicationSettingsTests : IDisposable
     private WebApplication Build(Action<IServiceCollection> configure)
     {
         var builder = WebApplication.CreateBuilder(["--urls", "http://127.0.0.1:0", "--Logging:LogLevel:Default", "None", "--AgentNet:DataFolder", _folder.Path]);
-        configure(builder.AddAgentNet().Services);
+        configure(builder.UseTestDefaults().AddAgentNet().Services);
         return builder.Build().MapAgentNet();
     }
 }

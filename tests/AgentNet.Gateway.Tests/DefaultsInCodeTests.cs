@@ -36,7 +36,7 @@ public sealed class DefaultsInCodeTests : IDisposable
     [Fact]
     public void A_setting_that_the_program_has_assigned_wins()
     {
-        var builder = TestHost.CreateBuilder(_folder.Path);
+        var builder = TestHost.CreateBuilder(_folder.Path, TestDefaults.None);
         builder.Configuration["AgentNet:Tasks:PassOrigin"] = "false";
 
         builder.AddAgentNet(defaults: "0.4");
@@ -51,7 +51,7 @@ public sealed class DefaultsInCodeTests : IDisposable
     [InlineData("")]
     public void An_unknown_release_is_refused_even_if_the_configuration_overrides_it(string release) =>
         Should.Throw<ArgumentException>(() => CreateBuilder(("AgentNet:Defaults", "0.4")).AddAgentNet(release))
-            .Message.ShouldStartWith($"The defaults cannot be '{release}'. Use 0.2 or 0.3 or 0.4.");
+            .Message.ShouldStartWith($"The defaults cannot be '{release}'. Use 0.2 or 0.3-unnamed or 0.3 or 0.4 or 0.5.");
 
     [Fact]
     public void Null_is_no_release() => Should.Throw<ArgumentNullException>(() => CreateBuilder().AddAgentNet(defaults: null!));
@@ -70,10 +70,22 @@ public sealed class DefaultsInCodeTests : IDisposable
         usual.ShouldBe("[]");
         asked.ShouldContain("defaults-unnamed");
         var warning = _log.Text.Split('\n').Where(line => line.Contains("names no defaults")).ShouldHaveSingleItem();
-        warning.ShouldContain("AgentNet:Tasks:PassOrigin");
-        warning.ShouldContain("builder.AddAgentNet(defaults: \"0.4\"");
-        warning.ShouldNotContain("WaitForModels");
+        warning.ShouldContain("a message can reach the data of another user");
+        warning.ShouldContain("To keep this behaviour, write builder.AddAgentNet(defaults: \"0.2\"");
         warning.ShouldNotContain("outage");
+    }
+
+    [Theory]
+    [InlineData("0.3", true)]
+    [InlineData(TestDefaults.Newest, false)]
+    public async Task The_doctor_names_the_safeguards_that_the_defaults_lack(string defaults, bool lacksSome)
+    {
+        await using var app = CreateBuilder().AddAgentNet(defaults).Build();
+
+        var finding = app.Services.GetRequiredService<DefaultsCheck>().Find();
+
+        (finding?.Level).ShouldBe(lacksSome ? FindingLevel.Hint : null);
+        finding?.Detail.ShouldStartWith("With these defaults, one user can take all slots;");
     }
 
     public void Dispose()
@@ -84,7 +96,7 @@ public sealed class DefaultsInCodeTests : IDisposable
 
     private WebApplicationBuilder CreateBuilder(params (string Key, string Value)[] settings)
     {
-        var builder = TestHost.CreateWebBuilder(_folder.Path, settings);
+        var builder = TestHost.CreateWebBuilder(_folder.Path, [.. TestDefaults.None, .. settings]);
         builder.Logging.AddProvider(_log);
         return builder;
     }

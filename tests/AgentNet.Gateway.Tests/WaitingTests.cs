@@ -60,7 +60,7 @@ public sealed class WaitingTests : IAsyncLifetime
         var old = await StartAsync(_ => { });
         await old.WaitUntilReadyAsync();
         await old.Services.GetRequiredService<SharedState>().SetAsync("price", 1, durable: true);
-        var app = await StartAsync(app => app.MapHealthChecks("/healthz"), ("AgentNet:Defaults", "0.3"));
+        var app = await StartAsync(app => app.MapHealthChecks("/healthz"), ("AgentNet:Defaults", TestDefaults.Newest));
 
         (await GetAsync(app, "/healthz")).StatusCode.ShouldBe(HttpStatusCode.OK);
         await Wait.UntilAsync(() => _warnings.Text, text => text.Contains($"Another instance uses {_folder.Path}."));
@@ -100,7 +100,7 @@ public sealed class WaitingTests : IAsyncLifetime
         var app = await StartAsync(
             app => app.MapAgentNet().MapAgentChat("/chat", "greeter"),
             ("Gateway:Clients:web:KeyHash", KeyHash), ("Gateway:Clients:web:SpeaksForPeople", "true"),
-            ("AgentNet:Defaults", "0.3"));
+            ("AgentNet:Defaults", TestDefaults.Newest));
         await using var scope = app.Services.CreateAsyncScope();
         var shop = scope.ServiceProvider.GetRequiredService<Shop>();
         var taskId = shop.SubmitTask("greet", "Ada");

@@ -101,7 +101,7 @@ public sealed class AnswerValidationTests
         ApprovalForm.Read("yes zip: 54321", form).Text.ShouldBe("yes");
     }
 
-    private static Task<TestNetwork> StartAsync<T>(string defaults = "0.3") => TestNetwork.StartAsync(
+    private static Task<TestNetwork> StartAsync<T>(string defaults = TestDefaults.Newest) => TestNetwork.StartAsync(
         net => net.AddAgent("desk", "ask", async (TaskContext context) =>
         {
             var answer = await context.AskPersonAsync<T>("Which?");

@@ -225,7 +225,7 @@ public sealed class ApprovalTermTests
         (verdict with { Approvers = [Manager] }).ToEntry().Value.ShouldNotContain("terms");
     }
 
-    private static TestNetworkOptions Options() => new() { Settings = { ["AgentNet:Defaults"] = "0.4" } };
+    private static TestNetworkOptions Options() => new() { Settings = { ["AgentNet:Defaults"] = TestDefaults.Newest } };
 
     private static InboxClient InboxOf(TestNetwork network) => network.Services.GetRequiredService<InboxClient>();
 

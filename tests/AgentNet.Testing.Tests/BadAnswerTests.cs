@@ -159,6 +159,6 @@ public sealed class BadAnswerTests
     private ChatClientAgent CreateJudge() =>
         _model.AsDurable().AsAIAgent(name: "judge", tools: [AIFunctionFactory.Create((int order) => ++_refunds, "refund")]);
 
-    private async Task<TestNetwork> StartAsync(Delegate method, string defaults = "0.3") => _network = await TestNetwork.StartAsync(
+    private async Task<TestNetwork> StartAsync(Delegate method, string defaults = TestDefaults.Newest) => _network = await TestNetwork.StartAsync(
         net => net.AddAgent(CreateJudge()).AddAgent("runner", "run", method), new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = defaults } });
 }

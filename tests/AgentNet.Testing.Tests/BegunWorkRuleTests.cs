@@ -243,7 +243,7 @@ public sealed class BegunWorkRuleTests : IDisposable
         return db.SaveChangesAsync();
     }
 
-    private async Task<TestNetwork> StartAsync(string defaults = "0.4", Func<PendingCall, CallVerdict>? rule = null)
+    private async Task<TestNetwork> StartAsync(string defaults = TestDefaults.Newest, Func<PendingCall, CallVerdict>? rule = null)
     {
         var database = $"Data Source={_folder["outbox.db"]};Pooling=false";
         await using (var db = new OutboxDb(new DbContextOptionsBuilder<OutboxDb>().UseSqlite(database).Options))

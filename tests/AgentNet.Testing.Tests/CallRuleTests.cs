@@ -73,6 +73,7 @@ public sealed class CallRuleTests
             .AddCallRule("refund", Limit)
             .AddCallRule("ref*", _ => CallVerdict.Ask(Addressee.Role("legal")))
             .AddCallRule("refund", _ => CallVerdict.Ask(Staff))
+            .MarkToolsOptional("close")
             .AddCallRule("close", _ => CallVerdict.Refuse("This rule is for another tool.")),
         async network =>
         {
@@ -103,7 +104,7 @@ public sealed class CallRuleTests
             .AddAgent("undoer", "refund.undo", (int amount) => amount)
             .AddCallRule(name, _ => CallVerdict.Allow)
             .AskAfterUntrusted(Staff, name)
-            .Services.AddSingleton<ILoggerProvider>(log));
+            .Services.AddSingleton<ILoggerProvider>(log), Networks.WithDefaults(TestDefaults.Oldest));
         network.Model.CallTool("refund", new { amount = 5 }).CallTool("refund", new { amount = 6 }).Reply("Done.");
 
         await (await network.SubmitAsync<string>("support", "Refund.")).ResultAsync();

@@ -50,7 +50,7 @@ public sealed class PersonMemoryTests
     [Fact]
     public async Task A_turn_that_wakes_goes_on_with_the_notes_of_now_and_restores_no_deleted_one()
     {
-        await using var network = await TestNetwork.StartAsync(AddSupport, new() { Settings = { ["AgentNet:Defaults"] = "0.3" } });
+        await using var network = await TestNetwork.StartAsync(AddSupport, new() { Settings = { ["AgentNet:Defaults"] = TestDefaults.Newest } });
         network.Model.CallTool(Write, Diet).CallTool("cancel").CallTool(Write, new { fileName = "pets.md", content = "cat" }).Reply("Noted.").Reply("Done.");
         var waiting = await SubmitAsync(network, "a");
         await network.AdvanceAsync(TimeSpan.FromDays(1));

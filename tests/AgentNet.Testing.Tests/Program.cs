@@ -2,7 +2,7 @@ using AgentNet;
 using AgentNet.Testing.Tests;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.AddAgentNet(net => net.AddAgent<Shop>());
+builder.UseTestDefaults().AddAgentNet(net => net.AddAgent<Shop>());
 
 var app = builder.Build();
 app.MapAgentNet();

@@ -39,7 +39,7 @@ public sealed class QuestionTests
     [Fact]
     public async Task A_question_that_has_lost_its_race_leaves_the_inbox()
     {
-        await using var network = await TestNetwork.StartAsync(AddDesk, new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = "0.3" } });
+        await using var network = await TestNetwork.StartAsync(AddDesk, new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = TestDefaults.Newest } });
         var task = await network.SubmitAsync<bool>("approve");
 
         await network.AdvanceAsync(2 * Day);

@@ -109,7 +109,7 @@ public sealed class RuleNameTests : IDisposable
 
     private static AIFunction Tool(string name) => AIFunctionFactory.Create(() => "Done.", name);
 
-    private Task<TestNetwork> StartAsync(Action<AgentNetBuilder> configure, string defaults = "0.4") => TestNetwork.StartAsync(
+    private Task<TestNetwork> StartAsync(Action<AgentNetBuilder> configure, string defaults = TestDefaults.Newest) => TestNetwork.StartAsync(
         net =>
         {
             net.Services.AddSingleton<ILoggerProvider>(_log);

@@ -82,7 +82,7 @@ public sealed class TimeTests
     }
 
     [Fact]
-    public async Task A_parent_stays_awake_for_a_year_beside_its_sleeping_sub_task_and_gets_a_signal()
+    public async Task A_parent_waits_for_a_year_beside_its_sleeping_sub_task_and_gets_a_signal()
     {
         await using var network = await StartAsync(
             async context =>
@@ -96,7 +96,7 @@ public sealed class TimeTests
         await network.AdvanceAsync(365 * Day);
         await network.SignalAsync("stop", "1");
 
-        (await task.ResultAsync()).ShouldBe(1);
+        (await task.ResultAsync()).ShouldBe(TestDefaults.Release == TestDefaults.Oldest ? 1 : 2);
         network.Passed().ShouldBe(365 * Day);
     }
 

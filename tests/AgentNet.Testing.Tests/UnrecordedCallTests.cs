@@ -80,7 +80,7 @@ public sealed class UnrecordedCallTests
         return await network.GetTask<string>(plan.RetryId).GetAsync();
     }
 
-    private Task<TestNetwork> StartAsync(string defaults = "0.4") => TestNetwork.StartAsync(
+    private Task<TestNetwork> StartAsync(string defaults = TestDefaults.Newest) => TestNetwork.StartAsync(
         net => net.AddAgent<Desk>().Services.AddScriptedModel().AddSingleton(_clerk),
         new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = defaults } });
 

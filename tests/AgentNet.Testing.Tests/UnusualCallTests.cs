@@ -101,7 +101,7 @@ public sealed class UnusualCallTests
             net.Services.AddScriptedModel();
             configure(net.AddCallRule("refund", Limit).MarkToolsOptional("refund"));
         },
-        new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = "0.4" } });
+        new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = TestDefaults.Newest } });
 
     private static CallVerdict Limit(PendingCall call) =>
         call.Arguments.Get<int>("amount") > 100 ? CallVerdict.Refuse("That is too much.") : CallVerdict.Allow;

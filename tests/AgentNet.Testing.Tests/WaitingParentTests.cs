@@ -7,7 +7,7 @@ namespace AgentNet.Testing.Tests;
 /// <summary>Tasks that wait for their sub-tasks: their sleep, their timeouts and their limits.</summary>
 public sealed class WaitingParentTests
 {
-    private static TestNetworkOptions NewDefaults => With("AgentNet:Defaults", "0.3");
+    private static TestNetworkOptions NewDefaults => With("AgentNet:Defaults", TestDefaults.Newest);
 
     [Theory]
     [InlineData("0.2", 1)]

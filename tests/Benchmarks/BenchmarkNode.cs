@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Support;
 
 namespace Benchmarks;
 
@@ -82,7 +83,7 @@ internal static class BenchmarkNode
         builder.Logging.SetMinimumLevel(LogLevel.Error).AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
         builder.Logging.AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.AddAgentNet(net =>
+        builder.UseTestDefaults().AddAgentNet(net =>
         {
             net.AddAgent<EchoAgent>().AddAgent<LaterAgent>();
             configure?.Invoke(net);

@@ -45,7 +45,7 @@ internal static class CheckedOrders
     }
 
     private static Task<WebApplication> StartAsync(string folder) =>
-        BenchmarkNode.StartAsync(folder, postgres: null, net => net.AddAgent("shop", "order", OrderAsync), ("AgentNet:Defaults", "0.4"));
+        BenchmarkNode.StartAsync(folder, postgres: null, net => net.AddAgent("shop", "order", OrderAsync));
 
     private static async Task OrderAsync(string order, TaskContext context)
     {

@@ -30,7 +30,7 @@ internal static class WaitingOrders
     /// <summary>Runs the node, and does what the lines of its input say.</summary>
     public static async Task<int> HostAsync(string folder)
     {
-        await using var app = await BenchmarkNode.StartAsync(folder, postgres: null, net => net.AddAgent<ShopAgent>(), ("AgentNet:Defaults", "0.3"));
+        await using var app = await BenchmarkNode.StartAsync(folder, postgres: null, net => net.AddAgent<ShopAgent>());
         var (tasks, signals) = (app.Services.GetRequiredService<TaskClient>(), app.Services.GetRequiredService<SignalClient>());
         var asleepPerOrder = app.Services.GetRequiredService<AgentNetOptions>().Tasks.SleepOnCalls ? 2 : 1;
         await tasks.CallAsync<string>("echo", "hello");

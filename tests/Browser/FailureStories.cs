@@ -28,7 +28,7 @@ internal sealed class FailureStories(Visitor visitor, string? pictures)
             .. TroubledShop.SettingsFor(model).Select(setting => $"--{setting.Key}={setting.Value}"),
         ]);
         builder.Logging.ClearProviders();
-        builder.AddAgentNet(TroubledShop.AddAgents);
+        builder.UseTestDefaults().AddAgentNet(TroubledShop.AddAgents);
         await using var app = builder.Build();
         app.MapAgentNet();
         app.MapAgentNetDashboard();

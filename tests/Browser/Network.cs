@@ -130,6 +130,7 @@ internal sealed class Network : IAsyncDisposable
         const string Announcement = "See what happens at ";
         var tool = Path.Combine(AppContext.BaseDirectory, "AgentNet.Cli.dll");
         var start = new ProcessStartInfo("dotnet", [tool, "dev", "--data", Path.Combine(_folder.FullName, folder), .. options]) { RedirectStandardOutput = true };
+        start.Environment["AgentNet__Defaults"] = TestDefaults.Release;
         var process = Process.Start(start)!;
         _processes.Add(process);
         using var limit = new CancellationTokenSource(Patience);

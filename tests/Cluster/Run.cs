@@ -17,6 +17,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
     {
         [Setup.LastRelease] = EarlierBuild.Last,
         [Setup.PreviousRelease] = EarlierBuild.Previous,
+        [Setup.WithoutMarks] = EarlierBuild.WithoutMarks,
         [Setup.Earlier] = EarlierBuild.Oldest,
         [Setup.WithoutHistory] = EarlierBuild.WithoutHistory,
         [Setup.OldSqlite] = EarlierBuild.WithoutHistory,

@@ -40,7 +40,7 @@ internal sealed class Checks
         }
 
         var isKept = Equals(seen, expected);
-        Console.WriteLine(isKept ? $"kept: {behaviour}" : $"broken: {behaviour} Expected '{expected}', but got '{seen}'.");
+        Console.WriteLine(isKept ? $"yes: {behaviour}" : $"no: {behaviour} Expected '{expected}', but got '{seen}'.");
         return isKept;
     }
 }

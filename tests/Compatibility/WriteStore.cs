@@ -18,7 +18,7 @@ using Microsoft.Extensions.Hosting;
 
 var data = Directory.CreateTempSubdirectory().FullName;
 var builder = Host.CreateApplicationBuilder(
-    [$"--AgentNet:DataFolder={data}", "--AgentNet:Name=earlier", "--AgentNet:Service=shop", "--AgentNet:Defaults=0.3"]);
+    [$"--AgentNet:DataFolder={data}", "--AgentNet:Name=earlier", "--AgentNet:Service=shop", "--AgentNet:Defaults=0.4"]);
 var lookUp = AIFunctionFactory.Create(() => "In stock", "look_up");
 var refund = new ApprovalRequiredAIFunction(AIFunctionFactory.Create(() => "Refunded", "refund"));
 var triage = new Model("handoff_to_1").AsAIAgent(name: "triage");

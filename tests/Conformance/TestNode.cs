@@ -12,7 +12,7 @@ internal sealed class TestNode(WebApplication app, DirectoryInfo folder) : IAsyn
         var folder = Directory.CreateTempSubdirectory("agentnet-conformance-");
         var builder = WebApplication.CreateBuilder(["--urls", "http://127.0.0.1:0", "--AgentNet:DataFolder", folder.FullName, "--AgentNet:PrivateHosts:0", "127.0.0.1"]);
         builder.Logging.ClearProviders();
-        builder.AddAgentNet(net => net
+        builder.UseTestDefaults().AddAgentNet(net => net
             .AddAgent("greeter", "greet", (Person person) => $"Hello, {person.Name}!", "Greets a person by name.")
             .AddAgent("painter", "draw", (string text) => new object[] { new { type = "text", text }, new { type = "image", mimeType = "image/png", data = "AQID" } })
             .AddAgent("asker", "ask", (TaskContext task) => task.ApproveAsync("May I?"))

@@ -64,8 +64,9 @@ internal static class TestHost
     {
         var all = new Dictionary<string, string?> { ["AgentNet:DataFolder"] = folder };
         foreach (var (key, value) in settings) all[key] = value;
+        foreach (var (key, value) in TestDefaults.Settings) all.TryAdd(key, value);
 
-        // Most tests have the first defaults, but should store conversations in the form that new programs use.
+        // Tests of threads expect the form that new programs store, also if they name the oldest defaults.
         all.TryAdd("AgentNet:CompactConversations", "true");
 
         // Nothing is killed here, and the machine may be busy.

@@ -23,4 +23,7 @@ internal enum Profile
 
     /// <summary>Each store has three replicas.</summary>
     Replicated = 32,
+
+    /// <summary>Nodes have the oldest defaults instead of the newest, see <see cref="TestDefaults"/>.</summary>
+    Oldest = 64,
 }

@@ -18,7 +18,7 @@ public sealed class ActorSelectionTests : IDisposable
     {
         var builder = Host.CreateApplicationBuilder([$"--AgentNet:DataFolder={_folder.Path}"]);
         builder.Logging.ClearProviders();
-        builder.AddAgentNet(net => net.AddAgent("greeter", "greet", (Person person) => $"Hello, {person.Name}!"));
+        builder.UseTestDefaults().AddAgentNet(net => net.AddAgent("greeter", "greet", (Person person) => $"Hello, {person.Name}!"));
         using var node = builder.Build();
         await node.StartAsync();
         await node.WaitUntilReadyAsync();

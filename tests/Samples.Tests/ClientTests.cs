@@ -17,7 +17,7 @@ public sealed class ClientTests : IDisposable
         var builder = WebApplication.CreateBuilder(
             [$"--AgentNet:DataFolder={_folder.Path}", "--urls=http://127.0.0.1:0", "--akka:cluster:failure-detector:acceptable-heartbeat-pause=10s"]);
         builder.Logging.ClearProviders();
-        builder.AddAgentNet(net => net.AddReadyAgents());
+        builder.UseTestDefaults().AddAgentNet(net => net.AddReadyAgents());
         await using var node = builder.Build();
         node.MapAgentNet();
         await node.StartAsync();

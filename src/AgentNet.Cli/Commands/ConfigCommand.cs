@@ -2,7 +2,7 @@ using System.Collections;
 using System.CommandLine;
 using AgentNet.Cli.Hosting;
 using AgentNet.Cli.Output;
-using AgentNet.Common.Settings;
+using AgentNet.Common.Compatibility;
 using AgentNet.Dashboard;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Connections;
@@ -51,7 +51,8 @@ internal static class ConfigCommand
 
     /// <summary>Returns the defaults of a program that runs on the data folder, which may name them in its code.</summary>
     private static string? FindRunningDefaults(CommandContext context) =>
-        !context.Options.NamesDefaults && LocalNode.FindDefaultsOn(context.Options.DataFolder) is var release && DefaultSettings.IsKnown(release)
+        !context.Options.NamesDefaults && LocalNode.FindProgramOn(context.Options.DataFolder) is { } program
+        && (program.DefaultsInUse ?? program.Defaults) is var release && DefaultSettings.IsKnown(release)
             ? release
             : null;
 

@@ -1,4 +1,4 @@
-using AgentNet.Common.Settings;
+using AgentNet.Common.Compatibility;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Microsoft.Extensions.Configuration;
@@ -19,7 +19,7 @@ internal sealed class HoconFile(HoconFile.Definition source) : FileConfiguration
     /// </summary>
     public static void ApplyDefaults(IConfigurationRoot configuration)
     {
-        if (!DefaultSettings.Includes(configuration[DefaultSettings.Key], "0.4")) return;
+        if (!Change.HoconKeepsHyphens.IsIn(configuration[DefaultSettings.Key])) return;
 
         foreach (var provider in configuration.Providers.OfType<HoconFile>().Where(provider => !provider.File.KeepsNames))
         {

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using AgentNet.Common.Settings;
+using AgentNet.Common.Compatibility;
 using AgentNet.Dashboard;
 using AgentNet.Joining;
 using AgentNet.ReadyAgents;
@@ -102,8 +102,8 @@ internal static class NodeHost
 
         var defaults = options.Join?.OriginalString == AgentNetOptions.LocalNetwork
             ? LocalNode.FindNewest()?.Defaults
-            : LocalNode.FindDefaultsOn(options.DataFolder);
-        return DefaultSettings.Includes(defaults, "0.4") ? defaults : null;
+            : LocalNode.FindProgramOn(options.DataFolder)?.Defaults;
+        return Change.DevNodesFollowProgram.IsIn(defaults) ? defaults : null;
     }
 
     /// <summary>Leaves signals to Program.cs, which handles them for all commands.</summary>

@@ -43,6 +43,7 @@ public sealed record NodeFile(string Name, Uri Url, int ProcessId)
         var node = new LocalNode(options.Name, url, Environment.ProcessId)
         {
             Defaults = options.NamesDefaults ? options.Defaults : options.IsForDevelopment ? null : "",
+            DefaultsInUse = options.DefaultsInUse,
         };
         return mapped.Parts.HasFlag(AgentNetRoutes.Api) ? node.Announce(options.DataFolder) : node.AnnounceWithoutApi(options.DataFolder);
     }

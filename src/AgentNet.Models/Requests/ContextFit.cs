@@ -3,6 +3,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
+using AgentNet.Common.Compatibility;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Models.Servers;
@@ -44,7 +45,7 @@ internal sealed class ContextFit(ContextWindow window, TaskContext context)
         var limit = Math.Min((long?)(size * InputShare) ?? int.MaxValue, _limitAfterRefusal ?? window.FindLimitOf(Conversation) ?? int.MaxValue);
         if (limit == int.MaxValue && !_omitsDocuments) return await files.LoadAsync(messages, hasEarlier);
 
-        var keepsPrice = size is not null && !context.Options.HasDefaultsOf("0.3");
+        var keepsPrice = size is not null && !context.Options.Has(Change.ThreadsFillMoreContext);
         if (keepsPrice && TokenEstimate.Of(messages.Skip(FindQuestion(messages))) < size * LargeTurnShare)
             limit = Math.Min(limit, (long)(size!.Value * HistoryShare) + taken);
 

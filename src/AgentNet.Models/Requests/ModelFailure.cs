@@ -60,7 +60,7 @@ internal static class ModelFailure
     public static PermanentTaskException? FindDeclined(ChatResponse answer) =>
         answer.FinishReason == ChatFinishReason.ContentFilter
         || ContentsOf(answer).Any(content => content is ErrorContent { ErrorCode: ResponsesProtocol.Declined })
-            ? new PermanentTaskException("model-refused", $"The language model declined to answer, or {Problem.FilterWords} the answer. Ask in other words.")
+            ? Refused("The language model declined to answer, or its content filter blocked the answer. Ask in other words.", isFiltered: true)
             : null;
 
     private static string? DescribeTransport(Exception cause) => cause switch
@@ -76,13 +76,16 @@ internal static class ModelFailure
     private static IEnumerable<AIContent> ContentsOf(ChatResponse answer) => answer.Messages.SelectMany(message => message.Contents);
 
     private static PermanentTaskException Refused(Exception error, string advice) =>
-        new("model-refused", $"The language model refused the request: {Describe(error)}. {advice}");
+        Refused($"The language model refused the request: {Describe(error)}. {advice}", Refusal.Of(error)?.Kind == RefusalKind.Filtered);
+
+    private static PermanentTaskException Refused(string message, bool isFiltered) =>
+        new("model-refused", message) { Reason = new ProblemReason { IsFiltered = isFiltered } };
 
     private static string ReasonOf(Refusal refusal) => (refusal.Kind, refusal.Status) switch
     {
         (RefusalKind.TooLong, _) => "the text is too long for it",
         (RefusalKind.NoCredit, _) => "the account has no credit left",
-        (RefusalKind.Filtered, _) => $"{Problem.FilterWords} the text",
+        (RefusalKind.Filtered, _) => "its content filter blocked the text",
         _ when refusal.IsAboutKey => "it does not accept the key",
         _ when refusal.IsAboutModel => "its endpoint does not have this model (it may be retired), or is the wrong address",
         (_, 429 or 529) => "it is overloaded, or your rate limit is reached",

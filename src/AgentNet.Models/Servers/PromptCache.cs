@@ -6,6 +6,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable.Recording;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
@@ -43,12 +44,13 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
     {
         // Anthropic charges more for marked text, so the bill of a program for an earlier release would rise if its requests are rare.
         var isAsked = settings is { SetsPromptCaching: true };
-        var mayRaiseBill = model.GetService<ChatClientMetadata>()?.ProviderName == "anthropic" && !isAsked && !context.Options.HasDefaultsOf("0.3");
+        var mayRaiseBill = model.GetService<ChatClientMetadata>()?.ProviderName == "anthropic"
+            && !isAsked && !context.Options.Has(Change.AnthropicGetsCacheMarks);
         if (settings is { PromptCaching: false } || mayRaiseBill) return model;
 
         return new PromptCache(model, AgentId.IsConversation(context.AgentId) ? context.AgentId : null)
         {
-            MarksForGateways = isAsked || context.Options.HasDefaultsOf("0.4"),
+            MarksForGateways = isAsked || context.Options.Has(Change.GatewaysGetCacheMarks),
         };
     }
 

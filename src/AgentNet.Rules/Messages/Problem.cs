@@ -22,11 +22,6 @@ public sealed partial class Problem
     /// <summary>The code of a task whose tenant or person has used up a cap on tokens or money. Its message is written for that person.</summary>
     internal const string CapReached = "cap-reached";
 
-    /// <summary>The words by which the message of model-refused tells blocked content from a wrong key or missing credit.</summary>
-    internal const string FilterWords = "its content filter blocked";
-
-    internal bool IsFiltered => Code == "model-refused" && Message.Contains(FilterWords, StringComparison.Ordinal);
-
     /// <summary>The code for a new task that exceeds a cap on tasks or uploads, or the share of its person. Its message is written for that person.</summary>
     internal const string RateLimited = "rate-limited";
 
@@ -54,9 +49,12 @@ public sealed partial class Problem
     /// <summary>The code for an undo whose process has crashed too often. A change of the nodes does not release its task.</summary>
     internal const string UndoCrashed = "undo-crashed";
 
-    /// <summary>Returns the reason for which a task is held while it undoes its work. It ends with the code, as all such reasons do.</summary>
-    internal static Problem OfHeldUndo(string code, string cause) =>
-        new(Held, $"{Texts.Shorten(cause, 600).TrimEnd('.')}. Correct the cause and run `agentnet retry ID`, or add --skip-undo. ({code})");
+    /// <summary>Returns the reason for which a task is held while it undoes its work.</summary>
+    internal static Problem OfHeldUndo(string code, string cause, bool mayReuse) =>
+        new(Held, $"{Texts.Shorten(cause, 600).TrimEnd('.')}. Correct the cause and run `agentnet retry ID`, or add --skip-undo. ({code})")
+        {
+            Attached = new ProblemReason { HeldFor = code, MayReuse = mayReuse },
+        };
 
     /// <summary>Creates the warning about a step or call that was running when its task began to undo its work.</summary>
     internal static Problem OfWorkWithoutUndo(string name, bool hasFinished) => hasFinished
@@ -69,7 +67,7 @@ public sealed partial class Problem
         AgentNetException refused => refused.Problem,
         TaskDeclinedException => new Problem(TaskDeclinedException.Code, error.Message),
         TaskPostponedException => new Problem(TaskPostponedException.Code, error.Message),
-        PermanentTaskException permanent => new Problem(permanent.Code, permanent.Message),
+        PermanentTaskException permanent => new Problem(permanent.Code, permanent.Message) { Attached = permanent.Reason },
         SubTaskException { Outcome.Problem: { Code: TooDeep or CapReached } problem } => problem,
         SubTaskException => new Problem("sub-task-failed", error.Message),
         _ => new Problem(AgentError, $"{error.GetType().Name}: {error.Message}"),

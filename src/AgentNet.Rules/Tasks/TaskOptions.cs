@@ -147,4 +147,6 @@ public sealed class TaskOptions
     internal long InputBytesLimit => MaxInputBytesPerNode ?? Heap.Bytes / 16;
 
     internal int ExchangeLimit => MaxExchangesPerNode ?? (int)Math.Clamp(Heap.Bytes / (2 << 20), 1, 1000);
+
+    internal TaskOptions Copy() => (TaskOptions)MemberwiseClone();
 }

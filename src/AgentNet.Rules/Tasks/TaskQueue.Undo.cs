@@ -143,7 +143,8 @@ public sealed partial class TaskQueue
     {
         var code = failure.Code == Problem.MaxCrashesExceeded ? Problem.UndoCrashed : Problem.UndoFailed;
         var cause = failure.Code == Problem.UndoFailed ? failure.Message : $"An undo has not ended: {failure.Message}";
-        EndAttempt(task, new AttemptEnded { Problem = Problem.OfHeldUndo(code, cause) }, new TaskSlept { WakeAt = TaskRequestRules.LastTime });
+        var hold = Problem.OfHeldUndo(code, cause, failure.Reason.MayReuse);
+        EndAttempt(task, new AttemptEnded { Problem = hold }, new TaskSlept { WakeAt = TaskRequestRules.LastTime });
     }
 
     private void EndAsDecided(OpenTask task) => EndForGood(task, task.Info.Undo.Ending.State, task.Info.Undo.Ending.Problem, task.Info.Undo.Ending.Result);

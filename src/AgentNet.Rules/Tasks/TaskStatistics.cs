@@ -136,11 +136,11 @@ public sealed class TaskStatistics
         CountAgain(Totals.Warnings, capability, code, happened).Message = message.Length > MaxWarningLength ? $"{message[..MaxWarningLength]}…" : message;
     }
 
-    private void CountHeld(string taskId, Problem reason)
+    private void CountHeld(string taskId, Problem hold)
     {
-        // The reason begins with the message of its warning. The task has gone on after its other warnings.
+        // The task has gone on after its other warnings.
         foreach (var warning in Totals.Warnings.Where(warning => warning.TaskId == taskId))
-            warning.WasHeld |= reason.Message.StartsWith(warning.Message.TrimEnd('…'), StringComparison.Ordinal);
+            warning.WasHeld |= warning.Code == hold.Reason.HeldFor;
     }
 
     private void MoveTo(long second)

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
-using AgentNet.Common.Settings;
+using AgentNet.Common.Compatibility;
 using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.Testing.Runtime;
@@ -25,7 +25,8 @@ internal static class ProgramDefaults
         (nameof(AgentNetClient), nameof(AgentNetClient.JoinAsync), 5),
     ];
 
-    public static string OfTestedProgram => field ??= Find(AppContext.BaseDirectory);
+    /// <summary>Only the tests of this library set it, since they test no program.</summary>
+    public static string OfTestedProgram { get => field ??= Find(AppContext.BaseDirectory); set; }
 
     /// <exception cref="TestNetworkException">The programs in the folder name different defaults, or compute them.</exception>
     public static string Find(string folder)

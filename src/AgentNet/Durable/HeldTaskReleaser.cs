@@ -1,5 +1,4 @@
 using AgentNet.Agents;
-using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
@@ -63,7 +62,7 @@ internal sealed class HeldTaskReleaser(
         while (await tasks.FindAsync(query, cancellationToken) is [.., var last] page)
         {
             // An undo that crashes its process changes the nodes itself, and would be released forever.
-            var own = page.Where(task => offered.Contains(task.Request.Capability) && !CodeWarnings.IsHeldFor(task.Problem, Problem.UndoCrashed)).ToList();
+            var own = page.Where(task => offered.Contains(task.Request.Capability) && task.Problem.Reason.HeldFor != Problem.UndoCrashed).ToList();
             if (own.Count > 0) await WaitForRoomAsync(cancellationToken);
             woken += (await Task.WhenAll(own.Select(task => TryWakeAsync(task.Request.Id, cancellationToken)))).Count(hasWoken => hasWoken);
             query = new FindTasks(query) { BeforeNumber = last.Number };

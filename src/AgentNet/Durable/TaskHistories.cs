@@ -20,6 +20,7 @@ internal sealed class TaskHistories(
     SignalClient signals,
     StoreFormat format,
     AgentNetOptions options,
+    DefaultsStore defaults,
     HistoryTimes times,
     TimeProvider clock,
     IServiceProvider services,
@@ -41,8 +42,6 @@ internal sealed class TaskHistories(
     public SignalClient Signals => signals;
 
     public StoreFormat Format => format;
-
-    public TaskOptions Options => options.Tasks;
 
     public HistoryTimes Times => times;
 
@@ -66,6 +65,12 @@ internal sealed class TaskHistories(
 
     /// <summary>An attempt that is sent again keeps its number, and may have begun on another node.</summary>
     public static bool IsFirstRun(RunAttempt run) => run is { IsFirstSend: true, Number: 1, Task.RetryOf.Count: 0 };
+
+    /// <summary>Returns the defaults that the rows of a task record. Null for a task of an earlier release, since those are only inferred.</summary>
+    public string? DefaultsOf(StoredHistory stored) => stored.Defaults == "" ? options.DefaultsInUse : stored.Defaults;
+
+    /// <summary>Returns the options of the program, with the defaults with which a task has begun.</summary>
+    public AgentNetOptions OptionsOf(StoredHistory stored) => options.ForTask(DefaultsOf(stored) ?? defaults.OfEarlierTasks);
 
     public void BeginLeaving()
     {
@@ -141,6 +146,7 @@ internal sealed class TaskHistories(
             else if (await Payloads.FindAsync(failedId, name, cancellationToken) is { } large) await Payloads.AddAsync(retryId, name, large, cancellationToken);
         }
 
-        await store.AppendAsync(retryId, 0, new HistoryRow { Entries = { inherited.Entries } }, small, cancellationToken);
+        var row = new HistoryRow { Entries = { inherited.Entries } }.With(earlier.Defaults);
+        await store.AppendAsync(retryId, 0, row, small, cancellationToken);
     }
 }

@@ -76,7 +76,7 @@ internal sealed partial class TaskHistory
 
     private void CheckCleanup(Exception error)
     {
-        var maxRetries = Run.Task.HasMaxRetries ? Run.Task.MaxRetries : Services.Options.MaxRetries;
+        var maxRetries = Run.Task.HasMaxRetries ? Run.Task.MaxRetries : Options.Tasks.MaxRetries;
         if (maxRetries == 0 && error is not (TaskPostponedException or TaskDeclinedException)) return;
         if (Cleanups.Find(CausesOf(error).ToHashSet()) is not { } cleanup) return;
 
@@ -88,7 +88,7 @@ internal sealed partial class TaskHistory
             cleanup.Begun.Name, cause is null ? $"an exception ({error.GetType().Name})" : $"the failure of '{cause.Begun.Name}'");
 
         // Code that throws another exception may have collected the failures of independent items, for which a retry is right.
-        var holds = Services.Options.HoldRetryAfterCleanup && cause?.Outcome!.Error == error
+        var holds = Options.Tasks.HoldRetryAfterCleanup && cause?.Outcome!.Error == error
             && Observer?.IgnoresHolds != true && _stored.FindDecision(warning.Code, warning.Subject) is null;
         if (holds) Warnings.Hold(warning with { Message = $"{warning.Message} `agentnet retry ID --reuse` allows the retry of this task." });
         else Warnings.Report(warning);

@@ -40,14 +40,14 @@ internal sealed partial class TaskHistory
     /// <summary>Reports that a replay has another value than the first run. Earlier releases went on then, so a setting decides about a hold.</summary>
     public void WarnOfChangedValue(CodeWarning warning)
     {
-        if (Services.Options.HoldChangedValues) Warn(warning);
+        if (Options.Tasks.HoldChangedValues) Warn(warning);
         else Advise(warning);
     }
 
     /// <summary>Reports that a replay has another prompt, other work or another order. Returns whether the task goes on.</summary>
     public bool WarnOfChangedReplay(CodeWarning warning)
     {
-        if (Services.Options.HoldChangedReplays) return Warn(warning);
+        if (Options.Tasks.HoldChangedReplays) return Warn(warning);
 
         Advise(warning);
         return true;

@@ -32,6 +32,7 @@ internal sealed partial class TaskHistory
     {
         (Services, Run, CancellationToken) = (services, run, cancellationToken);
         (_stored, _version) = (stored, version);
+        Options = services.OptionsOf(stored);
         Recorder = new HistoryRecorder(this, stored);
         Replay = new ReplayCursor(this, stored, version);
         Waits = new OpenWaits(this);
@@ -75,6 +76,9 @@ internal sealed partial class TaskHistory
 
     public TaskHistories Services { get; }
 
+    /// <summary>The options of the program, with the defaults with which the task has begun.</summary>
+    public AgentNetOptions Options { get; }
+
     public RunAttempt Run { get; }
 
     public string TaskId => Run.Task.Id;
@@ -92,7 +96,7 @@ internal sealed partial class TaskHistory
     public RoundBegun? Round => _stored.Round;
 
     /// <summary>Whether a warning holds the task.</summary>
-    public bool Holds => Services.Options.ChangedCalls == ChangedCalls.Hold;
+    public bool Holds => Options.Tasks.ChangedCalls == ChangedCalls.Hold;
 
     /// <summary>Whether a step was found whose inner calls the history does not know.</summary>
     public bool HasSkippedUnrecordedStep { get; private set; }

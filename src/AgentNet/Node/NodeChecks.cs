@@ -1,4 +1,5 @@
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -53,7 +54,7 @@ internal static class NodeChecks
 
         // A program for 0.2 relies on a second instance getting no traffic, unless its settings ask for the wait.
         private bool PassesWhileWaiting =>
-            options.HasDefaultsOf("0.3") || options.WaitForStore == true || options.UsesStoreDiscovery;
+            options.Has(Change.WaitingNodePassesProbes) || options.WaitForStore == true || options.UsesStoreDiscovery;
 
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
         {

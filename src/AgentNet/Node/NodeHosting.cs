@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.Common;
 using AgentNet.Common.Settings;
 using AgentNet.Joining;
+using AgentNet.Node.Diagnosis;
 using AgentNet.Security;
 using AgentNet.Storage;
 using AgentNet.Storage.Moving;
@@ -62,6 +63,8 @@ internal static class NodeHosting
 
         var database = OpenDatabase(services);
         invitation?.CheckStore(database.StoreId);
+        services.GetRequiredService<DefaultsStore>().Open();
+        services.GetRequiredService<DefaultsCheck>().Log();
         if (UnusedStore.Explain(database, database.StoreId) is { } unused) logger.LogWarning("{Warning}", unused);
         akka
             .WithJournals(database)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using AgentNet.Common.Compatibility;
 using AgentNet.Storage;
 
 namespace AgentNet.Node;
@@ -49,7 +50,7 @@ internal sealed class NodeReleases(ActorSystem system)
             // Each release without such an actor has a format of its own.
             return found.Subject?.Path.Name[Prefix.Length..]
                 ?? Formats.All.FirstOrDefault(format => format.Number == NodeId.FormatOf(member))?.Releases.FirstOrDefault()?.Name
-                ?? "0.2";
+                ?? DefaultSettings.First;
         }
         catch (AskTimeoutException)
         {

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Globalization;
+using AgentNet.Common.Compatibility;
 using AgentNet.Storage.Moving;
 using AgentNet.Storage.Postgres;
 using AgentNet.Storage.Replication;
@@ -113,8 +114,10 @@ public sealed partial class Database
     {
         if (!IsPostgres && Replicas is null && _memory is null) PrepareFile();
 
+        DefaultsStore.RecordRelease(this);
         if (IsPostgres) UpdateSchema();
         else Tables.Update(this);
+        FindOrAddSetting(DefaultsStore.ReleaseSetting, EarlierRelease.None.Name);
         UseFormat(FindOrAddSetting("format", $"{Formats.Oldest}"));
         return FindOrAddSetting("id", Guid.NewGuid().ToString("n"));
     }

@@ -16,6 +16,7 @@ internal static class StorageHosting
         .AddSingleton<ProcessLock>()
         .AddSingleton<NodeStore>()
         .AddSingleton<StoreFormat>()
+        .AddSingleton<DefaultsStore>()
         .AddSingleton<SealKeyStore>()
         .AddSingleton<PayloadStore>()
         .AddLeaderJob<IndexBuilder>()

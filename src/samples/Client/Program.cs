@@ -3,7 +3,7 @@ using AgentNet;
 
 // Start a network with `agentnet dev` first.
 await using var net = await AgentNetClient.JoinAsync(
-    args.FirstOrDefault() ?? "http://localhost:8080", defaults: "0.4", agents => agents.AddAgent<Listener>());
+    args.FirstOrDefault() ?? "http://localhost:8080", defaults: "0.5", agents => agents.AddAgent<Listener>());
 
 var answer = await net.CallAsync<JsonElement>("calculate", new { expression = "6 * 7" });
 Console.WriteLine($"Another program's agent says that 6 * 7 is {answer.GetProperty("text")}.");

@@ -17,7 +17,7 @@ builder.WebHost.UseUrls("http://127.0.0.1:0");
 
 // The node starts this program once for each hospital, and again after a crash.
 foreach (var name in Hospital.Names) builder.Configuration[$"AgentNet:HostedWorkers:{name}:Command"] = $"dotnet \"{typeof(Hospital).Assembly.Location}\" {name}";
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent<Trainer>());
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent<Trainer>());
 await using var app = builder.Build();
 app.MapAgentNet();
 await app.StartAsync();

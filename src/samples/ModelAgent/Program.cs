@@ -10,7 +10,7 @@ var model = new OpenAIClient(new ApiKeyCredential(builder.Configuration["Key"] ?
     .GetChatClient(builder.Configuration["Model"] ?? "llama3.2")
     .AsIChatClient();
 
-builder.AddAgentNet(defaults: "0.4", net => net
+builder.AddAgentNet(defaults: "0.5", net => net
     .AddAgent<Library>()
     .AddAgent(model.AsAIAgent(name: "writer", instructions: "You write release notes. Look up what has changed."), tools: "changes"));
 var app = builder.Build();

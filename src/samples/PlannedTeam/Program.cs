@@ -18,7 +18,7 @@ if (!isPlanner)
 }
 
 builder.Services.AddSingleton<IChatClient, ScriptedPlanner>();
-builder.AddAgentNet(defaults: "0.4", net => _ = isPlanner ? net.AddAgent<Planner>() : net.AddAgent<Bookings>());
+builder.AddAgentNet(defaults: "0.5", net => _ = isPlanner ? net.AddAgent<Planner>() : net.AddAgent<Bookings>());
 await using var app = builder.Build();
 app.MapAgentNet();
 await app.StartAsync();

@@ -4,7 +4,7 @@ using AgentNet.Tasks;
 
 var builder = Host.CreateApplicationBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Error);
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent<Cook>());
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent<Cook>());
 using var host = builder.Build();
 await host.StartAsync();
 var tasks = host.Services.GetRequiredService<TaskClient>();

@@ -5,7 +5,7 @@ using AgentNet.Tasks;
 
 var builder = Host.CreateApplicationBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Error);
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent<Searcher>().AddAgent<Calculator>());
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent<Searcher>().AddAgent<Calculator>());
 using var host = builder.Build();
 await host.StartAsync();
 var (tasks, agents) = (host.Services.GetRequiredService<TaskClient>(), host.Services.GetRequiredService<AgentClient>());

@@ -10,7 +10,7 @@ builder.Services.AddAuthentication().AddCookie(cookie => cookie.LoginPath = cook
 builder.Services.AddDbContext<ShopDb>(db => db.UseSqlite(builder.Configuration.GetConnectionString("Shop"))).AddScoped<SupportAgent>();
 
 if (!builder.Configuration.GetSection("Models:default").Exists()) builder.Services.AddSingleton<IChatClient, DemoModel>();
-builder.AddAgentNet(defaults: "0.4", net => net
+builder.AddAgentNet(defaults: "0.5", net => net
     .AddConfiguredModels()
     .AddAgent("support", services => services.GetRequiredService<SupportAgent>().Create(), agent => agent.FileTypes = ["image/png", "image/jpeg"])
     .AddAgent<Delivery>()

@@ -19,7 +19,7 @@ public sealed class ContextNode : NodeFixture
 
     internal bool KeepsWholeSessions { get; init; }
 
-    internal string Defaults { get; init; } = "0.3";
+    internal string Defaults { get; init; } = TestDefaults.Newest;
 
     internal TaskClient Tasks => Services.GetRequiredService<TaskClient>();
 

@@ -42,6 +42,7 @@ public sealed class EarlierStoreTests : IAsyncLifetime
     {
         await UnpackAsync(release, _node);
         _node.Settings["AgentNet:Service"] = "shop";
+        _node.Settings["AgentNet:Defaults"] = TestDefaults.Oldest;
 
         // The hosts of the tests turn this on under all defaults.
         _node.Settings["AgentNet:CompactConversations"] = "false";

@@ -48,6 +48,7 @@ public sealed class ExchangeTests : IClassFixture<ConversationNode>
             if (updates[^1] == "Half a") _node.Gate.SetResult();
         }
 
+        updates.RemoveAll(update => update == "Delayed");
         updates[3..].ShouldBe(["result refund 1", "StepStarted", "Half a", "StepRetracted", "StepStarted", "Whole.", "StepFinished", "Completed"]);
         (await AnswersAsync("support@broken")).ShouldBe(["Completed: assistant: call refund | tool: refund 1 | assistant: Whole."]);
     }

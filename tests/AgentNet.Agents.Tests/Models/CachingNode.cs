@@ -61,7 +61,7 @@ internal sealed class CachingNode : NodeFixture
             builder.Configuration[$"Models:{name}:ApiKeyVariable"] = "NO_KEY";
         }
 
-        builder.Configuration["AgentNet:Defaults"] = "0.3";
+        builder.Configuration["AgentNet:Defaults"] = TestDefaults.Newest;
         builder.Configuration["Models:gpt:Protocol"] = "responses";
         builder.Configuration["Models:gpt:CacheWritePrice"] = "6";
         foreach (var (key, value) in Settings) builder.Configuration[key] = value;

@@ -43,5 +43,5 @@ public sealed class LoopGuardTests
     }
 
     private object? Check(int answer, string function, string query, string result) =>
-        _guard.Check(answer, new FunctionCallContent($"call-{answer}", function, new Dictionary<string, object?> { ["query"] = query }), result);
+        _guard.Check(answer, new FunctionCallContent($"call-{answer}", function, new Dictionary<string, object?> { ["query"] = query }), null, result);
 }

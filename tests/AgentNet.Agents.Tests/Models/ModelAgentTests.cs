@@ -12,6 +12,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace AgentNet.ReadyAgents.Tests.Models;
 
+[Trait("Suite", "Smoke")]
 public sealed partial class ModelAgentTests(ModelNode node) : IClassFixture<ModelNode>
 {
     [Fact]

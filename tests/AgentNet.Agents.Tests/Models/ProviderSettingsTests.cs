@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.ReadyAgents.Tests.Models;
 
+[Trait("Suite", "Smoke")]
 public sealed class ProviderSettingsTests
 {
     [Fact]

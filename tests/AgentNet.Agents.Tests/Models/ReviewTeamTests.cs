@@ -23,7 +23,7 @@ public sealed class ReviewTeamTests : IDisposable
         builder.Configuration["AgentNet:DataFolder"] = _folder["data"];
         builder.Configuration["Models:default:Endpoint"] = model.Url;
         builder.UseProfile();
-        builder.AddAgentNet(net => net.AddConfiguredAgents());
+        builder.UseTestDefaults().AddAgentNet(net => net.AddConfiguredAgents());
         using var host = builder.Build();
         await host.StartNodeAsync();
 

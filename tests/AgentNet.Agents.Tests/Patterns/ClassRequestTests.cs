@@ -9,7 +9,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AgentNet.ReadyAgents.Tests.Patterns;
 
 /// <summary>A method that asks a model or runs an agent itself.</summary>
-public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternNode>
+public sealed class ClassRequestTests(PatternNode node, ClassRequestTests.OldestNode oldest)
+    : IClassFixture<PatternNode>, IClassFixture<ClassRequestTests.OldestNode>
 {
     private readonly Trial _trial = new();
 
@@ -82,7 +83,7 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
     [Fact]
     public async Task A_prompt_that_changes_gets_a_warning()
     {
-        var ended = await node.RunMethodAsync(async context =>
+        var ended = await oldest.RunMethodAsync(async context =>
         {
             var answer = await _trial.Model("desk").AsDurable().GetResponseAsync($"Day {context.Attempt}");
             await PatternNode.SleepAsync(context);
@@ -115,7 +116,7 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
     {
         var model = new Trial(Fault.TooManyRequests, "desk with [] reads price").Model("desk").AsDurable();
 
-        var ended = await node.RunMethodAsync(async context =>
+        var ended = await oldest.RunMethodAsync(async context =>
         {
             var error = await Record.ExceptionAsync(() => model.GetResponseAsync("price"));
             await PatternNode.SleepAsync(context);
@@ -123,7 +124,7 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
         });
 
         ended.Answer.ShouldBe("TooManyRequests");
-        var page = await node.Services.GetRequiredService<StepClient>().ListAsync(ended.Task.Request.Id, 0, int.MaxValue, _ => true, default);
+        var page = await oldest.Services.GetRequiredService<StepClient>().ListAsync(ended.Task.Request.Id, 0, int.MaxValue, _ => true, default);
         page.Steps.SelectMany(step => step.Failures ?? []).ShouldAllBe(failure => failure.Message == "The request failed with HttpRequestException.");
     }
 
@@ -132,7 +133,7 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
     {
         var models = "abcde".Select(name => new Trial(Fault.TooManyRequests, $"desk with [] reads {name}").Model("desk").AsDurable()).ToList();
 
-        var ended = await node.RunMethodAsync(async context =>
+        var ended = await oldest.RunMethodAsync(async context =>
         {
             var answers = await Task.WhenAll(models.Select((model, index) => model.GetResponseAsync($"{"abcde"[index]}")));
             await PatternNode.SleepAsync(context);
@@ -187,7 +188,7 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
     [Fact]
     public async Task An_agent_with_other_instructions_does_not_get_the_steps_of_the_first()
     {
-        var ended = await node.RunMethodAsync(async context =>
+        var ended = await oldest.RunMethodAsync(async context =>
         {
             await _trial.Model("maid", "clean").AsDurable().AsAIAgent($"Floor {context.Attempt}", tools: [_trial.Function("clean")]).RunAsync("Go");
             await PatternNode.SleepAsync(context);
@@ -251,6 +252,12 @@ public sealed class ClassRequestTests(PatternNode node) : IClassFixture<PatternN
         var answer = await model.GetResponseAsync(PatternNode.Message, options);
         await PatternNode.SleepAsync(context);
         return answer.Text;
+    }
+
+    /// <summary>Later defaults hold a task with a changed prompt, and wait for a model instead of throwing.</summary>
+    public sealed class OldestNode : PatternNode
+    {
+        protected override string Defaults => TestDefaults.Oldest;
     }
 
     private sealed class KeyedClient([ServiceKey] string key) : DelegatingChatClient(new Trial().Model(key))

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 namespace AgentNet.ReadyAgents.Tests.Patterns;
 
 /// <summary>A node that runs whatever agent or method a test gives it. Each attempt creates its agent anew, as another process would.</summary>
-public sealed class PatternNode : NodeFixture
+public class PatternNode : NodeFixture
 {
     public const string WakeUp = "wake-up";
     public const string Message = "Prepare my room.";
@@ -29,9 +29,12 @@ public sealed class PatternNode : NodeFixture
 
     internal static string KeyOf(TaskContext context) => (context.Request.RetryOf.LastOrDefault() ?? context.TaskId)[^32..];
 
+    protected virtual string Defaults => TestDefaults.Release;
+
     protected override IHost Build()
     {
         var builder = TestHost.CreateBuilder(DataFolder, ("AgentNet:Tasks:RetryDelay", "00:00:00.01"), ("AgentNet:Tasks:SleepOnQuestions", "true"));
+        builder.Configuration["AgentNet:Defaults"] = Defaults;
         builder.UseProfile();
         builder.AddAgentNet(net => net
             .AddAgent("hotel", services => (AIAgent)Invoke(services.GetRequiredService<TaskContext>()))

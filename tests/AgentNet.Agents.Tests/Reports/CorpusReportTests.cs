@@ -6,6 +6,7 @@ using AgentNet.ReadyAgents.Summaries;
 
 namespace AgentNet.ReadyAgents.Tests.Reports;
 
+[Trait("Suite", "Smoke")]
 public sealed class CorpusReportTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AgentNet.ReadyAgents.Tests.Search;
 
+[Trait("Suite", "Smoke")]
 public sealed class MeaningSearchTests
 {
     private readonly MeaningSearch _search = new(

@@ -39,7 +39,8 @@ public sealed class StepNode : NodeFixture
 
     protected override IHost Build()
     {
-        var builder = TestHost.CreateBuilder(DataFolder);
+        // The tests look at failed attempts, which a wait for the model would prevent.
+        var builder = TestHost.CreateBuilder(DataFolder, ("AgentNet:Tasks:WaitForModels", "false"));
         foreach (var (key, value) in Settings) builder.Configuration[key] = value;
         builder.UseProfile();
         AITool[] tools = [AIFunctionFactory.Create((string input) => $"{input} is in stock", "stock", "Looks."), AIFunctionFactory.Create(Query, "broken")];

@@ -41,7 +41,7 @@ public sealed class ApproverNameTests(ApproverNameTests.Shop shop) : IClassFixtu
         protected override IHost Build()
         {
             var manager = Addressee.Role("manager");
-            var builder = TestHost.CreateWebBuilder(DataFolder, ("AgentNet:Defaults", "0.4"), ("Gateway:AllowWithoutKeys", "true"));
+            var builder = TestHost.CreateWebBuilder(DataFolder);
             builder.AddAgentNet(net => net
                 .AddAgent("buyer", "buy", (int amount, TaskContext context) => context.CallAsync<string>("pay", new Payment(amount)))
                 .AddAgent("bank", "pay", (Payment payment) => $"Paid {payment.Amount}.")

@@ -43,7 +43,7 @@ public sealed class ChatApplicationTests(ChatApplicationTests.Application app) :
     {
         protected override IHost Build()
         {
-            var builder = TestHost.CreateWebBuilder(DataFolder);
+            var builder = TestHost.CreateWebBuilder(DataFolder, TestDefaults.None);
             builder.AddAgentNet(net => net.AddAgent("echo", "echo", (string text) => text));
             var app = builder.Build();
             app.MapAgentChat("/chat", "echo");

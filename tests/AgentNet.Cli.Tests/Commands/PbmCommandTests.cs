@@ -1,6 +1,7 @@
 namespace AgentNet.Cli.Tests.Commands;
 
 [Collection(nameof(TestNode))]
+[Trait("Suite", "Smoke")]
 public sealed class PbmCommandTests(TestNode node)
 {
     [Theory]

@@ -74,7 +74,8 @@ public sealed class ProgramDefaultsTests(ProgramDefaultsTests.Closed closed, Pro
     }
 
     private static WebApplication Build(string folder, params (string Key, string Value)[] settings) =>
-        TestHost.CreateWebBuilder(folder, settings).AddAgentNet(defaults: "0.4").Build().MapAgentNet().MapAgentNetDashboard();
+        TestHost.CreateWebBuilder(folder, [.. TestDefaults.None, .. settings])
+            .AddAgentNet(defaults: "0.4").Build().MapAgentNet().MapAgentNetDashboard();
 
     public sealed class Closed : NodeFixture
     {

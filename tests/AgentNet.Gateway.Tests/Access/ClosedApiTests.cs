@@ -92,7 +92,7 @@ public sealed class ClosedApiTests(ClosedApiTests.Shop shop) : IClassFixture<Clo
     [Fact]
     public async Task A_program_that_joins_gets_the_setting_that_allows_it()
     {
-        var refused = await Should.ThrowAsync<AgentNetException>(() => AgentNetClient.JoinAsync(shop.Url, defaults: "0.4"));
+        var refused = await Should.ThrowAsync<AgentNetException>(() => AgentNetClient.JoinAsync(shop.Url, defaults: TestDefaults.Newest));
 
         refused.Code.ShouldBe("join-failed");
         refused.Message.ShouldContain("Gateway:AllowWithoutKeys=true");
@@ -115,11 +115,11 @@ public sealed class ClosedApiTests(ClosedApiTests.Shop shop) : IClassFixture<Clo
                 ("AgentNet:HostedWorkers:idle:Command", "printenv AGENTNET_KEY > key; exec tail -f /dev/null"),
                 ("AgentNet:HostedWorkers:idle:Folder", DataFolder),
             ];
-            var builder = TestHost.CreateWebBuilder(DataFolder, worker);
+            var builder = TestHost.CreateWebBuilder(DataFolder, [.. TestDefaults.None, .. worker]);
             builder.Environment.EnvironmentName = Environments.Production;
             builder.Logging.AddProvider(Log).SetMinimumLevel(LogLevel.Warning);
             builder.Services.AddAuthentication().AddCookie();
-            builder.AddAgentNet(defaults: "0.4", net => net.AddAgent("echo", "echo", (string text) => text));
+            builder.AddAgentNet(defaults: TestDefaults.Newest, net => net.AddAgent("echo", "echo", (string text) => text));
 
             var app = builder.Build();
             app.MapAgentNet();

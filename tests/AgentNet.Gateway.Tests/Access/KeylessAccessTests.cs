@@ -51,7 +51,8 @@ public sealed class KeylessAccessTests
     {
         using var folder = new TemporaryFolder();
         using var log = new LogLines();
-        var builder = TestHost.CreateWebBuilder(folder.Path, setting.Split('=') is [var key, var value] ? [(key, value)] : []);
+        var builder = TestHost.CreateWebBuilder(folder.Path, TestDefaults.None);
+        if (setting.Split('=') is [var key, var value]) builder.Configuration[key] = value;
         builder.Environment.EnvironmentName = environment;
         builder.Logging.AddProvider(log).SetMinimumLevel(LogLevel.Warning);
         await using var app = builder.AddAgentNet(defaults).Build();

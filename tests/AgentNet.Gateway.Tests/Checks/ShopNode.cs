@@ -59,7 +59,7 @@ public sealed class ShopNode : NodeFixture
     {
         var builder = TestHost.CreateBuilder(
             DataFolder,
-            ("AgentNet:Defaults", "0.4"),
+            ("AgentNet:Defaults", TestDefaults.Newest),
             ("AgentNet:Version", _change == "" ? "1.0.0" : "2.0.0"),
             ("AgentNet:Seal:Keys:0", Convert.ToBase64String(new byte[32])));
         builder.AddAgentNet(new Shop(_change).AddTo);

@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace AgentNet.Gateway.Tests.Client;
 
 [Collection(nameof(GatewayNode))]
+[Trait("Suite", "Smoke")]
 public sealed class AgentNetHttpClientTests(GatewayNode node) : IDisposable
 {
     private readonly AgentNetHttpClient _client = new(node.Url);

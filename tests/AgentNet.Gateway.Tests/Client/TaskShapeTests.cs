@@ -75,11 +75,11 @@ public sealed class TaskShapeTests(GatewayNode node)
     public void Options_that_are_not_set_are_not_sent() =>
         JsonSerializer.Serialize(new Submission("greet", null, new() { Id = "a" }), ApiJson.Default.Submission).ShouldBe("""{"id":"a","capability":"greet"}""");
 
-    /// <summary>The client follows both paths itself. Attempts and steps are the timeline, which is for operators.</summary>
+    /// <summary>The client follows both paths itself. Attempts, steps and the details of a hold are for operators.</summary>
     [Fact]
     public void The_client_reads_every_field_of_a_task() =>
         NamesOf(typeof(TaskResource)).Except(NamesOf(typeof(RemoteTask)))
-            .ShouldBe(["ResultPath", "InputPath", "Attempts", "Steps", "Title"], ignoreOrder: true);
+            .ShouldBe(["ResultPath", "InputPath", "Attempts", "Steps", "Title", "HeldFor", "MayDropCall"], ignoreOrder: true);
 
     [Fact]
     public async Task The_description_of_the_API_has_every_field()

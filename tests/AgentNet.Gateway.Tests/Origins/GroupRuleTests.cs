@@ -72,7 +72,7 @@ public sealed class GroupRuleTests(GroupRuleTests.Node node) : IClassFixture<Gro
 
         protected override IHost Build()
         {
-            var builder = TestHost.CreateBuilder(DataFolder, ("AgentNet:Defaults", "0.4"));
+            var builder = TestHost.CreateBuilder(DataFolder, ("AgentNet:Defaults", TestDefaults.Newest));
             builder.Services.AddSingleton(Paid);
             builder.AddAgentNet(net => net.AddAgent<Shop>().AddAgent<Bank>().AddCallRule("refund", Decide));
             return builder.Build();

@@ -63,7 +63,7 @@ public sealed partial class OriginTests
 
     [Theory]
     [InlineData("0.2")]
-    [InlineData("0.3")]
+    [InlineData(TestDefaults.Newest)]
     public async Task Each_way_passes_on_what_the_table_says(string defaults)
     {
         await using var network = await OriginNetwork.StartAsync(defaults);
@@ -81,7 +81,7 @@ public sealed partial class OriginTests
 
     [Theory]
     [InlineData("0.2", false)]
-    [InlineData("0.3", true)]
+    [InlineData(TestDefaults.Newest, true)]
     public async Task Each_way_passes_on_that_its_work_has_read_something_untrusted(string defaults, bool leavesOrigin)
     {
         await using var network = await OriginNetwork.StartAsync(defaults);
@@ -106,7 +106,7 @@ public sealed partial class OriginTests
 
     [Theory]
     [InlineData("0.2")]
-    [InlineData("0.3")]
+    [InlineData(TestDefaults.Newest)]
     public async Task A_person_cannot_cancel_what_an_agent_has_begun_and_their_cap_counts_only_their_request(string defaults)
     {
         await using var network = await OriginNetwork.StartAsync(defaults);
@@ -130,7 +130,7 @@ public sealed partial class OriginTests
     [Fact]
     public async Task Work_that_leaves_its_origin_has_only_the_tenant()
     {
-        await using var network = await OriginNetwork.StartAsync("0.3");
+        await using var network = await OriginNetwork.StartAsync(TestDefaults.Newest);
 
         foreach (var (index, row) in Table.Index().Where(row => row.Item.Way is not null || row.Item.Name == "keyed agent"))
         {
@@ -145,7 +145,7 @@ public sealed partial class OriginTests
     [Fact]
     public async Task No_way_leads_to_a_capability_that_the_task_may_not_use()
     {
-        await using var network = await OriginNetwork.StartAsync("0.3");
+        await using var network = await OriginNetwork.StartAsync(TestDefaults.Newest);
 
         foreach (var way in (string[])["call", "keyed agent", "client", "outbox", "signal", "schedule", "durable message", "request", "bid"])
         {
@@ -158,7 +158,7 @@ public sealed partial class OriginTests
 
     [Theory]
     [InlineData("0.2")]
-    [InlineData("0.3")]
+    [InlineData(TestDefaults.Newest)]
     [NotUnder(Profile.Sealed, "The text could not be found before either.")]
     public async Task A_forgotten_person_leaves_their_text_only_in_places_that_the_answer_names(string defaults)
     {

@@ -11,7 +11,7 @@ namespace AgentNet.Gateway.Tests.Wirings;
 /// <summary>The node that all cells share, with a chat for each wiring.</summary>
 public sealed class WiringNode : NodeFixture
 {
-    internal const string Defaults = "0.4";
+    internal const string Defaults = TestDefaults.Newest;
 
     /// <summary>The size of the budget and of the cap.</summary>
     internal const int MaxTokens = 1_000_000;

@@ -119,7 +119,7 @@ public sealed class MemberContentTests
                     return "The store has a mark now.";
                 })
                 .AskAfterUntrusted(Staff, "refund"),
-            new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = "0.4" } });
+            new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = TestDefaults.Newest } });
 
         AIAgent Join(AIAgent member) => AgentWorkflowBuilder.BuildSequential(front, member).AsAIAgent();
     }

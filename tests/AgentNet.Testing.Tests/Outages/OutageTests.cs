@@ -8,7 +8,7 @@ namespace AgentNet.Testing.Tests.Outages;
 
 public sealed class OutageTests
 {
-    private const string Waits = "AgentNet:Defaults=0.3";
+    private const string Waits = $"AgentNet:Defaults={TestDefaults.Newest}";
     private const string FallsBack = "Models:default:Fallback=spare";
 
     private readonly FlakyModel _main = new("main");

@@ -18,7 +18,7 @@ public sealed class KeyedUndoTests
     [InlineData("method")]
     public async Task Its_calls_are_undone_once_and_in_order_wherever_a_node_crashes(string wiring)
     {
-        var crashes = await TestNetwork.CrashEverywhereAsync(net => AddTrip(net, wiring), CancelAsync, OptionsOf("0.4"));
+        var crashes = await TestNetwork.CrashEverywhereAsync(net => AddTrip(net, wiring), CancelAsync, OptionsOf(TestDefaults.Newest));
 
         crashes.ShouldBeGreaterThan(3);
 

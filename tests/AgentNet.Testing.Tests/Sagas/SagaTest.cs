@@ -36,7 +36,7 @@ public abstract class SagaTest : IAsyncLifetime
     }
 
     protected async Task<TestTask<string>> StartAsync(
-        Func<TaskContext, Task> method, Action<TaskRequest>? configure = null, Action<AgentNetBuilder>? more = null, string defaults = "0.3")
+        Func<TaskContext, Task> method, Action<TaskRequest>? configure = null, Action<AgentNetBuilder>? more = null, string defaults = TestDefaults.Newest)
     {
         Method = method;
         await StartNetworkAsync(
@@ -55,7 +55,7 @@ public abstract class SagaTest : IAsyncLifetime
         return await Network.SubmitAsync<string>("run", configure: configure);
     }
 
-    protected async Task StartNetworkAsync(Action<AgentNetBuilder> configure, string defaults = "0.3") =>
+    protected async Task StartNetworkAsync(Action<AgentNetBuilder> configure, string defaults = TestDefaults.Newest) =>
         Network = await TestNetwork.StartAsync(configure, new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = defaults } });
 
     protected Task<string> Do(string effect)

@@ -77,7 +77,7 @@ public sealed class InnerTeamUpdateTests
             if (isInMethod) net.AddAgent("desk", "desk", async (string text, TaskContext _) => (await CreateTeam().RunAsync(text)).Text);
             else net.AddAgent("desk", _ => _outer.AsAIAgent(tools: [CreateTeam().AsAIFunction(new() { Name = "team" })]));
         },
-        new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = "0.4" } });
+        new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = TestDefaults.Newest } });
 
     private async Task<TestTask<string>> UpdateAndAnswerAsync(TestNetwork network, string decision)
     {

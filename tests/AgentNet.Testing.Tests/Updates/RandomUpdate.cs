@@ -35,7 +35,8 @@ internal sealed class RandomUpdate(int seed)
         var first = Design.Create(_random);
         _assistant = new Assistant(first);
         _story.Add($"{first}");
-        var options = new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = _random.Pick(["0.2", "0.3", "0.4", "0.4"]) } };
+        var defaults = _random.Pick([TestDefaults.Oldest, "0.3", TestDefaults.Newest, TestDefaults.Newest]);
+        var options = new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = defaults } };
         await using var network = _network = await TestNetwork.StartAsync(net => _assistant.AddTo(net, addsAllKeyed: true), options);
         try
         {

@@ -163,13 +163,13 @@ public sealed class UpdateTests
     [Fact]
     public async Task An_approved_call_is_held_if_its_argument_no_longer_fits_the_type()
     {
-        await using var network = await StartAsync(_ => Cashier(tools: Approved(Refund())), defaults: "0.4");
+        await using var network = await StartAsync(_ => Cashier(tools: Approved(Refund())), defaults: TestDefaults.Newest);
         _cashier.CallTool("refund", new { amount = 5 }).Reply("Refunded.");
         var answer = await SubmitAsync(network, "Refund it.");
         var changed = Cashier(tools: Approved(AIFunctionFactory.Create((string amount) => Note(amount), "refund")));
 
         var report = await UpdateCheck.RunAsync(
-            network.Services, program => program.AddAgentNet(defaults: "0.4", net => net.AddAgent("desk", _ => changed)));
+            network.Services, program => program.AddAgentNet(defaults: TestDefaults.Newest, net => net.AddAgent("desk", _ => changed)));
         report.Verdicts.ShouldContain(verdict => verdict.Code != null);
         _create = _ => changed;
         await network.AnswerAsync("yes");
@@ -188,7 +188,7 @@ public sealed class UpdateTests
         var model = new TestModel((messages, _) => messages[^1].Contents is [FunctionResultContent result]
             ? new TextContent($"{result.Result}")
             : new FunctionCallContent("call-1", "refund", new Dictionary<string, object?> { ["order"] = 17 }));
-        await using var network = await StartAsync(_ => model.AsAIAgent(tools: [Approved(refund)]), defaults: "0.4");
+        await using var network = await StartAsync(_ => model.AsAIAgent(tools: [Approved(refund)]), defaults: TestDefaults.Newest);
         var answer = await SubmitAsync(network, "Refund it.");
         await network.AnswerAsync("yes");
 

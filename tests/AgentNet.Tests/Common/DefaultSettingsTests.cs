@@ -21,12 +21,12 @@ public sealed class DefaultSettingsTests
     }
 
     [Theory]
-    [InlineData("0.5")]
+    [InlineData("0.9")]
     [InlineData("latest")]
     [InlineData("")]
     public void An_unknown_release_is_refused_with_the_known_ones(string release) =>
         Should.Throw<AgentNetException>(() => Read($$"""{ "Defaults": "{{release}}" }""")).Message
-            .ShouldEndWith($"'AgentNet:Defaults' cannot be '{release}'. Use 0.2 or 0.3 or 0.4.");
+            .ShouldEndWith($"'AgentNet:Defaults' cannot be '{release}'. Use 0.2 or 0.3-unnamed or 0.3 or 0.4 or 0.5.");
 
     private static AgentNetOptions Read(string section)
     {

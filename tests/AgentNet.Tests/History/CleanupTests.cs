@@ -159,5 +159,5 @@ public sealed class CleanupTests(CleanupTests.Node node) : IClassFixture<Cleanup
         await context.Steps.OnceAsync("second", () => Task.CompletedTask);
     }
 
-    public sealed class Node() : HistoryNode(("AgentNet:Defaults", "0.3"));
+    public sealed class Node() : HistoryNode(("AgentNet:Defaults", TestDefaults.Newest));
 }

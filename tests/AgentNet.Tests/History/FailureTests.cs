@@ -7,7 +7,8 @@ using AgentNet.Storage;
 namespace AgentNet.Tests.History;
 
 /// <summary>Which failures stay and which are tried again, by the next attempt and by a retry of the failed task.</summary>
-public sealed class FailureTests(HistoryNode node, FailureTests.UntimedNode untimed) : IClassFixture<HistoryNode>, IClassFixture<FailureTests.UntimedNode>
+public sealed class FailureTests(HistoryNode node, WarningNode warningNode, FailureTests.UntimedNode untimed)
+    : IClassFixture<HistoryNode>, IClassFixture<WarningNode>, IClassFixture<FailureTests.UntimedNode>
 {
     [Fact]
     public async Task A_caught_failure_is_the_same_after_a_sleep_and_after_a_later_failure()
@@ -44,7 +45,7 @@ public sealed class FailureTests(HistoryNode node, FailureTests.UntimedNode unti
     [Fact]
     public async Task A_failure_that_passes_through_finally_is_tried_again_with_a_warning()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             try
             {
@@ -64,7 +65,7 @@ public sealed class FailureTests(HistoryNode node, FailureTests.UntimedNode unti
     [Fact]
     public async Task A_step_that_succeeds_after_its_failure_was_compensated_gets_a_warning()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             try
             {
@@ -87,7 +88,7 @@ public sealed class FailureTests(HistoryNode node, FailureTests.UntimedNode unti
     [Fact]
     public async Task A_caught_failure_that_the_code_may_have_replaced_is_tried_again_with_a_warning()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             await PayAsync(context, task);
             return task.Runs == 1 ? throw new FormatException() : null;
@@ -245,7 +246,7 @@ public sealed class FailureTests(HistoryNode node, FailureTests.UntimedNode unti
     [Fact]
     public async Task The_plan_of_a_retry_names_what_has_followed_the_failure()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             await task.CallAsync(context, "charge");
             try
@@ -260,7 +261,7 @@ public sealed class FailureTests(HistoryNode node, FailureTests.UntimedNode unti
         });
         await task.UntilAsync(info => info.State == TaskState.Failed);
 
-        (await ReadAsync(task)).PlanRetry("").AfterFailure.ShouldHaveSingleItem().Name.ShouldBe("refund");
+        (await ReadAsync(task, warningNode)).PlanRetry("").AfterFailure.ShouldHaveSingleItem().Name.ShouldBe("refund");
     }
 
     [Fact]
@@ -308,7 +309,8 @@ public sealed class FailureTests(HistoryNode node, FailureTests.UntimedNode unti
         task.Effects.ShouldNotContain("card");
     }
 
-    private Task<StoredHistory> ReadAsync(Scenario task) => node.Network.Get<HistoryStore>().ReadAsync(TestProfile.Stored(task.TaskId), default);
+    private Task<StoredHistory> ReadAsync(Scenario task, HistoryNode? from = null) =>
+        (from ?? node).Network.Get<HistoryStore>().ReadAsync(TestProfile.Stored(task.TaskId), default);
 
     /// <summary>No timer stores the beginning of a fallback before the cancel arrives.</summary>
     public sealed class UntimedNode : HistoryNode

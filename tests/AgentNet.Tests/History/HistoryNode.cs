@@ -83,6 +83,9 @@ public class HistoryNode : IAsyncLifetime
     }
 }
 
-/// <summary>A node that holds tasks instead of warning, and on which questions sleep, as in the template.</summary>
+/// <summary>A node that holds tasks instead of warning, and on which questions sleep, under all defaults.</summary>
 public sealed class HoldingNode()
     : HistoryNode(("AgentNet:Tasks:ChangedCalls", "hold"), ("AgentNet:Tasks:HoldChangedReplays", "true"), ("AgentNet:Tasks:SleepOnQuestions", "true"));
+
+/// <summary>A node with the oldest defaults, which warn where later ones hold the task.</summary>
+public sealed class WarningNode() : HistoryNode(TestDefaults.OldestSetting);

@@ -5,6 +5,7 @@ using AgentNet.People;
 namespace AgentNet.Tests.History;
 
 /// <summary>The settings of the template: tasks are held instead of repeating work, and questions sleep.</summary>
+[Trait("Suite", "Smoke")]
 public sealed class HoldTests(HoldingNode node) : IClassFixture<HoldingNode>
 {
     [Theory]

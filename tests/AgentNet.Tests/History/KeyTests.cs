@@ -5,8 +5,8 @@ using AgentNet.Retries;
 namespace AgentNet.Tests.History;
 
 /// <summary>Steps, ids and calls that only their order tells apart, and the keys that replace this order.</summary>
-public sealed class KeyTests(HoldingNode node, HistoryNode warningNode, KeyTests.PatientNode patientNode)
-    : IClassFixture<HoldingNode>, IClassFixture<HistoryNode>, IClassFixture<KeyTests.PatientNode>
+public sealed class KeyTests(HoldingNode node, WarningNode warningNode, KeyTests.PatientNode patientNode)
+    : IClassFixture<HoldingNode>, IClassFixture<WarningNode>, IClassFixture<KeyTests.PatientNode>
 {
     private const string Ambiguous = "(uses-ambiguous)";
     private const string Shifted = "(order-shifted)";
@@ -125,7 +125,7 @@ public sealed class KeyTests(HoldingNode node, HistoryNode warningNode, KeyTests
     [InlineData(false)]
     public async Task It_only_gets_a_warning_without_hold_or_if_an_earlier_release_began_it(bool holds)
     {
-        var task = await (holds ? node : warningNode).StartAsync((context, task) =>
+        var task = await (holds ? (HistoryNode)node : warningNode).StartAsync((context, task) =>
         {
             if (holds && task.Runs == 1) context.TaskHistory.Replay.Build = ProgramBuild.Unknown;
             return PayThrottledAsync(context, task, hasKeys: false);

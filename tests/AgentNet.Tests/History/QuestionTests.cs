@@ -3,7 +3,7 @@ using AgentNet.People;
 namespace AgentNet.Tests.History;
 
 /// <summary>Questions keep their answers over updates, and leave the inbox when no code waits for them.</summary>
-public sealed class QuestionTests(HistoryNode node, StrictNode strict) : IClassFixture<HistoryNode>, IClassFixture<StrictNode>
+public sealed class QuestionTests(WarningNode node, StrictNode strict) : IClassFixture<WarningNode>, IClassFixture<StrictNode>
 {
     [Fact]
     public async Task A_reworded_question_replaces_the_open_one()

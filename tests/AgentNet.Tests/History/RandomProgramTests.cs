@@ -28,14 +28,14 @@ public sealed class RandomProgramTests(ITestOutputHelper output)
     /// <summary>A third of the programs run with the first defaults, and the others with those of the template.</summary>
     public static IEnumerable<object[]> Seeds =>
         from seeds in Enumerable.Range(Read("AGENTNET_SEED", 0), Read("AGENTNET_PROGRAMS", ProgramsAtOnce)).Chunk(ProgramsPerTest)
-        from defaults in (string[])["0.2", "0.3"]
+        from defaults in (string[])[TestDefaults.Oldest, TestDefaults.Newest]
         select new object[] { seeds[0], seeds.Length, defaults };
 
     [Theory]
     [MemberData(nameof(Seeds))]
     public async Task No_effect_is_repeated_or_left_out_and_no_decision_changes(int firstSeed, int count, string defaults)
     {
-        var seeds = Enumerable.Range(firstSeed, count).Where(seed => seed % 3 == 0 == (defaults == "0.2"));
+        var seeds = Enumerable.Range(firstSeed, count).Where(seed => seed % 3 == 0 == (defaults == TestDefaults.Oldest));
         (await RunAllAsync(seeds, defaults, (node, seed) => RunAsync(node, new RandomProgram(seed, breaksRules: seed % 3 == 2)))).ShouldBeEmpty();
     }
 
@@ -43,7 +43,7 @@ public sealed class RandomProgramTests(ITestOutputHelper output)
     public async Task Without_the_history_they_do()
     {
         var hasFault = false;
-        var faults = await RunAllAsync(Enumerable.Range(0, ProgramsAtOnce), "0.2", async (node, seed) =>
+        var faults = await RunAllAsync(Enumerable.Range(0, ProgramsAtOnce), TestDefaults.Oldest, async (node, seed) =>
         {
             var program = new RandomProgram(seed);
             var task = await node.StartAsync((context, task) => ForgetAfterAttemptAsync(node, program, context, task), AllowRetries);

@@ -8,7 +8,8 @@ using AgentNet.Tenants;
 namespace AgentNet.Tests.History;
 
 /// <summary>A method that runs again gets the same outcomes, and repeats nothing.</summary>
-public sealed class ReplayTests(HistoryNode node) : IClassFixture<HistoryNode>
+[Trait("Suite", "Smoke")]
+public sealed class ReplayTests(HistoryNode node, WarningNode warningNode) : IClassFixture<HistoryNode>, IClassFixture<WarningNode>
 {
     [Theory]
     [InlineData("")]
@@ -50,7 +51,7 @@ public sealed class ReplayTests(HistoryNode node) : IClassFixture<HistoryNode>
     [Fact]
     public async Task A_call_whose_input_has_changed_runs_again_with_a_warning_that_names_the_field()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             await task.CallAsync(context, "charge", new { Order = 17, At = DateTimeOffset.UtcNow });
             await task.SleepAsync(context);
@@ -66,7 +67,7 @@ public sealed class ReplayTests(HistoryNode node) : IClassFixture<HistoryNode>
     [Fact]
     public async Task So_does_one_that_was_not_in_the_history_yet_when_its_node_died()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             await task.CallAsync(context, "charge", new { Id = Guid.NewGuid() });
             if (task.Runs == 1) await Scenario.CrashAsync(context);
@@ -113,7 +114,7 @@ public sealed class ReplayTests(HistoryNode node) : IClassFixture<HistoryNode>
     [Fact]
     public async Task A_method_that_takes_another_way_gets_a_warning()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             var way = task.Runs == 1 ? "ship" : "cancel";
             await context.Steps.OnceAsync(way, () => task.DoAsync(way));
@@ -129,7 +130,7 @@ public sealed class ReplayTests(HistoryNode node) : IClassFixture<HistoryNode>
     [Fact]
     public async Task A_step_name_that_is_used_twice_runs_once_with_a_warning()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             foreach (var person in (string[])["ann", "ben"]) await context.Steps.OnceAsync("mail", () => task.DoAsync(person));
             return string.Join(", ", await Task.WhenAll(Enumerable.Range(0, 2).Select(_ => context.Steps.OnceAsync("rate", () => task.DoAsync("rate")))));
@@ -212,7 +213,7 @@ public sealed class ReplayTests(HistoryNode node) : IClassFixture<HistoryNode>
     [Fact]
     public async Task A_result_keeps_its_private_setters_and_one_that_loses_a_field_gets_a_warning()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             var charge = await context.Steps.OnceAsync("charge", () => Task.FromResult(Charge.Of("ch_1")));
             await context.Steps.OnceAsync("basket", () => Task.FromResult(new Basket { Items = { "tea" } }));

@@ -5,6 +5,7 @@ using AgentNet.Retries;
 namespace AgentNet.Tests.History;
 
 /// <summary>What a test network cannot show: leases, attempts that are lost, and forgetting. AgentNet.Testing.Tests has the rules.</summary>
+[Trait("Suite", "Smoke")]
 public sealed class SagaTests(HoldingNode node) : IClassFixture<HoldingNode>
 {
     [Fact]

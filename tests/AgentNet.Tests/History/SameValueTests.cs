@@ -7,7 +7,8 @@ using static AgentNet.Tests.History.ValueComparerTests;
 namespace AgentNet.Tests.History;
 
 /// <summary>The first run and a replay see the same values, or the task says so.</summary>
-public sealed class SameValueTests(HoldingNode node, StrictNode strict) : IClassFixture<HoldingNode>, IClassFixture<StrictNode>
+public sealed class SameValueTests(SameValueTests.LenientNode node, StrictNode strict)
+    : IClassFixture<SameValueTests.LenientNode>, IClassFixture<StrictNode>
 {
     [Fact]
     public async Task A_nested_derived_result_gets_a_warning_and_the_first_run_keeps_its_object()
@@ -170,7 +171,9 @@ public sealed class SameValueTests(HoldingNode node, StrictNode strict) : IClass
     {
         public string Name { get; set; } = null!;
     }
+
+    public sealed class LenientNode() : HistoryNode(("AgentNet:Tasks:ChangedCalls", "hold"), ("AgentNet:Tasks:HoldChangedValues", "false"));
 }
 
 /// <summary>A node with the defaults of 0.3.</summary>
-public sealed class StrictNode() : HistoryNode(("AgentNet:Defaults", "0.3"));
+public sealed class StrictNode() : HistoryNode(("AgentNet:Defaults", TestDefaults.Newest));

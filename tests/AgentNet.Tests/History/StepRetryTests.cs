@@ -163,7 +163,7 @@ public sealed class StepRetryTests(HoldingNode node) : IClassFixture<HoldingNode
     [InlineData("progress beside a step that always fails")]
     public async Task A_task_without_real_progress_fails_after_its_retries(string kind)
     {
-        var plain = new HistoryNode();
+        var plain = new WarningNode();
         await plain.InitializeAsync();
         try
         {

@@ -95,8 +95,8 @@ public sealed class UpdateTests
             .AddAgent("clerk", "approve", (string what, TaskContext context) => context.ApproveAsync(what))
             .AddAgent("shop", "order", (string what, TaskContext context) => context.CallAsync<bool>("approve", what)));
 
-        // The test would time out if the node waited.
-        await network.StartNodeAsync("", ("akka:coordinated-shutdown:phases:service-requests-done:timeout", "10m"));
+        // The test would time out if the node waited. With later defaults, these tasks sleep.
+        await network.StartNodeAsync("", TestDefaults.OldestSetting, ("akka:coordinated-shutdown:phases:service-requests-done:timeout", "10m"));
         await network.Get<TaskClient>().SubmitAsync(Request("order", "Ship it?"));
         await Wait.UntilAsync(() => network.Get<InboxClient>().GetAsync(), questions => questions.Count == 1);
         await network.RestartAsync().WaitAsync(TimeSpan.FromMinutes(1));

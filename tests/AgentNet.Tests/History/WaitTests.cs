@@ -5,7 +5,7 @@ using AgentNet.Storage;
 namespace AgentNet.Tests.History;
 
 /// <summary>Delays, signals, and races between them.</summary>
-public sealed class WaitTests(HistoryNode node) : IClassFixture<HistoryNode>
+public sealed class WaitTests(HistoryNode node, WarningNode warningNode) : IClassFixture<HistoryNode>, IClassFixture<WarningNode>
 {
     private static readonly TimeSpan Nap = TimeSpan.FromMilliseconds(700);
 
@@ -184,7 +184,7 @@ public sealed class WaitTests(HistoryNode node) : IClassFixture<HistoryNode>
         var question = new FindTasks { ParentId = task.Id, Limit = 1 };
         await Wait.UntilAsync(() => node.Tasks.FindAsync(question), found => found.Count > 0);
         await task.SignalAsync("withdrawn", "withdrawn");
-        await task.UntilAsleepAsync();
+        await task.UntilAsync(info => info.AwaitedSignals.Any(signal => signal.Contains("wake/")));
 
         (await node.Tasks.FindAsync(question)).Single().State.ShouldBe(TaskState.Cancelled);
         await task.WakeAsync();
@@ -213,7 +213,7 @@ public sealed class WaitTests(HistoryNode node) : IClassFixture<HistoryNode>
     [Fact]
     public async Task A_swallowed_sleep_gets_a_warning_and_its_result_does_not_count()
     {
-        var task = await node.StartAsync(async (context, task) => await context.Steps.OnceAsync("wait", async () =>
+        var task = await warningNode.StartAsync(async (context, task) => await context.Steps.OnceAsync("wait", async () =>
         {
             try
             {
@@ -234,7 +234,7 @@ public sealed class WaitTests(HistoryNode node) : IClassFixture<HistoryNode>
     [Fact]
     public async Task A_loop_that_swallows_the_sleep_ends()
     {
-        var task = await node.StartAsync(async (context, task) =>
+        var task = await warningNode.StartAsync(async (context, task) =>
         {
             while (true)
             {

@@ -7,6 +7,7 @@ using LinqToDB.Mapping;
 
 namespace AgentNet.Tests.Storage;
 
+[Trait("Suite", "Smoke")]
 public sealed class TablesTests
 {
     private static readonly string Compatibility = RepositoryRoot.Find("tests/Compatibility");

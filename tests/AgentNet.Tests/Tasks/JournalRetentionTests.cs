@@ -42,7 +42,7 @@ public sealed class JournalRetentionTests : IAsyncLifetime
         await Tasks.RunAsync(Echo("new", "tuna"));
         (await ReadUntilEndAsync(Tasks.FollowAsync(EventId.EndOf(0)), "new")).ShouldNotContain(happened => happened.TaskId == "old");
 
-        await _network.RestartAsync(("AgentNet:Defaults", "0.3"));
+        await _network.RestartAsync(("AgentNet:Defaults", TestDefaults.Newest));
         (await Tasks.GetAsync("later")).State.ShouldBe(TaskState.Pending);
         (await Should.ThrowAsync<AgentNetException>(() => Tasks.SubmitAsync(Echo("old", "swordfish")))).Code.ShouldBe(Problem.TaskDeleted);
     }

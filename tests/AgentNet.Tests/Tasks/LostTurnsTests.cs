@@ -74,7 +74,7 @@ public sealed class LostTurnsTests : IDisposable
         builder.Configuration["AgentNet:DataFolder"] = _folder.Path;
         builder.Configuration["AgentNet:Tasks:EventsPerSnapshot"] = "10";
         builder.UseProfile();
-        builder.AddAgentNet(net => net.AddAgent<Echoer>());
+        builder.UseTestDefaults().AddAgentNet(net => net.AddAgent<Echoer>());
         using var host = builder.Build();
         await host.StartNodeAsync();
         await use(host.Services.GetRequiredService<TaskClient>(), host.Services.GetRequiredService<HealthCheckService>());

@@ -13,7 +13,7 @@ namespace AgentNet.Tests.Tasks;
 /// <summary>Orders whose sub-tasks wait, on a node with its store.</summary>
 public sealed class SleepingTreeTests : IAsyncLifetime
 {
-    private static readonly (string, string) NewDefaults = ("AgentNet:Defaults", "0.3");
+    private static readonly (string, string) NewDefaults = ("AgentNet:Defaults", TestDefaults.Newest);
 
     private readonly LocalCluster _network = new(net => net.AddAgent<Shop>());
 
@@ -92,7 +92,7 @@ public sealed class SleepingTreeTests : IAsyncLifetime
     [Fact]
     public async Task Without_the_setting_a_parent_runs_once_and_the_store_stays_open_to_earlier_releases()
     {
-        await StartAsync(("AgentNet:Tasks:SleepOnQuestions", "true"));
+        await StartAsync(TestDefaults.OldestSetting, ("AgentNet:Tasks:SleepOnQuestions", "true"));
         await SubmitAsync("order", "approve");
         await Wait.UntilAsync(() => Tasks.FindAsync(new FindTasks { ParentId = "order", Limit = 1 }), found => found is [{ AsleepSince: > 0 }]);
 
@@ -107,12 +107,12 @@ public sealed class SleepingTreeTests : IAsyncLifetime
     [NotUnder(Profile.Tight, "It has 200 open tasks, and a tenant may have 50.")]
     public async Task Parents_that_are_awake_find_their_sleeping_sub_tasks_again_after_a_restart()
     {
-        await StartAsync();
+        await StartAsync(TestDefaults.OldestSetting);
         var ids = Enumerable.Range(0, 200).Select(number => $"order-{number}").ToList();
         await Tasks.SubmitAsync(ids.ConvertAll(id => Request(id, "await-payment")));
         await Wait.UntilAsync(() => Tasks.FindAsync(new FindTasks { Limit = 1000 }), found => found.Count(task => task.AsleepSince > 0) == ids.Count);
 
-        await _network.RestartAsync();
+        await _network.RestartAsync(TestDefaults.OldestSetting);
         await _network.Nodes[0].UntilReadyAsync();
         await _network.Get<SignalClient>().SendAsync("paid", ids[^1], "paid");
 
@@ -123,7 +123,7 @@ public sealed class SleepingTreeTests : IAsyncLifetime
     [Fact]
     public async Task Signals_wake_the_sub_tasks_of_parents_that_are_awake_and_have_filled_the_queue()
     {
-        await StartAsync(("AgentNet:Tasks:MaxOpen", "2"));
+        await StartAsync(TestDefaults.OldestSetting, ("AgentNet:Tasks:MaxOpen", "2"));
         await Tasks.SubmitAsync([Request("a", "await-payment"), Request("b", "await-payment")]);
         await Wait.UntilAsync(() => Tasks.FindAsync(new FindTasks { Limit = 4 }), found => found.Count(task => task.AsleepSince > 0) == 2);
 

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace AgentNet.Tests.Tasks;
 
+[Trait("Suite", "Smoke")]
 public sealed class TaskClientTests : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();

@@ -28,7 +28,7 @@ internal static class ChatHost
         await using var app = store == Plain
             ? await StartPlainAsync(agent)
             : await BenchmarkNode.StartAsync(
-                store, postgres, net => net.AddAgent(agent), ("AgentNet:Service", TokenStreams.ChatService), ("AgentNet:Defaults", "0.3"));
+                store, postgres, net => net.AddAgent(agent), ("AgentNet:Service", TokenStreams.ChatService));
 
         Console.WriteLine(app.Urls.First());
         while (await Task.Run(Console.ReadLine) is not null)

@@ -61,7 +61,6 @@ internal sealed class ChatApplication : IAsyncDisposable
             $"--AgentNet:DataFolder={_folder.FullName}",
             "--AgentNet:Name=shop",
             "--AgentNet:Port=0",
-            "--AgentNet:Defaults=0.3",
             "--AgentNet:Caps:daily:For=person", "--AgentNet:Caps:daily:Tokens=1", "--AgentNet:Caps:daily:Per=day", "--AgentNet:Caps:daily:Only:0=capped",
             $"--AgentNet:Seal:Keys:0={Convert.ToBase64String(new byte[32])}",
             "--Connections:mail:As=person", "--Connections:mail:ClientId=shop", $"--Connections:mail:RedirectUrl={OtherSite}accounts/mail/callback",
@@ -70,7 +69,7 @@ internal sealed class ChatApplication : IAsyncDisposable
             $"--Models:default:Endpoint={Model.Url}", "--Models:default:Name=small", "--Models:default:InputPrice=3", "--Models:default:OutputPrice=15",
         ]);
         builder.Logging.ClearProviders();
-        builder.AddAgentNet(net => net.AddConfiguredModels().AddAgent("support", CreateAgent, options => options.Memory = MemoryScope.Person));
+        builder.UseTestDefaults().AddAgentNet(net => net.AddConfiguredModels().AddAgent("support", CreateAgent, options => options.Memory = MemoryScope.Person));
         _app = builder.Build();
         MapPages(_app);
         _app.MapAgentChat("/chat", "support", chat => chat.MaxTextLength = 500);

@@ -39,7 +39,7 @@ internal sealed class PurchasingNode(string modelUrl) : IAsyncDisposable
         var manager = Addressee.Role("manager");
         var order = AIFunctionFactory.Create(Pay, "order").ApprovedBy(manager, "Order {item} for {amount} EUR?", editable: "amount");
         var rent = AIFunctionFactory.Create(Pay, "rent").ApprovedBy(manager.Within(TimeSpan.FromSeconds(8)), "Rent {item} for {amount} EUR?");
-        builder.AddAgentNet(defaults: "0.4", net => net
+        builder.UseTestDefaults().AddAgentNet(net => net
             .AddConfiguredModels()
             .AddAgent("buyer", services => services.GetRequiredService<IChatClient>().AsAIAgent("You buy equipment.", tools: [order, rent]))
             .AddQuestionHandler(happened =>

@@ -14,8 +14,8 @@ internal sealed record EarlierBuild(string Commit, string Agents, string Change 
         "echo,shop",
         """cp "$OURS/Nodes/Shop.cs" Nodes && sed -i 's/"press" =>/"shop" => Shop.Add(net, hasHistory: false), &/' Nodes/NodeProgram.cs""");
 
-    /// <summary>Release 0.2c. Its nodes get the <see cref="RefundDesk"/>, and its programs that no node needs are not built.</summary>
-    public static EarlierBuild Previous { get; } = new(
+    /// <summary>Release 0.2c, which marks no untrusted work. Its nodes get the <see cref="RefundDesk"/>.</summary>
+    public static EarlierBuild WithoutMarks { get; } = new(
         "6e5884f577b68776d69bbe757cd9c24f9ffd0146",
         "echo,sleep,block,fail,remember,greeter,refunds",
         """
@@ -24,11 +24,16 @@ internal sealed record EarlierBuild(string Commit, string Agents, string Change 
         """);
 
     /// <summary>Release 0.3.</summary>
-    public static EarlierBuild Last { get; } = new(
+    public static EarlierBuild Previous { get; } = new(
         "6c5fbb7ed1dfd27fbdcc5b68d41cc780db48fba5", "echo,sleep,block,fail,remember,greeter,refunds", "sed -i /ReferenceOutputAssembly/d Cluster.csproj");
 
+    /// <summary>Release 0.4.</summary>
+    public static EarlierBuild Last { get; } = Previous with { Commit = "17e933bf436d0870ed3b2adfd6583631b2312223" };
+
     /// <summary>One update also raises the version of the program, as that of `agentnet node` does. The others keep it.</summary>
-    public string[] Settings => this == Previous ? ["--Agents", Agents] : ["--Agents", Agents, "--AgentNet:Version", "0.2.0"];
+    public string[] Settings => this == WithoutMarks ? Program : [.. Program, "--AgentNet:Version", "0.2.0"];
+
+    private string[] Program => ["--Agents", Agents, "--IsUpgraded", "true"];
 
     /// <summary>Returns the assembly that nodes run; null if this copy of the repository has no history.</summary>
     public async Task<string?> MakeAsync(string folder)

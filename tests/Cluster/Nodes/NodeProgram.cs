@@ -2,6 +2,7 @@ using System.Diagnostics;
 using AgentNet;
 using AgentNet.Agents;
 using Microsoft.Extensions.AI;
+using Support;
 
 namespace ClusterTests.Nodes;
 
@@ -36,6 +37,9 @@ internal static class NodeProgram
         // For the story about limits.
         builder.Configuration["AgentNet:Tasks:Limits:work"] = $"{WorkLimit}";
         builder.Configuration["AgentNet:Resources:gpu"] = "1";
+
+        // A program that is upgraded names no defaults, since the first releases would refuse the setting.
+        if (!builder.Configuration.GetValue<bool>("IsUpgraded")) builder.UseTestDefaults();
         builder.AddAgentNet(net =>
         {
             foreach (var name in (builder.Configuration["Agents"] ?? UsualAgents).Split(',')) AddAgent(net, name);

@@ -14,7 +14,7 @@ internal static class ReleasedDesk
     public static IReadOnlyList<Design> Releases { get; } = [.. CreateReleases()];
 
     public static string[] SettingsOf(int release) =>
-        ["--Agents", Name, "--AgentNet:Version", $"1.{release}.0", "--AgentNet:Defaults", "0.4", "--Gateway:AllowWithoutKeys", "true"];
+        ["--Agents", Name, "--AgentNet:Version", $"1.{release}.0"];
 
     public static AgentNetBuilder Add(AgentNetBuilder net)
     {

@@ -29,7 +29,7 @@ internal sealed class ConsentStory(Stage stage, TestCluster cluster, TicketServi
         using var cluster = new TestCluster(Path.Combine(stage.Cluster.Folder, name), database, hasCertificate: database is not null);
         cluster.KillAll(
         [
-            "--Agents", TicketDesk.Name, "--AgentNet:Defaults", "0.3", "--AgentNet:Seal:Keys:0", Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)),
+            "--Agents", TicketDesk.Name, "--AgentNet:Seal:Keys:0", Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)),
             .. new (string Key, string Value)[]
             {
                 ("Url", $"{tickets.Url}/mcp"), ("Key", TicketService.ListKey), ("As", "person"), ("Authority", tickets.Url), ("ClientId", "shop"),

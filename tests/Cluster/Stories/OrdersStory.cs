@@ -1,4 +1,5 @@
 using ClusterTests.Nodes;
+using Support;
 
 namespace ClusterTests.Stories;
 
@@ -13,10 +14,14 @@ internal static class OrdersStory
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
     private static readonly string[] Program = ["--Agents", $"{NodeProgram.UsualAgents},shop,order", "--AgentNet:Tasks:Retention", "5s"];
 
-    public static async Task RunAsync(Stage stage)
+    public static Task RunAsync(Stage stage) => RunAsync(stage, Program);
+
+    public static Task RunWithOldestDefaultsAsync(Stage stage) => RunAsync(stage, [.. Program, "--AgentNet:Defaults", TestDefaults.Oldest]);
+
+    private static async Task RunAsync(Stage stage, string[] program)
     {
         var (cluster, client) = (stage.Cluster, stage.Client);
-        cluster.KillAll(Program);
+        cluster.KillAll(program);
         try
         {
             await cluster.StartAsync();

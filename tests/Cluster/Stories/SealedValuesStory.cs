@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using AgentNet;
 using ClusterTests.Nodes;
+using Support;
 
 namespace ClusterTests.Stories;
 
@@ -51,7 +52,7 @@ internal static class SealedValuesStory
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Configuration["AgentNet:Seal:PublicKeys:billing"] = Convert.ToBase64String(key.ExportSubjectPublicKeyInfo());
-        builder.AddAgentNet(_ => { });
+        builder.UseTestDefaults().AddAgentNet(_ => { });
         using var host = builder.Build();
         return host.Services.GetRequiredService<Sealer>().Seal(card, "billing");
     }

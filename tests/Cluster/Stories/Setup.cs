@@ -36,7 +36,10 @@ internal enum Setup
     /// <summary>That version with a replicated store.</summary>
     OldReplicas,
 
-    /// <summary>A PostgreSQL database, and the release before the last one.</summary>
+    /// <summary>A PostgreSQL database, and the last release that marks no untrusted work.</summary>
+    WithoutMarks,
+
+    /// <summary>The same with the release before the last one.</summary>
     PreviousRelease,
 
     /// <summary>The same with the last release.</summary>

@@ -5,10 +5,10 @@ namespace ClusterTests.Stories;
 /// <param name="IsInBackground">Whether the next stories run meanwhile, because it only waits for a node of its own.</param>
 internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setup = Setup.Postgres, bool IsLarge = false, bool IsInBackground = false)
 {
-    /// <summary>The stories of each part of .ci/run, in the order in which they run. Those of the gate are also in a part that judges their times.</summary>
-    public static OrderedDictionary<string, Story[]> Parts { get; } = new()
+    /// <summary>The stories of each step of .ci/run, in the order in which they run. Each "soak-N" also has a shorter "stories-N".</summary>
+    public static OrderedDictionary<string, Story[]> Parts { get; } = AddShortParts(new()
     {
-        ["stories-1"] =
+        ["soak-1"] =
         [
             new("limits", LimitsStory.RunAsync, Setup.Sqlite),
             new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Sqlite, IsLarge: true),
@@ -19,6 +19,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("uplink", UplinkStory.RunAsync, Setup.Sqlite),
             new("sealed-values", SealedValuesStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("orders", OrdersStory.RunAsync, Setup.Sqlite, IsLarge: true),
+            new("orders-oldest", OrdersStory.RunWithOldestDefaultsAsync, Setup.Sqlite),
             new("sagas", SagasStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("messages", MessagesStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("pools", PoolsStory.RunAsync, Setup.Sqlite, IsLarge: true),
@@ -27,7 +28,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("outage", OutageStory.RunAsync, Setup.Sqlite),
             new("injection", InjectionStory.RunAsync, Setup.Sqlite),
         ],
-        ["stories-2"] =
+        ["soak-2"] =
         [
             new("kill-coordinator", KillStory.KillCoordinatorAsync, Setup.Replicated, IsLarge: true),
             new("replicas", ReplicasStory.RunAsync, Setup.Replicated, IsLarge: true),
@@ -40,7 +41,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("five-replicas", FiveReplicasStory.RunAsync, Setup.FiveReplicas, IsLarge: true),
             new("slow-copy", SlowCopyStory.RunAsync, Setup.LargeReplicas, IsLarge: true),
         ],
-        ["stories-3"] =
+        ["soak-3"] =
         [
             new("load", LoadStory.RunAsync),
             new("stored-texts", StoredTextsStory.RunAsync),
@@ -73,7 +74,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("orders", OrdersStory.RunAsync),
             new("injection", InjectionStory.RunAsync),
         ],
-        ["stories-4"] =
+        ["soak-4"] =
         [
             new("limits", LimitsStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("uplink", UplinkStory.RunAsync, Setup.Sqlite, IsLarge: true),
@@ -89,7 +90,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("consent-replicas", ConsentStory.RunOnReplicasAsync, Setup.OwnNodes),
             new("consent-postgres", ConsentStory.RunOnPostgresAsync, Setup.OwnNodes, IsLarge: true),
         ],
-        ["stories-5"] =
+        ["soak-5"] =
         [
             new("load", LoadStory.RunAsync, IsLarge: true),
             new("overload", OverloadStory.RunAsync, Setup.OwnNodes),
@@ -111,8 +112,9 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         ],
         ["upgrade"] =
         [
-            new("upgrade", UpgradeStory.RunFromLastAsync, Setup.LastRelease),
-            new("upgrade-previous", UpgradeStory.RunFromPreviousAsync, Setup.PreviousRelease),
+            new("upgrade", UpgradeStory.RunAsync, Setup.LastRelease),
+            new("upgrade-previous", UpgradeStory.RunAsync, Setup.PreviousRelease),
+            new("upgrade-0.2c", UpgradeStory.RunWithoutMarksAsync, Setup.WithoutMarks),
             new("upgrade-oldest", OldReleaseStory.RunAsync, Setup.Earlier),
             new("sleepers", SleepersStory.RunAsync, Setup.WithoutHistory),
             new("sleepers", SleepersStory.RunAsync, Setup.OldSqlite),
@@ -125,9 +127,25 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("replicas", ReplicasStory.RunAsync, Setup.Replicated),
             new("partition", PartitionStory.RunAsync),
         ],
-    };
+    });
 
     /// <summary>Each story once for each of its setups, in the usual size.</summary>
     public static IReadOnlyList<Story> All { get; } =
         [.. Parts.Values.SelectMany(part => part).DistinctBy(story => (story.Name, story.Setup)).Select(story => story with { IsLarge = false })];
+
+    /// <summary>Whether a part also judges the promised times, and so needs a quiet machine.</summary>
+    public static bool JudgesTimes(string? part) => part != "gate" && part?.StartsWith("stories-", StringComparison.Ordinal) != true;
+
+    /// <summary>These parts and the gate together run each story once, in its usual size. The copy of a large store has no such size.</summary>
+    private static OrderedDictionary<string, Story[]> AddShortParts(OrderedDictionary<string, Story[]> parts)
+    {
+        var taken = parts["gate"].Select(story => (story.Name, story.Setup)).ToHashSet();
+        foreach (var (name, stories) in parts.Where(part => part.Key.StartsWith("soak-", StringComparison.Ordinal)).ToList())
+        {
+            var left = stories.Where(story => story.Setup != Setup.LargeReplicas && taken.Add((story.Name, story.Setup)));
+            parts[name.Replace("soak", "stories")] = [.. left.Select(story => story with { IsLarge = false })];
+        }
+
+        return parts;
+    }
 }

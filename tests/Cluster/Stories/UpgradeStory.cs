@@ -15,13 +15,13 @@ internal static class UpgradeStory
     /// Exchanges with a model wait for an approval throughout the update, after one finished function. One of them waits because it has read an
     /// untrusted source. They then repeat nothing.
     /// </summary>
-    public static async Task RunFromLastAsync(Stage stage)
+    public static async Task RunAsync(Stage stage)
     {
         TestTask[] refunds = [Refund(stage, "refunds"), Refund(stage, "refunds", "refunds@ada"), Refund(stage, "guarded")];
         foreach (var refund in refunds) await stage.Client.SubmitAsync(refund);
         var questions = await WaitForApprovalsAsync(stage, refunds);
 
-        await RunAsync(stage, whileRolledBack: () => Task.CompletedTask);
+        await UpdateAsync(stage, whileRolledBack: () => Task.CompletedTask);
         await ApproveAsync(stage, refunds, questions);
     }
 
@@ -29,14 +29,14 @@ internal static class UpgradeStory
     /// The same, but an agent of this release reads no untrusted source until the last earlier node is gone, which would lose the mark. The network
     /// of both releases refuses a node of 0.2b.
     /// </summary>
-    public static async Task RunFromPreviousAsync(Stage stage)
+    public static async Task RunWithoutMarksAsync(Stage stage)
     {
         TestTask[] refunds = [Refund(stage, "refunds"), Refund(stage, "refunds", "refunds@ada")];
         foreach (var refund in refunds) await stage.Client.SubmitAsync(refund);
         var questions = await WaitForApprovalsAsync(stage, refunds);
 
         var guarded = Refund(stage, "guarded");
-        await RunAsync(stage, whileRolledBack: async () =>
+        await UpdateAsync(stage, whileRolledBack: async () =>
         {
             await OldReleaseStory.ExpectOldBuildRefusedInSchemaAsync(stage, stage.Cluster.Nodes[^1]);
 
@@ -69,7 +69,7 @@ internal static class UpgradeStory
         await stage.Cluster.StartAsync();
     }
 
-    private static async Task RunAsync(Stage stage, Func<Task> whileRolledBack)
+    private static async Task UpdateAsync(Stage stage, Func<Task> whileRolledBack)
     {
         var (nodes, traffic) = (stage.Cluster.Nodes, stage.StartTraffic());
         var (first, earlier) = (nodes[0], nodes[0].Build);

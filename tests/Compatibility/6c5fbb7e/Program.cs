@@ -1,4 +1,4 @@
-// A program for release 0.3, with the defaults that its template sets. It must keep working as it is.
+// A program for release 0.3, whose checks expect the defaults that its template sets. It must keep working as it is.
 using System.Net;
 using System.Security.Claims;
 using AgentNet;
@@ -11,7 +11,6 @@ using Microsoft.Extensions.AI;
 using static ScriptedModel;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Configuration["AgentNet:Defaults"] = "0.3";
 builder.Configuration["AgentNet:Tasks:RetryDelay"] = "10ms";
 builder.Configuration["AgentNet:Tasks:Limits:print"] = "1";
 builder.Services.AddSingleton<IChatClient>(new ScriptedModel(Script.AnswerAsync));

@@ -32,7 +32,7 @@ internal static class ChatRules
     {
         var builder = Host.CreateApplicationBuilder(["--AgentNet:Join", url, "--AgentNet:Service", "desk", "--AgentNet:TimeToFinish", "1s"]);
         builder.Logging.ClearProviders();
-        builder.AddAgentNet(new DeskModel(gates).AddTo);
+        builder.UseTestDefaults().AddAgentNet(new DeskModel(gates).AddTo);
         using var host = builder.Build();
         await host.StartAsync();
         await Console.In.ReadToEndAsync();
@@ -46,7 +46,7 @@ internal static class ChatRules
         builder.Configuration["Gateway:ReplaceByHistory"] = "true";
         builder.Logging.ClearProviders();
         HeaderSignIn.AddTo(builder.Services);
-        builder.AddAgentNet();
+        builder.UseTestDefaults().AddAgentNet();
         var app = builder.Build();
         app.MapAgentNet("", AgentNetRoutes.Api);
         app.MapAgentChat("/chat", "support").RequireAuthorization();

@@ -26,7 +26,8 @@ internal sealed partial class Terminal : IAsyncDisposable
         await terminal.RunAsync($$"""
             exec 2>&1
             agentnet() { dotnet '{{Path.Combine(AppContext.BaseDirectory, "AgentNet.Cli.dll")}}' "$@"; }
-            dotnet '{{Path.Combine(AppContext.BaseDirectory, "AgentNet.Cli.dll")}}' dev --nodes 3 --verbose --set AgentNet:PrivateHosts:0=localhost > dev.log &
+            dotnet '{{Path.Combine(AppContext.BaseDirectory, "AgentNet.Cli.dll")}}' dev --nodes 3 --verbose \
+              --set AgentNet:Defaults={{TestDefaults.Release}} --set AgentNet:PrivateHosts:0=localhost > dev.log &
             dev=$!
             until grep -q 'See what happens' dev.log || ! kill -0 $dev; do sleep 0.1; done
             api=$(grep -om1 'http://localhost:[0-9]*' dev.log)

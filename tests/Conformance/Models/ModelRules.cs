@@ -25,7 +25,7 @@ internal static class ModelRules
         builder.Configuration["Models:default:Endpoint"] = model.Url;
         builder.Configuration["Models:default:Name"] = "small";
         builder.Configuration["Agents:writer:Instructions"] = SmallModel.Instructions;
-        builder.AddAgentNet(net => net.AddConfiguredAgents());
+        builder.UseTestDefaults().AddAgentNet(net => net.AddConfiguredAgents());
         using var host = builder.Build();
         await host.StartAsync();
         var tasks = host.Services.GetRequiredService<TaskClient>();

@@ -6,6 +6,7 @@ namespace AgentNet.Repository.Tests.Compatibility;
 
 /// <summary>What a program or a script uses of the last release goes on working. Its public types are compared by the build, see tests/Compatibility/PublicApi.targets.</summary>
 [Collection(nameof(ApiNode))]
+[Trait("Suite", "Smoke")]
 public sealed class CompatibilityTests(ApiNode node)
 {
     [Fact]

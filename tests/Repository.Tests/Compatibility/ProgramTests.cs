@@ -1,78 +1,87 @@
-using System.Diagnostics;
-using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
+using AgentNet.Common.Compatibility;
+using AgentNet.Storage;
 
 namespace AgentNet.Repository.Tests.Compatibility;
 
 /// <summary>
-/// Each release in tests/Compatibility has a program that checks its behaviour. It is compiled against the assemblies
-/// of that release, and runs on the libraries of this build.
+/// Runs the programs of each release on this build, on a store in which that release has left open work. They must have the outcomes
+/// that the release itself had. CONTRIBUTING.md tells how to record those.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class ProgramTests
 {
-    private const string ImplicitUsings = """
-        System System.Collections.Generic System.IO System.Linq System.Net.Http System.Net.Http.Json System.Threading
-        System.Threading.Tasks Microsoft.AspNetCore.Builder Microsoft.AspNetCore.Http
-        Microsoft.Extensions.DependencyInjection Microsoft.Extensions.Hosting
-        """;
+    private const string OpenWork = "OpenWork.cs";
 
-    private static readonly string Folder = RepositoryRoot.Find("tests/Compatibility");
-    private static readonly string[] SharedFiles = ["Checks.cs", "ScriptedModel.cs"];
-
-    private static readonly List<MetadataReference> OtherLibraries =
-    [
-        .. from file in ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-           where !Path.GetFileName(file).StartsWith(nameof(AgentNet), StringComparison.OrdinalIgnoreCase)
-           select MetadataReference.CreateFromFile(file),
-    ];
-
-    public static TheoryData<string> Releases => [.. new DirectoryInfo(Folder).GetDirectories().Select(release => release.Name)];
+    /// <summary>Each release without defaults, and with its own if it had that setting.</summary>
+    public static IEnumerable<object?[]> Programs =>
+        from release in Formats.Releases
+        from defaults in (string?[])[null, release.Name]
+        where defaults is null || DefaultSettings.IsKnown(defaults)
+        select new object?[] { release.Commit, defaults };
 
     [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task The_program_of_a_release_keeps_its_behaviour(string release)
+    [MemberData(nameof(Programs))]
+    public async Task A_program_has_the_outcomes_of_its_release(string release, string? defaults)
     {
-        using var folder = new TemporaryFolder();
-        Compile(release, folder["Program.dll"]);
+        if (Environment.GetEnvironmentVariable("AGENTNET_RECORD") is { } builds) await RecordAsync(release, defaults, builds);
+        using var program = Upgrade(release, defaults);
 
-        // With the dependencies of these tests, the program loads the libraries beside them.
-        var tests = typeof(ProgramTests).Assembly.Location;
-        string[] arguments =
-        [
-            "exec", "--depsfile", Path.ChangeExtension(tests, "deps.json"),
-            "--runtimeconfig", Path.ChangeExtension(tests, "runtimeconfig.json"), folder["Program.dll"],
-            "--urls=http://127.0.0.1:0", $"--AgentNet:DataFolder={folder["data"]}", "--Logging:LogLevel:Default=Warning",
-        ];
-        var run = await ProcessResult.RunAsync(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = folder.Path });
-
-        var lines = run.Output.Split('\n');
-        var broken = lines.Where(line => line.StartsWith("broken: ", StringComparison.Ordinal)).ToList();
-        var log = $"The program has printed:\n{run.Output}{run.Errors}";
-        if (broken.Count > 0)
-        {
-            Assert.Fail(
-                $"This build breaks tests/Compatibility/{release}/Program.cs. Restore the behaviour, or let "
-                + $"AgentNet:Defaults choose it.\n{string.Join('\n', broken)}\n\n{log}");
-        }
-
-        run.ExitCode.ShouldBe(0, log);
-        lines.ShouldContain(line => line.StartsWith("kept: ", StringComparison.Ordinal), log);
+        (await FinishAsync(program, release, defaults))
+            .ShouldBe(ReadOutcomes(release, defaults), Case.Sensitive, "Restore the behaviour, or make it a Change.");
     }
 
-    private static void Compile(string release, string output)
+    [Theory]
+    [InlineData("6e5884f5", "0.2")]
+    [InlineData("6c5fbb7e", DefaultSettings.Unnamed03)]
+    public async Task The_line_that_the_warning_names_keeps_the_behaviour_on_a_new_store(string release, string defaults)
     {
-        var usings = ImplicitUsings.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
-        var code = SharedFiles.Append($"{release}/Program.cs")
-            .Select(file => CSharpSyntaxTree.ParseText(File.ReadAllText(Path.Combine(Folder, file)), path: file))
-            .Append(CSharpSyntaxTree.ParseText(string.Concat(usings.Select(name => $"global using {name};"))));
-        var released = Directory.GetFiles(Path.Combine(Folder, release), "*.dll")
-            .Select(file => MetadataReference.CreateFromFile(file));
-        var options = new CSharpCompilationOptions(OutputKind.ConsoleApplication)
-            .WithNullableContextOptions(NullableContextOptions.Enable);
+        using var program = new ReleasedProgram(release, ReleasedProgram.ThisBuild);
 
-        var result = CSharpCompilation.Create("Program", code, [.. OtherLibraries, .. released], options).Emit(output);
+        (await program.RunAsync($"{release}/Program.cs", defaults)).ShouldBe(ReadOutcomes(release, null, "yes", "no"));
+    }
 
-        result.Diagnostics.Where(found => found.Severity == DiagnosticSeverity.Error).Select(error => $"{error}")
-            .ShouldBeEmpty($"The program must compile against the assemblies in tests/Compatibility/{release}.");
+    [Theory]
+    [InlineData("6e5884f5", null, false, TestDefaults.Newest)]
+    [InlineData("6c5fbb7e", null, false, TestDefaults.Newest)]
+    [InlineData("6c5fbb7e", null, false, TestDefaults.Oldest)]
+    [InlineData("17e933bf", null, true, TestDefaults.Newest)]
+    [InlineData("17e933bf", "0.4", true, TestDefaults.Oldest)]
+    public async Task Open_work_ends_as_in_its_release_when_the_program_names_other_defaults(
+        string release, string? defaults, bool upgradesFirst, string other)
+    {
+        using var program = Upgrade(release, defaults);
+        if (upgradesFirst) await program.RunAsync(OpenWork, defaults, "idle");
+
+        var outcomes = await program.RunAsync(OpenWork, other, "finish");
+
+        outcomes.Where(line => KindOf(line) == "open").ShouldBe(ReadOutcomes(release, defaults, "open"));
+    }
+
+    private static string FileOf(string release, string? defaults, string extension) =>
+        Path.Combine(RepositoryRoot.Find($"tests/Compatibility/{release}"), $"{(defaults is null ? "unnamed" : "named")}.{extension}");
+
+    private static string KindOf(string outcome) => outcome.Split(':')[0];
+
+    private static IEnumerable<string> ReadOutcomes(string release, string? defaults, params string[] kinds) =>
+        File.ReadAllLines(FileOf(release, defaults, "txt")).Where(line => kinds is [] || kinds.Contains(KindOf(line)));
+
+    private static ReleasedProgram Upgrade(string release, string? defaults)
+    {
+        var program = new ReleasedProgram(release, ReleasedProgram.ThisBuild);
+        program.LoadStore(FileOf(release, defaults, "db.gz"));
+        return program;
+    }
+
+    private static async Task<List<string>> FinishAsync(ReleasedProgram program, string release, string? defaults) =>
+        [.. await program.RunAsync(OpenWork, defaults, "finish"), .. await program.RunAsync($"{release}/Program.cs", defaults)];
+
+    private static async Task RecordAsync(string release, string? defaults, string builds)
+    {
+        if (!Directory.Exists(Path.Combine(builds, release))) return;
+
+        using var program = new ReleasedProgram(release, Path.Combine(builds, release, "AgentNet.Cli.deps.json"));
+        await program.RunAsync(OpenWork, defaults, "begin");
+        program.SaveStore(FileOf(release, defaults, "db.gz"));
+        await File.WriteAllLinesAsync(FileOf(release, defaults, "txt"), await FinishAsync(program, release, defaults));
     }
 }

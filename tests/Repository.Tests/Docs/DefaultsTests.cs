@@ -1,14 +1,11 @@
 using System.Text.RegularExpressions;
-using Microsoft.Extensions.Configuration;
 
 namespace AgentNet.Repository.Tests.Docs;
 
 /// <summary>Whatever a new user copies names the newest defaults.</summary>
 public sealed partial class DefaultsTests
 {
-    /// <summary>The last of the releases that a node lists when it refuses another.</summary>
-    private static readonly string Newest = Should.Throw<AgentNetException>(() => AgentNetOptions.Read(
-        new ConfigurationBuilder().AddInMemoryCollection([new("AgentNet:Defaults", "none")]).Build())).Message.TrimEnd('.').Split(' ')[^1];
+    private const string Newest = TestDefaults.Newest;
 
     [Fact]
     public void Each_page_sample_and_template_names_them_when_it_adds_a_node()

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace AgentNet.Repository.Tests.Docs;
 
+[Trait("Suite", "Smoke")]
 public sealed partial class LinkTests
 {
     [Fact]

@@ -1,4 +1,5 @@
 using AgentNet.Cli.Hosting;
+using AgentNet.Joining;
 
 namespace AgentNet.Cli.Commands.Dev;
 
@@ -39,6 +40,8 @@ internal sealed class DevCluster
         {
             _context.PrintTable(["NODE", "ADDRESS", "LOG"], _nodes.Select(node => new[] { node.Name, node.Url.OriginalString, node.LogFile }));
             _context.Out.WriteLine($"\nSee what happens at {_context.LinkToDashboard(_nodes[0].Url)}");
+            if (LocalNode.FindOn(_context.Options.DataFolder) is [{ DefaultsInUse: { } defaults }, ..])
+                _context.Tell(DevCommand.DescribeDefaults(defaults));
             _context.SuggestNext("kill n1 --hard", _context.Options.DataFolder);
         }
 

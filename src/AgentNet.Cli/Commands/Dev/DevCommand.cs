@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AgentNet.Cli.Hosting;
+using AgentNet.Common.Compatibility;
 using AgentNet.Joining;
 using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
@@ -51,6 +52,7 @@ internal static class DevCommand
         var options = node.Services.GetRequiredService<AgentNetOptions>();
         context.Out.WriteLine($"{options.Name} runs at {node.Urls.First()}, with its data in {options.DataFolder}. Ctrl+C stops it.");
         context.Out.WriteLine($"See what happens at {context.LinkToDashboard(new Uri(node.Urls.First()))}");
+        context.Tell(DescribeDefaults(options.DefaultsInUse));
         if (!isMember) context.SuggestNext("ask calculate expression=\"6*7\"", options.DataFolder);
         var shutdown = CoordinatedShutdown.Get(node.Services.GetRequiredService<ActorSystem>());
         var exitCode = await node.WaitForEndAsync(stop.Token);
@@ -65,6 +67,10 @@ internal static class DevCommand
             context.Tell($"{LocalNode.ExplainMissingApi() ?? "No program of yours runs on this machine yet."} Start it, and this node joins it. Ctrl+C ends.");
         while (LocalNode.FindNewest() is null) await Task.Delay(PollInterval, context.CancellationToken);
     }
+
+    internal static string DescribeDefaults(string defaults) => $"Defaults: {defaults}." + (defaults == DefaultSettings.Newest
+        ? ""
+        : $" For those of a new program, add --set {DefaultSettings.Key}={DefaultSettings.Newest}");
 
     /// <summary>Explains why a node stopped by itself, and what to do.</summary>
     internal static string ExplainEnd(string name, CoordinatedShutdown.Reason? reason) => reason switch

@@ -1,5 +1,6 @@
 using AgentNet.Cli.Client;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Diagnosis;
 using AgentNet.Gateway.Agents;
 using AgentNet.Gateway.Cluster;
@@ -42,7 +43,9 @@ internal static class NodeChecks
 
     /// <summary>Checks a program that runs on the data folder but does not map the API, by the file that it keeps there.</summary>
     public static IEnumerable<Finding> CheckWithoutApi(CommandContext context) =>
-        !context.HasNode && LocalNode.FindDefaultsOn(context.Options.DataFolder) == "" ? [ToRow(DefaultsCheck.DescribeUnnamed([]))] : [];
+        !context.HasNode && LocalNode.FindProgramOn(context.Options.DataFolder) is { Defaults: "" } program
+            ? [ToRow(DefaultsCheck.DescribeUnnamed(program.DefaultsInUse ?? DefaultSettings.First, []))]
+            : [];
 
     internal static Finding Judge(NodeHealth health) => health switch
     {

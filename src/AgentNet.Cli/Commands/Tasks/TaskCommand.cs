@@ -145,10 +145,8 @@ internal static class TaskCommand
         ("next", task switch
         {
             { IsHeld: true, IsUndoing: true } => $"agentnet retry {task.Id}, with --skip-undo or --give-up if the undo cannot succeed",
-            { IsHeld: true, Problem.Message: var reason } when reason.EndsWith("(call-changed)", StringComparison.Ordinal) =>
-                $"update the program, or: agentnet retry {task.Id}, with --reuse or --again",
-            { IsHeld: true, Problem.Message: var reason } when reason.Contains("ID --again", StringComparison.Ordinal) =>
-                $"update the program, or drop the call: agentnet retry {task.Id} --again",
+            { HeldFor: "call-changed" } => $"update the program, or: agentnet retry {task.Id}, with --reuse or --again",
+            { MayDropCall: true } => $"update the program, or drop the call: agentnet retry {task.Id} --again",
             { IsHeld: true } => $"update the program, or see what going on would do: agentnet retry {task.Id} --reuse --dry-run",
             { Capability: ".message", State: TaskState.Failed or TaskState.TimedOut } => $"agentnet deadletters resend {task.Id}",
             { Capability: ['.', ..] } => null,

@@ -63,6 +63,12 @@ public sealed record TaskResource(
     /// <summary>True while the task waits until its code is corrected or it is retried. Its state is pending, and its problem says why.</summary>
     public bool? IsHeld { get; init; }
 
+    /// <summary>The code of the mistake for which the task is held, such as call-changed.</summary>
+    public string? HeldFor { get; init; }
+
+    /// <summary>True if a retry with "again" drops the call for which the task is held.</summary>
+    public bool? MayDropCall { get; init; }
+
     /// <summary>True while the task undoes its work before it ends. Its state is that of an open task.</summary>
     public bool? IsUndoing { get; init; }
 
@@ -112,6 +118,8 @@ public sealed record TaskResource(
             AwaitsSubTask = task.AwaitsQuestion ? true : null,
             WaitsFor = task.WaitsFor.OrNull(),
             IsHeld = task.IsHeld ? true : null,
+            HeldFor = task.IsHeld ? task.Problem.Reason.HeldFor.OrNull() : null,
+            MayDropCall = task.IsHeld && task.Problem.Reason.MayDrop ? true : null,
             IsUndoing = task.IsUndoing ? true : null,
             RetryOf = request.RetryOf.Count == 0 ? null : request.RetryOf,
             RetryFrom = request.RetryFrom.OrNull(),

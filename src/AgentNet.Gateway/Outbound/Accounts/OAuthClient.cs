@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.Common.Compatibility;
 using AgentNet.Gateway.Connections;
 using Duende.IdentityModel.Client;
 using Microsoft.Extensions.Logging;
@@ -30,7 +31,9 @@ internal sealed class OAuthClient
         _metadata = new ProviderMetadata(_http, clock);
         _discovery = new ServerDiscovery(name, settings, _http, _metadata, store, logger);
         _registration = new ClientRegistration(_http, RedirectUrl, clock);
-        _defaultResource = node.HasDefaultsOf("0.4") || settings.ClientId is null ? settings.Url?.GetLeftPart(UriPartial.Path) : null;
+        _defaultResource = node.Has(Change.OAuthNamesResource) || settings.ClientId is null
+            ? settings.Url?.GetLeftPart(UriPartial.Path)
+            : null;
         Configured = new GrantDetails(SendsNoResource ? null : settings.Resource, [.. settings.Scopes.SelectMany(SplitScopes)]);
         var scopes = string.Join(' ', settings.Scopes.Order());
         Terms = $"{settings.Url} {settings.Authority} {settings.TokenUrl} {settings.ClientId} {Configured.Resource} {scopes}";

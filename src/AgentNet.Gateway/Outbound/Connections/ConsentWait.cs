@@ -1,4 +1,5 @@
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.People;
 using AgentNet.Tasks.People;
 using AgentNet.Tasks.Waits;
@@ -77,7 +78,7 @@ internal sealed class ConsentWait(AccessTokenFinder tokens, TaskClient tasks, Wo
         if (isNew || number == 1) return;
 
         var named = scopes.Length > 0 ? $"'{string.Join(' ', scopes)}'" : "that the tool needs";
-        var code = options.HasDefaultsOf("0.4") ? "scope-missing" : "tool-failed";
+        var code = options.Has(Change.MissingScopeHasCode) ? "scope-missing" : "tool-failed";
         throw new PermanentTaskException(code, $"The person was asked again, and their {request.Connection} account still lacks the scope {named}.");
     }
 }

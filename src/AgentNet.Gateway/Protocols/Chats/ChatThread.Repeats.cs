@@ -1,3 +1,4 @@
+using AgentNet.Common.Compatibility;
 using AgentNet.Exchanges;
 using AgentNet.Gateway.Http;
 using Microsoft.Extensions.AI;
@@ -18,7 +19,7 @@ internal sealed partial class ChatThread
     /// with the same request.
     /// </summary>
     public bool ExpectsRegeneration =>
-        _request.Get<AgentNetOptions>().HasDefaultsOf("0.3") || _request.Get<GatewayOptions>().ReplaceByHistory;
+        _request.Get<AgentNetOptions>().Has(Change.RepeatedMessagesRegenerate) || _request.Get<GatewayOptions>().ReplaceByHistory;
 
     /// <summary>Finds the newest exchange of a message that was sent before.</summary>
     public async Task<Exchange?> FindSentAsync(string? messageId)
@@ -50,7 +51,7 @@ internal sealed partial class ChatThread
         if (!await CanReplaceAsync(known))
         {
             // With earlier defaults, the client gets the same answer again.
-            return regenerates && _request.Get<AgentNetOptions>().HasDefaultsOf("0.4")
+            return regenerates && _request.Get<AgentNetOptions>().Has(Change.OnlyModelsRegenerate)
                 ? throw new AgentNetException("not-last-message", "This answer cannot be regenerated, since its work would be done twice. Send a new message.")
                 : null;
         }

@@ -2,7 +2,7 @@ using AgentNet;
 using AgentNet.Dashboard;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.AddAgentNet(defaults: "0.4", net => net
+builder.AddAgentNet(defaults: "0.5", net => net
     .AddAgent<Greeter>()
     .AddAgent<Shop>()
     .AddAgent<Mailer>()

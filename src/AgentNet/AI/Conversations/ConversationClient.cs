@@ -1,5 +1,6 @@
 using System.Text;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
@@ -35,7 +36,7 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
         : this(tasks, regions, store)
     {
         Logger = logger;
-        Signals = options.HasDefaultsOf("0.4") ? signals : null;
+        Signals = options.Has(Change.ForgettingDeletesSignals) ? signals : null;
     }
 
     private ILogger Logger { get; } = NullLogger.Instance;

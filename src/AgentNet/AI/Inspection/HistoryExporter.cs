@@ -28,7 +28,7 @@ internal sealed class HistoryExporter(
         }
 
         var replayed = stored.Entries.Where(entry => entry is { Request: null, RequestFailed: null });
-        var row = new HistoryRow { Entries = { replayed.Select(entry => entry.Clone()) } };
+        var row = new HistoryRow { Entries = { replayed.Select(entry => entry.Clone()) } }.With(stored.Defaults);
         foreach (var end in row.Entries.Select(entry => entry.Ended).Where(end => end is { Result.IsEmpty: true, Failure: null, TaskId: not "" }))
         {
             // The history only refers to large results, and to answers of conversations.

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using AgentNet.AI.Inspection;
+using AgentNet.Common.Compatibility;
 using AgentNet.Messages;
 using Microsoft.Extensions.AI;
 
@@ -27,7 +28,7 @@ internal sealed class ModelRoutes
             {
                 Add(section);
             }
-            catch (AgentNetException wrong) when (!options.HasDefaultsOf("0.3"))
+            catch (AgentNetException wrong) when (!options.Has(Change.WrongFallbackStopsStart))
             {
                 // A program for 0.2 may have settings of its own with these names.
                 Ignored.Add(wrong.Message);

@@ -4,6 +4,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Requests;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
@@ -33,7 +34,7 @@ internal abstract class AgentRun(string name, TaskRequest request, TaskClient ta
     public CallOperation? Call { get; set; }
 
     /// <summary>A method of an earlier release may undo the run in its own way.</summary>
-    public bool SharesUndos => Models is { } models && (models.IsHosting || models.Context.Options.HasDefaultsOf("0.4"));
+    public bool SharesUndos => Models is { } models && (models.IsHosting || models.Context.Options.Has(Change.KeyedAgentsShareUndos));
 
     /// <summary>The task of the run. If an earlier attempt of the caller has submitted it, this becomes that attempt's request.</summary>
     public TaskRequest Request { get; private set; } = request;

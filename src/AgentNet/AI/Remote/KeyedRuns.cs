@@ -5,6 +5,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Recording;
@@ -29,7 +30,7 @@ internal sealed partial class KeyedRuns(TaskContext context)
     public bool HasReturned { get; private set; }
 
     /// <summary>In 0.2 each run was a task of its own: it outlived its caller, and each attempt began it anew.</summary>
-    public bool AreIndependent => !context.Options.HasDefaultsOf("0.3");
+    public bool AreIndependent => !context.Options.Has(Change.KeyedRunsBelongToCaller);
 
     [GeneratedRegex(@"(^|/)model \d+$")]
     private static partial Regex AnswerName { get; }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Remote;
 using AgentNet.AI.Requests;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Exchanges;
@@ -100,7 +101,7 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
 
         // The members of a team see each other's calls. Text before a call would break an answer in JSON.
         // A method of 0.2 expects one message.
-        var sharesSession = session is not null && (isMember || caller?.Options.HasDefaultsOf("0.3") == true);
+        var sharesSession = session is not null && (isMember || caller?.Options.Has(Change.KeyedRunsReturnCalls) == true);
         var hasCalls = input.Tools is not null || (sharesSession && input.Options?.ResponseFormat is not ChatResponseFormatJson);
 
         // Of an agent that runs inside a function, the transcript has only that outer call.

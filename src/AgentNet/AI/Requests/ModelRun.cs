@@ -76,9 +76,9 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     /// <summary>Returns the result of a call for the model. If the model only repeats its calls, the run ends at its next request.</summary>
     public object? CheckForLoop(ModelCall call, object? result)
     {
-        if (Resumed is not null || !models.Context.Options.HasDefaultsOf(Policy.EndsLoopsSince)) return result;
+        if (Resumed is not null || !Policy.EndsLoops(models.Context.Options)) return result;
 
-        result = Guard.Check(call.Answer, call.Content, result);
+        result = Guard.Check(call.Answer, call.Content, call.Function, result);
         if (Guard.Failure is { } loop) Fail(loop);
         return result;
     }

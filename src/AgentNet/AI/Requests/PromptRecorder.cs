@@ -20,7 +20,7 @@ internal sealed class PromptRecorder(TaskContext context)
     private const int HashBytes = 4;
 
     private readonly PromptWriter? _writer =
-        context.TaskHistory.Services.Options.RecordSteps ? new PromptWriter(context.Services.GetRequiredService<PromptStore>(), context.TaskHistory) : null;
+        context.TaskHistory.Options.Tasks.RecordSteps ? new PromptWriter(context.Services.GetRequiredService<PromptStore>(), context.TaskHistory) : null;
 
     // The requests of an attempt repeat the same objects, which are written only once.
     private readonly ConditionalWeakTable<object, PromptWriter.Part> _parts = [];

@@ -1,4 +1,5 @@
 using AgentNet.AI.Requests.Tools;
+using AgentNet.Common.Compatibility;
 
 namespace AgentNet.AI.Requests;
 
@@ -15,13 +16,13 @@ internal sealed record RunPolicy
     public static RunPolicy Provider { get; } = new() { MayChangePrompt = true };
 
     /// <summary>An agent runs inside a function of an added agent.</summary>
-    public static RunPolicy Tool { get; } = new() { IsHosted = true, EndsLoopsSince = "0.3" };
+    public static RunPolicy Tool { get; } = new() { IsHosted = true };
 
     /// <summary>A member of an added team runs.</summary>
-    public static RunPolicy Member { get; } = Tool with { WritesTranscript = true, GivesFilesSince = "0.4" };
+    public static RunPolicy Member { get; } = Tool with { WritesTranscript = true };
 
     /// <summary>The added agent itself runs.</summary>
-    public static RunPolicy Own { get; } = Member with { AnswersTask = true, LeadsCalls = true, EndsLoopsSince = "0.2", GivesFilesSince = "0.2" };
+    public static RunPolicy Own { get; } = Member with { AnswersTask = true, LeadsCalls = true };
 
     /// <summary>Whether the node fits its requests to the model, explains their failures, and asks people for its approvals.</summary>
     public bool IsHosted { get; private init; }
@@ -44,11 +45,11 @@ internal sealed record RunPolicy
     /// <summary>Whether a replay may ask something else without a warning, since the conversation goes on while the task sleeps.</summary>
     public bool MayChangePrompt { get; private init; }
 
-    /// <summary>The defaults from which the <see cref="LoopGuard"/> applies.</summary>
-    public string EndsLoopsSince { get; private init; } = "0.4";
+    /// <summary>Whether the <see cref="LoopGuard"/> applies.</summary>
+    public bool EndsLoops(AgentNetOptions options) => LeadsCalls || options.Has(Change.AllAgentsEndLoops);
 
-    /// <summary>The defaults from which the single file that a function returns goes to the person. Null if it always goes to the model.</summary>
-    public string? GivesFilesSince { get; private init; }
+    /// <summary>Whether the single file that a function returns goes to the person, and not to the model.</summary>
+    public bool GivesFiles(AgentNetOptions options) => AnswersTask || (WritesTranscript && options.Has(Change.MembersGiveFiles));
 
     /// <summary>Returns the policy of any run but that of the added agent itself.</summary>
     public static RunPolicy Of(bool isInAddedAgent, bool hasAgent, bool isInFunction) => (isInAddedAgent, hasAgent, isInFunction) switch

@@ -5,6 +5,7 @@ using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests.Tools;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Durable.Scheduling;
 using AgentNet.Durable.Warnings;
@@ -117,7 +118,7 @@ internal sealed class TaskModels
     /// <summary>Notes a call of any agent, local or keyed. If a team only hands the conversation around, the attempt ends.</summary>
     public void NoteCall(string member, FunctionCallContent call)
     {
-        _handoffs.CheckHandoffs(member, call);
+        _handoffs.CheckHandoffs(member, call, Context.Options);
         if (_handoffs.Failure is { } loop) Fail(loop);
     }
 
@@ -147,7 +148,7 @@ internal sealed class TaskModels
     {
         if (Context.TaskHistory.Finder is not null || _failures.Keys.FirstOrDefault(IsCaughtByWorkflow) is not { } failure) return;
 
-        if (Context.Options.HasDefaultsOf("0.4")) ExceptionDispatchInfo.Throw(failure);
+        if (Context.Options.Has(Change.SwallowedFailuresFail)) ExceptionDispatchInfo.Throw(failure);
         Context.TaskHistory.Advise(CodeWarnings.FailureSwallowed(Context.Capability));
 
         // The stack of an exception ends where it was caught last.

@@ -37,7 +37,8 @@ public abstract partial class AgentContext
     /// <summary>The log of the node, which code that outlives its work may need after the services are gone.</summary>
     internal ILogger? Logger { get; init; }
 
-    internal AgentNetOptions Options => field ??= Services.GetRequiredService<AgentNetOptions>();
+    /// <summary>The options of the program. A task with a history has the defaults with which it has begun.</summary>
+    internal AgentNetOptions Options => field ??= (this as TaskContext)?.TaskHistory?.Options ?? Services.GetRequiredService<AgentNetOptions>();
 
     /// <summary>Whether the method or handler has returned.</summary>
     internal bool HasEnded { get; set; }

@@ -74,7 +74,7 @@ public sealed partial class AgentRunner(
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
     {
-        using var tenant = Tenant.UseFor(TenantId.TenantOf(run.Task.Id), new Work(run.Task, run.Origin, options.Tasks.PassOrigin));
+        using var tenant = UseTenant(run, options);
         UntrustedMark.Current = Marks.Create(run);
         var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now(), Version = Version, Route = run.Route };
         result.IsOfUndo = run.Undo is { HasBegun: true };
@@ -94,6 +94,7 @@ public sealed partial class AgentRunner(
                 ?? throw new PermanentTaskException("unknown-capability", $"{run.AgentId} does not offer '{run.Task.Capability}'.");
 
             taskHistory = await OpenHistoryAsync(run, capability, time);
+            using var asBegun = taskHistory?.Options is { } kept && kept != options ? UseTenant(run, kept) : null;
 
             // An agent that ignores the token goes on, but its attempt ends in time.
             var output = capability is null ? HandleAsync(run, reports, time.End)
@@ -158,6 +159,9 @@ public sealed partial class AgentRunner(
 
     /// <summary>Hands over the attempts that wait for a person or a sleeping sub-task, since this node is stopping.</summary>
     internal void BeginLeaving() => Histories.BeginLeaving();
+
+    private static IDisposable UseTenant(RunAttempt run, AgentNetOptions options) =>
+        Tenant.UseFor(TenantId.TenantOf(run.Task.Id), new Work(run.Task, run.Origin, options.Tasks.PassOrigin));
 
     /// <summary>The code of the handler belongs to this task, so rules, budgets and caps apply to it.</summary>
     private async ValueTask<Payload> HandleAsync(RunAttempt run, AttemptReports reports, CancellationToken cancellationToken)

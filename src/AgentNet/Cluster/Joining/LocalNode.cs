@@ -21,6 +21,10 @@ public sealed record LocalNode(string Name, Uri Url, int ProcessId)
     [JsonInclude]
     internal string? Defaults { get; init; }
 
+    /// <summary>The defaults that the node has, named or not. It is null for releases before 0.5.</summary>
+    [JsonInclude]
+    internal string? DefaultsInUse { get; init; }
+
     private static string UserFolder => Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify), "agentnet");
 
     /// <summary>Finds the running nodes that use a data folder, in the order of their names.</summary>
@@ -29,9 +33,9 @@ public sealed record LocalNode(string Name, Uri Url, int ProcessId)
     /// <summary>Finds the node that this user has started last, with any data folder.</summary>
     public static LocalNode? FindNewest() => FilesIn(UserFolder).OrderByDescending(File.GetCreationTimeUtc).Where(IsHeld).Select(Read).OfType<LocalNode>().FirstOrDefault();
 
-    /// <summary>Finds the <see cref="Defaults"/> of a running program on a data folder, also if it does not map the API.</summary>
-    internal static string? FindDefaultsOn(string dataFolder) => FilesIn(dataFolder).Concat(FilesIn(dataFolder, WithoutApi))
-        .Order().Where(IsHeld).Select(file => Read(file)?.Defaults).FirstOrDefault(defaults => defaults is not null);
+    /// <summary>Finds a running program with <see cref="Defaults"/> on a data folder, also if it does not map the API.</summary>
+    internal static LocalNode? FindProgramOn(string dataFolder) => FilesIn(dataFolder).Concat(FilesIn(dataFolder, WithoutApi))
+        .Order().Where(IsHeld).Select(Read).FirstOrDefault(node => node?.Defaults is not null);
 
     /// <summary>Explains that a program runs but cannot be reached. Returns null if there is no such program.</summary>
     /// <param name="dataFolder">Null for any folder.</param>

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using AgentNet.Agents;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Messages;
 using AgentNet.Replication;
 using AgentNet.Workers;
@@ -58,7 +59,7 @@ public sealed class AgentRegistry(ActorSystem system, AgentNetOptions options, T
     public Availability AvailabilityOf(RegisteredAgent agent) => StatusOf(agent) switch
     {
         AgentStatus.Disconnected or AgentStatus.Removed => Availability.Offline,
-        AgentStatus.Inactive when options.HasDefaultsOf("0.4") => Availability.Offline,
+        AgentStatus.Inactive when options.Has(Change.PausedAgentsAreOffline) => Availability.Offline,
         AgentStatus.Unhealthy => Availability.Unhealthy,
         _ => agent.HasHealthCheck ? Availability.Healthy : Availability.Unknown,
     };

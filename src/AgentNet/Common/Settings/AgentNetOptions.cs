@@ -5,6 +5,7 @@ using AgentNet.Audit;
 using AgentNet.Balancing;
 using AgentNet.Caps;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Settings;
 using AgentNet.HostedWorkers;
 using AgentNet.Pools;
@@ -22,7 +23,7 @@ namespace AgentNet;
 
 /// <summary>The section "AgentNet" of the configuration. The settings of Akka.NET are in hocon/node.conf, and the section "akka" overrides them.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AgentNetOptions
+public sealed partial class AgentNetOptions
 {
     public const string Section = "AgentNet";
 
@@ -35,7 +36,7 @@ public sealed class AgentNetOptions
     private const int DefaultManagementPort = 8558;
 
     /// <summary>
-    /// The release whose defaults the program uses: 0.2, 0.3, or 0.4, which is the safest. This overrides the release
+    /// The release whose defaults the program uses, from 0.2 to 0.5, which is the safest. This overrides the release
     /// in the call of AddAgentNet. A setting that is given by itself wins. See docs/reference/configuration.md.
     /// </summary>
     public string Defaults { get; set; } = DefaultSettings.First;
@@ -223,17 +224,11 @@ public sealed class AgentNetOptions
     /// <summary>Whether a command such as `agentnet dev` has started the node, whatever its environment is.</summary>
     internal bool IsForDevelopment { get; set; }
 
-    /// <summary>Whether the code or the configuration has chosen <see cref="Defaults"/>.</summary>
-    internal bool NamesDefaults { get; private set; }
-
     internal Location Location => new(Region ?? "", Zone ?? "");
 
     /// <summary>Returns a valid service name for a project such as "My Shop".</summary>
     internal static string ServiceOf(string project) =>
         string.Concat(project.Select(c => Names.IsValid($"{c}") ? char.ToLowerInvariant(c) : '-'));
-
-    /// <summary>Whether the program behaves as those of a release, where earlier ones rely on something else.</summary>
-    internal bool HasDefaultsOf(string release) => System.Version.Parse(Defaults) >= System.Version.Parse(release);
 
     /// <summary>Returns the sizes that <see cref="Pools"/> allows a pool, or null if it does not name the pool.</summary>
     internal InstanceRange? RangeOf(string pool) => new NamedSettings<PoolOptions>(Pools).Find(pool) is { } set ? InstanceRange.Parse(set.Instances) : null;
@@ -251,7 +246,7 @@ public sealed class AgentNetOptions
     public static AgentNetOptions Read(IConfiguration configuration)
     {
         var options = Read<AgentNetOptions>(configuration, Section);
-        options.NamesDefaults = configuration[DefaultSettings.Key] is not null;
+        options.ReadDefaults(configuration);
 
         // A short form to type: dotnet run -- --join http://localhost:8080
         if (configuration["join"] is { } address) options.Join = new Uri(address, UriKind.RelativeOrAbsolute);
@@ -272,7 +267,7 @@ public sealed class AgentNetOptions
         options.Uplink?.Check();
         foreach (var (name, cap) in options.Caps) cap.Check(name);
         foreach (var (name, pool) in options.Pools) InstanceRange.Check($"{Section}:Pools:{name}", pool.Instances);
-        foreach (var (name, worker) in options.HostedWorkers) worker.Complete(name, options.HasDefaultsOf("0.4"));
+        foreach (var (name, worker) in options.HostedWorkers) worker.Complete(name, options);
         foreach (var (name, webhook) in options.Webhooks) webhook.Check(name);
         foreach (var (name, schedule) in options.Schedules) schedule.Check(name);
         return options;

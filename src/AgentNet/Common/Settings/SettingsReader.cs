@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using System.Reflection;
+using AgentNet.Common.Compatibility;
 using AgentNet.Schedules;
 using AgentNet.Tasks;
 
@@ -26,7 +27,10 @@ internal sealed class SettingsReader(IConfiguration configuration)
     {
         RefuseMisspelt<T>(section, hasEntries: false);
         Collect(configuration.GetSection(section), typeof(T));
-        foreach (var (key, value) in DefaultSettings.Of(configuration)) _values.TryAdd(key, value);
+        if (configuration.GetSection(DefaultSettings.Key) is { Value: { } release } defaults && !DefaultSettings.IsKnown(release))
+            throw Wrong(defaults, $"'{defaults.Path}' cannot be '{release}'. {DefaultSettings.Advice}");
+
+        foreach (var setting in DefaultSettings.Of(configuration)) _values.TryAdd(setting.Key, setting.After);
         return new ConfigurationBuilder().AddInMemoryCollection(_values).Build().GetSection(section).Get<T>() ?? new T();
     }
 

@@ -53,7 +53,7 @@ public sealed partial class Tenant
 
         var message = goesOn ? "The task is waiting, and will continue."
             : problem.Code == "cancelled" ? "The task was cancelled."
-            : problem.IsFiltered ? $"The language model declined to answer, or {Problem.FilterWords} a text."
+            : problem.IsFiltered ? "The language model declined to answer, or its content filter blocked a text."
             : "The agent could not finish this. Try again later.";
         return new Problem(problem) { Message = message };
     }

@@ -48,7 +48,7 @@ internal sealed class LeftOutWork
     /// <summary>Returns the first work that the task must not leave out without a decision of an operator, or null.</summary>
     public RecordedOperation? Find()
     {
-        if (!_history.Holds || !_history.Services.Options.HoldChangedReplays || _isReleased) return null;
+        if (!_history.Holds || !_history.Options.Tasks.HoldChangedReplays || _isReleased) return null;
 
         while (_work.TryPeek(out var first) && !IsMissed(first)) _work.Dequeue();
         return _work.TryPeek(out var record) ? record : null;

@@ -21,7 +21,7 @@ internal static class MatchWarnings
     private const string ShiftedCode = "order-shifted";
 
     /// <summary>Whether a held task may give one use the result of another if it goes on.</summary>
-    public static bool MaySwap(Problem reason) => CodeWarnings.IsHeldFor(reason, AmbiguousCode) || CodeWarnings.IsHeldFor(reason, ShiftedCode);
+    public static bool MaySwap(ProblemReason hold) => hold.HeldFor is AmbiguousCode or ShiftedCode;
 
     public static CodeWarning UsesAmbiguous(OperationBegun use)
     {

@@ -36,6 +36,8 @@ internal sealed partial class CallOperation : Operation
     /// <summary>The id of the sub-task, once it exists.</summary>
     public string? SubTaskId { get; private set; }
 
+    public bool HasFollower => _follower is not null;
+
     /// <summary>Changes the request after the rules have judged it.</summary>
     public Action<TaskRequest>? Prepare { get; set; }
 
@@ -138,7 +140,8 @@ internal sealed partial class CallOperation : Operation
     /// <param name="existing">Null if the sub-task is new.</param>
     private async Task<TaskEnded> WaitAsync(string id, TaskInfo? existing, bool isQuestion)
     {
-        var isChosen = History.SleepsWhilePaused || (isQuestion ? Services.Options.SleepOnQuestions : Services.Options.SleepOnCalls);
+        var isChosen = History.SleepsWhilePaused
+            || (isQuestion ? History.Options.Tasks.SleepOnQuestions : History.Options.Tasks.SleepOnCalls);
 
         // An id that the code has chosen may belong to the sub-task of another task, whose end would not wake this one.
         var isOwn = existing is null || Tenant.Current.Enter(existing.Request.ParentId) == Tenant.Current.Enter(History.TaskId);
@@ -151,7 +154,7 @@ internal sealed partial class CallOperation : Operation
                 return ended;
 
             if (_follower is not null) await _follower.CatchUpAsync(Scope.Stop);
-            if (Services.Options.SleepOnCalls) await Services.Tasks.AllowSleepingTreesAsync(Scope.Stop);
+            if (History.Options.Tasks.SleepOnCalls) await Services.Tasks.AllowSleepingTreesAsync(Scope.Stop);
             _canSleep = true;
             History.EndLooking(this, isNew: isPaused && existing is null);
         }

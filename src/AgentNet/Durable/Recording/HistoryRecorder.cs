@@ -12,7 +12,9 @@ namespace AgentNet.Durable.Recording;
 /// <summary>Adds the entries of an attempt, and knows which must be stored before an effect begins. Used under the lock of its history.</summary>
 internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
 {
-    private readonly HistoryWriter _writer = new(history.Services.Store, history.TaskId, stored.NextRow, history.CancellationToken);
+    private readonly HistoryWriter _writer =
+        new(history.Services.Store, history.TaskId, stored.NextRow, history.Services.DefaultsOf(stored), history.CancellationToken);
+
     private readonly Dictionary<string, int> _slotCounts = [];
     private readonly HashSet<string> _slots =
         [.. stored.Operations.Where(record => record.Begun.Kind is not (OperationKind.Saved or OperationKind.Value)).Select(record => record.Begun.Slot)];
@@ -67,6 +69,9 @@ internal sealed class HistoryRecorder(TaskHistory history, StoredHistory stored)
 
         // A task that must never repeat a call has to know each one, also after a crash. So has a race, to cancel the calls of its losers.
         if (begun.Kind == OperationKind.Call && (history.HoldsFor(operation) || operation.Scope.IsInRace)) MarkAllDecisive();
+
+        // The response of a keyed agent depends on the defaults, which the first row records.
+        if (operation is CallOperation { HasFollower: true } && !HasRows) MarkAllDecisive();
 
         // An updated agent finishes only the calls that have begun. Its model would make any other one again, with a new idempotency key.
         if (operation is StepOperation { IsStoredFirst: true }) MarkAllDecisive();

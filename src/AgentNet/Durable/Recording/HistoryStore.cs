@@ -40,7 +40,14 @@ internal sealed class HistoryStore(Database database, PayloadStore payloads)
         // The closing row does not count, so an attempt that reads it finds its next row taken too.
         var isClosed = rows.Values is [.., { Writer: Closer }];
         var nextRow = rows.Count == 0 ? 0 : rows.Keys[^1] + (isClosed ? 0 : 1);
-        return new StoredHistory(rows.Values.SelectMany(row => row.Entries), values, nextRow) { IsClosed = isClosed };
+
+        // The first releases stored steps without a history.
+        var hasBegun = nextRow > 0 || values.Keys.Any(Slots.IsOfStep);
+        return new StoredHistory(rows.Values.SelectMany(row => row.Entries), values, nextRow)
+        {
+            IsClosed = isClosed,
+            Defaults = rows.Values.LastOrDefault(row => row.HasDefaults)?.Defaults ?? (hasBegun ? null : ""),
+        };
     }
 
     /// <summary>Adds a row and values in one transaction, and waits while the database is unavailable.</summary>

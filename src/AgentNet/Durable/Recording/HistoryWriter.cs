@@ -9,7 +9,7 @@ namespace AgentNet.Durable.Recording;
 /// Stores the entries of an attempt in their order. All that are ready share one commit. Rows are numbered without gaps, so of two attempts that run at
 /// the same time only one can go on.
 /// </summary>
-internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextRow, CancellationToken cancellationToken)
+internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextRow, string? defaults, CancellationToken cancellationToken)
 {
     private const int MaxRowBytes = 1 << 20;
 
@@ -100,7 +100,9 @@ internal sealed class HistoryWriter(HistoryStore store, string taskId, int nextR
 
     private async Task<bool> AppendAsync(HistoryRow row, List<NamedValue> values)
     {
-        if (await store.AppendAsync(taskId, _nextRow++, row, values, cancellationToken, Check)) return true;
+        // A task that starts over replays nothing, so its next round gets the defaults of the program.
+        if (row.Entries.Any(entry => entry.Round is not null)) defaults = "";
+        if (await store.AppendAsync(taskId, _nextRow++, row.With(defaults), values, cancellationToken, Check)) return true;
 
         // The cancellation of this attempt is on its way. If the attempt ended first, that would not reach its running steps.
         var stored = await Retry.WhileUnavailableAsync(() => store.ReadAsync(taskId, cancellationToken), cancellationToken);

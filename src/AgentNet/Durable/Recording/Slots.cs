@@ -7,4 +7,6 @@ internal static class Slots
     public const string TeamSessionStep = "session of the team";
 
     public static string OfStep(string step) => $"step {step}";
+
+    public static bool IsOfStep(string slot) => slot.StartsWith(OfStep(""), StringComparison.Ordinal);
 }

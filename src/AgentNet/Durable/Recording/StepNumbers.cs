@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using AgentNet.Common.Compatibility;
 
 namespace AgentNet.Durable.Recording;
 
@@ -13,7 +14,7 @@ internal sealed partial class StepNumbers(StoredHistory history, AgentNetOptions
         ? null
         : [.. history.Summarize().Where(step => !IsKeptFailure(step.Name)).Select(step => step.Number)];
 
-    public static bool HaveGaps(AgentNetOptions options) => !options.HasDefaultsOf("0.4");
+    public static bool HaveGaps(AgentNetOptions options) => !options.Has(Change.StepNumbersHaveNoGaps);
 
     /// <summary>Whether a step only keeps the exception of a request to a model for replays.</summary>
     public static bool IsKeptFailure(string name) => KeptFailure().IsMatch(name);

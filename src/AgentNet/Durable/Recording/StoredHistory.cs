@@ -47,6 +47,9 @@ internal sealed partial class StoredHistory
     /// <summary>Whether a retry continues the task, so that no row can follow.</summary>
     public bool IsClosed { get; init; }
 
+    /// <summary>The defaults with which the task has begun. Empty if it has stored nothing, and null if an earlier release has begun it.</summary>
+    public string? Defaults { get; init; } = "";
+
     /// <summary>The round of a task that has started over, or null.</summary>
     public RoundBegun? Round { get; private set; }
 

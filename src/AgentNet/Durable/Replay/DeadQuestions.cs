@@ -30,7 +30,7 @@ internal sealed class DeadQuestions(TaskHistory history, StoredHistory stored)
     /// <summary>Begins to watch whether the code awaits a question.</summary>
     public void Watch(CallOperation question, Task task)
     {
-        if (!Services.Options.WithdrawLostQuestions) return;
+        if (!history.Options.Tasks.WithdrawLostQuestions) return;
 
         lock (history.Lock) (_notAwaitedYet ??= []).Add((question, task));
     }

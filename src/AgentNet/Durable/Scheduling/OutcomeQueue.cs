@@ -151,6 +151,6 @@ internal sealed class OutcomeQueue(TaskHistory history, int endCount)
 
         outcome.End.HasThrown = outcome.Error is null;
         outcome.End.IsFinal = step.Branches is [{ Tries.HasGivenUp: true }];
-        if (history.Services.Options.RecordSteps) outcome.End.Stack = StackText.Of(error);
+        if (history.Options.Tasks.RecordSteps) outcome.End.Stack = StackText.Of(error);
     }
 }

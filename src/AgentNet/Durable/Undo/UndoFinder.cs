@@ -19,6 +19,7 @@ internal sealed class UndoFinder
     private ITimer? _timer;
     private int _missing;
     private string? _obstacle;
+    private bool _mayReuse;
 
     /// <param name="undos">The history of the undos.</param>
     public UndoFinder(TaskHistory undos, StoredHistory stored, List<Undoable> wanted, uint version)
@@ -51,8 +52,10 @@ internal sealed class UndoFinder
         catch (TaskSleepsException) when (History.Pause is { } pause)
         {
             if (pause.Result.Problem?.Code == TaskPostponedException.Code) Undos.Abandon();
-            if (pause.Result.Problem is { } reason)
-                _obstacle = CodeWarnings.IsHeldFor(reason, CodeWarnings.UnreadableCode) ? $"{UndoRunner.ReuseAdvice} {reason.Message}" : reason.Message;
+            if (pause.Result.Problem is not { } problem) return;
+
+            _mayReuse = problem.Reason.HeldFor == CodeWarnings.UnreadableCode;
+            _obstacle = _mayReuse ? $"{UndoRunner.ReuseAdvice} {problem.Message}" : problem.Message;
         }
         catch (Exception error) when (!History.CancellationToken.IsCancellationRequested)
         {
@@ -70,9 +73,12 @@ internal sealed class UndoFinder
     public Operation Get(Undoable work) => _wanted[work.Operation.Number] switch
     {
         { Undo: not null } operation => operation,
-        null => throw new AgentNetException(
+        null => throw new AgentNetException(new Problem(
             Problem.UndoFailed, $"The replay does not get to it. {(_obstacle ?? "The method takes another way").TrimEnd('.')}. After an update, go back."
-                + (FunctionStepNames.FindCall(work.Operation) is null ? "" : " If a tool was renamed, give it FormerlyNamed.")),
+                + (FunctionStepNames.FindCall(work.Operation) is null ? "" : " If a tool was renamed, give it FormerlyNamed."))
+        {
+            Attached = new ProblemReason { MayReuse = _mayReuse },
+        }),
         _ => throw new PermanentTaskException(Problem.UndoFailed, "This version of the code names none. Run the version that has done the work."),
     };
 
@@ -141,7 +147,7 @@ internal sealed class UndoFinder
                 entries.AddRange([new HistoryEntry { Held = $"{CodeWarnings.UnreadableCode} {name}" }, new HistoryEntry { Reuse = true }]);
         }
 
-        return new StoredHistory(entries, values, stored.NextRow);
+        return new StoredHistory(entries, values, stored.NextRow) { Defaults = stored.Defaults };
     }
 
     private void LeaveIfQuiet()

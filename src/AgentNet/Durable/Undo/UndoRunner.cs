@@ -23,10 +23,8 @@ internal sealed class UndoRunner
         _log = stored.UndoLog;
         _plan = _log.Plan(run.Task.TakesBack ? TaskState.Cancelled : run.Undo.Ending.State);
         var round = new HistoryEntry { Round = new RoundBegun { Number = UndoLog.Round } };
-        History = new TaskHistory(services, run, new StoredHistory([round, .. stored.UndoEntries!], stored.Values, stored.NextRow), version, cancellationToken)
-        {
-            Undoer = this,
-        };
+        var undos = new StoredHistory([round, .. stored.UndoEntries!], stored.Values, stored.NextRow) { Defaults = stored.Defaults };
+        History = new TaskHistory(services, run, undos, version, cancellationToken) { Undoer = this };
         Finder = new UndoFinder(History, stored, _plan.FindAll(work => work is { IsDue: true, SubTaskId: null }), version);
     }
 
@@ -47,7 +45,8 @@ internal sealed class UndoRunner
 
             var begun = new HistoryEntry { Undo = new UndoEntry { BegunAt = services.Clock.GetUtcNow().ToUnixTimeMilliseconds() } };
             var shared = await SharedUndos.FindAsync(services, run.Task, stored, cancellationToken);
-            await services.Store.AppendAsync(run.Task.Id, stored.NextRow, new HistoryRow { Entries = { shared, begun } }, [], cancellationToken);
+            var row = new HistoryRow { Entries = { shared, begun } }.With(stored.Defaults);
+            await services.Store.AppendAsync(run.Task.Id, stored.NextRow, row, [], cancellationToken);
         }
     }
 
@@ -97,10 +96,12 @@ internal sealed class UndoRunner
         }
         catch (Exception error) when (error is not (TaskSleepsException or TaskPostponedException) && !History.CancellationToken.IsCancellationRequested)
         {
-            var message = $"The undo of '{work.Name}' has failed: {Problem.Of(error).Message}";
-            throw error is PermanentTaskException
-                ? new PermanentTaskException(Problem.UndoFailed, message, error)
-                : new AgentNetException(Problem.UndoFailed, message, error);
+            var cause = Problem.Of(error);
+            var failure = new Problem(Problem.UndoFailed, $"The undo of '{work.Name}' has failed: {cause.Message}")
+            {
+                Attached = new ProblemReason { MayReuse = cause.Reason.MayReuse },
+            };
+            throw error is PermanentTaskException ? PermanentTaskException.Of(failure, error) : new AgentNetException(failure, error);
         }
 
         if (work.Result is not null) return;
@@ -133,7 +134,7 @@ internal sealed class UndoRunner
         if (outcome.Error is { } unreadable) throw new PermanentTaskException(Problem.UndoFailed, unreadable.Message, unreadable);
 
         if (_log.FindDifference(work.Operation) is { } difference)
-            CheckCopy(CodeWarnings.ResultDiffers(work.Name, difference), holds: History.Holds && History.Services.Options.HoldChangedValues);
+            CheckCopy(CodeWarnings.ResultDiffers(work.Name, difference), holds: History.Holds && History.Options.Tasks.HoldChangedValues);
         if (outcome.Warning is { } loss) CheckCopy(loss, History.Holds);
 
         await operation.Undo!(outcome.Value);
@@ -154,7 +155,8 @@ internal sealed class UndoRunner
     /// <summary>An undo that gets a changed copy of its result may do nothing, and would count as done.</summary>
     private void CheckCopy(CodeWarning change, bool holds)
     {
-        if (holds && !History.IsAccepted(change)) throw new PermanentTaskException(Problem.UndoFailed, $"{ReuseAdvice} {change.Message}");
+        if (holds && !History.IsAccepted(change))
+            throw new PermanentTaskException(Problem.UndoFailed, $"{ReuseAdvice} {change.Message}") { Reason = new() { MayReuse = true } };
 
         History.Advise(change);
     }

@@ -8,14 +8,16 @@ internal static class CodeWarnings
     public const string CallChangedCode = "call-changed";
     public const string MismatchCode = "stored-data-mismatch";
     public const string UnreadableCode = "result-unreadable";
-    public const string DropAdvice = "Or drop the call with `agentnet retry ID --again`: the model can then make a new one.";
+
+    private const string DropAdvice = "Or drop the call with `agentnet retry ID --again`: the model can then make a new one.";
 
     /// <summary>Returns why a task is held, and what lets it go on. A correction of the code cannot take back a call that is stored.</summary>
     public static Problem ExplainHold(CodeWarning warning) => new(Problem.Held, warning.Code == CallChangedCode
         ? $"{warning.Message} This task then needs `agentnet retry ID` with --reuse if it is the same call, or with --again if it is another one. ({warning.Code})"
-        : $"{warning.Message} ({warning.Code})");
-
-    public static bool IsHeldFor(Problem reason, string code) => reason.Message.EndsWith($"({code})", StringComparison.Ordinal);
+        : $"{warning.Message} ({warning.Code})")
+    {
+        Attached = new ProblemReason { HeldFor = warning.Code, Subject = warning.Subject.TrimEnd('/'), MayDrop = warning.MayDrop },
+    };
 
     public static CodeWarning CallChanged(string capability, IEnumerable<string> fields) => new(
         CallChangedCode,
@@ -66,7 +68,7 @@ internal static class CodeWarnings
     /// <summary>Says that a begun call cannot run any more, and how an operator drops it.</summary>
     /// <param name="place">Tells the call from others of its function, since an operator decides about each.</param>
     public static CodeWarning CallObsolete(string function, string place, string problem) =>
-        new(MismatchCode, $"{function} ({place})", $"{FunctionChanged(function, problem).Message} {DropAdvice}");
+        new(MismatchCode, $"{function} ({place})", $"{FunctionChanged(function, problem).Message} {DropAdvice}") { MayDrop = true };
 
     public static CodeWarning NotDurable(string part, string reason) => new("not-durable", part, $"'{part}' runs again after a crash or a sleep: {reason}");
 

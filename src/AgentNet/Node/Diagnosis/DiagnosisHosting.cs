@@ -7,7 +7,6 @@ internal static class DiagnosisHosting
     public static IServiceCollection AddDiagnosis(this IServiceCollection services, IConfiguration configuration) => services
         .AddHostedService<HeldTaskMetrics>()
         .AddSingleton<RuleFindings>()
-        .AddSingleton(provider => ActivatorUtilities.CreateInstance<DefaultsCheck>(provider, configuration))
-        .AddStartCheck(provider => provider.GetRequiredService<DefaultsCheck>().Log())
+        .AddSingleton<DefaultsCheck>()
         .AddStartCheck(provider => ActivatorUtilities.CreateInstance<SettingWarnings>(provider, configuration).Log());
 }

@@ -94,7 +94,7 @@ internal sealed class DryRunner(
         if (dry.Refusal is { } refusal) return verdict.As(Forecast.Unknown, refusal, Refusals.Code);
         if (dry.Hold is { } hold)
         {
-            var warning = dry.Warnings.LastOrDefault(one => CodeWarnings.IsHeldFor(hold, one.Code));
+            var warning = dry.Warnings.LastOrDefault(one => one.Code == hold.Reason.HeldFor);
             return verdict.As(task.IsHeld ? Forecast.StillHeld : Forecast.Held, warning?.Message ?? hold.Message, warning?.Code);
         }
 

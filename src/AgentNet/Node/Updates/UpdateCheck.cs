@@ -95,6 +95,7 @@ internal sealed class UpdateCheck(
     private async Task<Forecaster> OpenAsync(CancellationToken cancellationToken)
     {
         database.OpenForReading();
+        services.GetRequiredService<DefaultsStore>().Read();
         services.GetRequiredService<SealKeyStore>().Open();
         var state = new InlineActor<SharedState>(services.GetRequiredService<ActorSystem>(), Refusals.RefuseState);
         services.GetRequiredService<SharedState>().StandAlone(new Lazy<IActorRef>(state));

@@ -1,7 +1,6 @@
 using AgentNet.Common;
 using AgentNet.Durable.Matching;
 using AgentNet.Durable.Recording;
-using AgentNet.Durable.Undo;
 using AgentNet.Durable.Warnings;
 using AgentNet.Messages;
 using AgentNet.Messaging;
@@ -118,23 +117,23 @@ public sealed partial class RetryClient
         if (!string.IsNullOrEmpty(options.From) || options.Budget is not null)
             throw new AgentNetException("invalid-request", $"Task '{id}' is held. Leave out 'from' and 'budget', which are for failed tasks.");
 
-        var isAtUndo = CodeWarnings.IsHeldFor(task.Problem, Problem.UndoFailed) || CodeWarnings.IsHeldFor(task.Problem, Problem.UndoCrashed);
-        if (isAtUndo && (options.Again || (options.Reuse && !task.Problem.Message.Contains(UndoRunner.ReuseAdvice, StringComparison.Ordinal))))
+        var hold = task.Problem.Reason;
+        var isAtUndo = hold.HeldFor is Problem.UndoFailed or Problem.UndoCrashed;
+        if (isAtUndo && (options.Again || (options.Reuse && !hold.MayReuse)))
             throw new AgentNetException("invalid-request", $"Task '{id}' is held at an undo. Leave out 'reuse' and 'again', or use 'skipUndo'.");
-        if (options.Again && task.Problem.Message.Contains(CodeWarnings.DropAdvice, StringComparison.Ordinal)) return new RetryPlan(id, id) { IsHeld = true };
-        if ((options.Reuse || options.Again) && CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.MismatchCode))
+        if (options.Again && hold.MayDrop) return new RetryPlan(id, id) { IsHeld = true };
+        if ((options.Reuse || options.Again) && hold.HeldFor == CodeWarnings.MismatchCode)
             throw new AgentNetException("invalid-request", $"Task '{id}' cannot go on with this version of its code. {task.Problem.Message}");
-        if (options.Again && !CodeWarnings.IsHeldFor(task.Problem, CodeWarnings.CallChangedCode))
+        if (options.Again && hold.HeldFor != CodeWarnings.CallChangedCode)
             throw new AgentNetException("invalid-request", $"Task '{id}' has no call that could run again. With 'reuse' it goes on despite this: {task.Problem.Message}");
 
         TaskOperation[] again = options.Again ? [Subject("call", "with its new input")]
-            : options.Reuse && MatchWarnings.MaySwap(task.Problem) ? [Subject("step", "possibly for some items twice, and for others never")]
+            : options.Reuse && MatchWarnings.MaySwap(hold) ? [Subject("step", "possibly for some items twice, and for others never")]
             : [];
         return new RetryPlan(id, id) { IsHeld = true, Again = again };
 
-        // Most reasons name the call or step first, in quotes.
         TaskOperation Subject(string kind, string note) =>
-            new(0, kind, task.Problem.Message.Split('\'').ElementAtOrDefault(1) ?? task.Request.Capability, TaskOperation.Completed, Note: note);
+            new(0, kind, hold.Subject == "" ? task.Request.Capability : hold.Subject, TaskOperation.Completed, Note: note);
     }
 
     private async Task<(RetryPlan Plan, TaskRequest Request)> PrepareAsync(string taskId, RetryOptions options, CancellationToken cancellationToken)

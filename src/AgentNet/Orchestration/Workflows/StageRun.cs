@@ -50,7 +50,10 @@ internal sealed class StageRun
     public StageRun Cause { get; private set; }
 
     public Problem Reason =>
-        new(_problem?.Code ?? "", $"The stage '{Stage.Id}' failed{(Total > 1 ? $" in {_failed} of {Total} tasks" : "")}: {_problem?.Message}");
+        new(_problem?.Code ?? "", $"The stage '{Stage.Id}' failed{(Total > 1 ? $" in {_failed} of {Total} tasks" : "")}: {_problem?.Message}")
+        {
+            Attached = _problem?.Attached,
+        };
 
     /// <summary>The result of each task in order; null for a task that did not complete.</summary>
     public IEnumerable<Payload?> Results => TaskIds.Select(id => _outcomes[id].Result);

@@ -44,7 +44,7 @@ internal sealed class WorkflowRun(
     private long _lastTurn;
 
     private bool MaySleepOnTasks =>
-        context.TaskHistory.Services.Options.SleepOnCalls && _stages.Values.Sum(stage => stage.Total) <= MaxTasksToSleep;
+        context.TaskHistory.Options.Tasks.SleepOnCalls && _stages.Values.Sum(stage => stage.Total) <= MaxTasksToSleep;
 
     private bool CanSleepOnTasks => _asleep.Count == _open.Count && _unsent.Count == 0 && MaySleepOnTasks;
 
@@ -62,7 +62,7 @@ internal sealed class WorkflowRun(
         var output = _stages[workflow.Output];
         return output.State == StageState.Completed
             ? await ReadResultAsync(output)
-            : throw new PermanentTaskException(output.Cause.Reason.Code, output.Cause.Reason.Message);
+            : throw PermanentTaskException.Of(output.Cause.Reason);
     }
 
     /// <summary>Returns when tasks of the run have ended or all sleep, a stage has waited long enough, or there may be room for more tasks.</summary>

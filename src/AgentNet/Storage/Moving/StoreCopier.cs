@@ -1,4 +1,5 @@
 using System.Data.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Storage.Postgres;
 using AgentNet.Storage.Replication;
 
@@ -48,6 +49,7 @@ internal sealed class StoreCopier(IRowSource source, StoreTables target, Action<
         // An earlier run may have had a newer copy of the same store as its source.
         foreach (var other in Tables.Names.Except(tables.Select(table => table.Key))) Clear(target, other);
         var kept = tables.Sum(table => WorkOn(table.Key, () => Copy(table.Key, table.Value)));
+        CopyRelease();
         target.Finish(source.ReadJournalCounter());
 
         _progress = _progress with { IsVerifying = true, Rows = 0 };
@@ -59,6 +61,15 @@ internal sealed class StoreCopier(IRowSource source, StoreTables target, Action<
         LocalSettings.Contains(setting) || Array.Exists(LocalPrefixes, prefix => setting.StartsWith(prefix, StringComparison.Ordinal));
 
     private static long SizeOf(object?[] row) => row.Sum(value => value switch { byte[] bytes => bytes.Length, string text => text.Length, _ => 0L });
+
+    /// <summary>The target has the newest schema, which no longer tells the release of the source.</summary>
+    private void CopyRelease()
+    {
+        var tables = source.ReadTables();
+        var release = source.FindSetting(DefaultsStore.ReleaseSetting)
+            ?? EarlierRelease.OfSchema((table, column) => tables.GetValueOrDefault(table, []).Contains(column)).Name;
+        target.Write([StoredSettings.Save(DefaultsStore.ReleaseSetting, release)]);
+    }
 
     private long WorkOn(string table, Func<long> work)
     {
@@ -146,7 +157,7 @@ internal sealed class StoreCopier(IRowSource source, StoreTables target, Action<
     private void Read(IRowSource place, string table, string[] columns, bool isCounted, Action<object?[]> use) => place.Read(table, columns, row =>
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (table != Settings || !IsLocal((string)row[0]!)) use(row);
+        if (table != Settings || (row[0] is string name and not DefaultsStore.ReleaseSetting && !IsLocal(name))) use(row);
         if (!isCounted) return;
 
         _progress = _progress with { Rows = _progress.Rows + 1 };

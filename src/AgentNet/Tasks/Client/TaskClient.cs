@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Schemas;
 using AgentNet.Common.Tenants;
 using AgentNet.Messages;
@@ -42,7 +43,7 @@ public sealed partial class TaskClient(
     internal AgentNetOptions Options => admission.Options;
 
     /// <summary>Programs for 0.2 may repeat an id at each start, and expect its task to exist even after it has expired.</summary>
-    private bool RefusesDeletedIds => admission.Options.HasDefaultsOf("0.3");
+    private bool RefusesDeletedIds => admission.Options.Has(Change.DeletedIdsAreRefused);
 
     /// <summary>Submits a task. When this returns, the task is in the journal and will be done. A task without an id gets one.</summary>
     public async Task<SubmittedTask> SubmitAsync(TaskRequest task, CancellationToken cancellationToken = default) =>

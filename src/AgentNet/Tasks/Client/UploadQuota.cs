@@ -1,6 +1,7 @@
 using System.Globalization;
 using AgentNet.Caps;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Messages;
 using AgentNet.Tenants;
 
@@ -25,7 +26,7 @@ internal sealed class UploadQuota(UploadStore store, AgentNetOptions options, Ti
         if (!sender.IsRestricted || sender.IsAtWork) return [];
 
         var caps = _caps.Where(cap => cap.FindKey(sender.Name, sender.Mark) is not null).ToList();
-        if (options.HasDefaultsOf("0.4") && !caps.Exists(cap => cap.Options.For == Cap.ForPerson)) caps.Add(Default);
+        if (options.Has(Change.UploadsHaveQuota) && !caps.Exists(cap => cap.Options.For == Cap.ForPerson)) caps.Add(Default);
 
         // The default has no name in the table, since a setting may have the same.
         return caps.ConvertAll(cap => new UploadCount(cap, cap == Default ? "" : cap.Name, cap.FindKey(sender.Name, sender.Mark)!, cap.EndOf(Now)));

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.Audit;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Storage;
@@ -147,7 +148,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         if (task.Request.Capability != Question.Capability) throw new AgentNetException("invalid-request", $"Task '{questionId}' is not a question. See `agentnet inbox`.");
 
         var answer = FourEyes.Check(task, caller, Check(task, await ReadAsync(task, cancellationToken), text) with { By = by });
-        if (IsOwnApproval(task, answer) && tasks.Options.HasDefaultsOf("0.4"))
+        if (IsOwnApproval(task, answer) && tasks.Options.Has(Change.OwnApprovalIsRefused))
             throw new AgentNetException(Problem.NotAllowed, $"'{by}' has asked for this, and cannot approve it. The question stays open for a colleague.");
 
         try

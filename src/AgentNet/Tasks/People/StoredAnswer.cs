@@ -1,5 +1,6 @@
 using System.Text;
 using AgentNet.Agents;
+using AgentNet.Common.Compatibility;
 using AgentNet.People;
 
 namespace AgentNet.Tasks.People;
@@ -21,7 +22,7 @@ internal sealed class StoredAnswer<T>(string text, string? by = null)
     public string? By => by;
 
     /// <exception cref="NotSupportedException">JSON cannot create the type.</exception>
-    public static AnswerForm FormOf(AgentNetOptions options) => options.HasDefaultsOf("0.4") ? StrictForm : LenientForm;
+    public static AnswerForm FormOf(AgentNetOptions options) => options.Has(Change.TypedAnswersAreStrict) ? StrictForm : LenientForm;
 
     public Answer<T> ToAnswer() => new(_value, by);
 }

@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Pools;
 using AgentNet.Workers.HostedWorkers;
 
@@ -78,11 +79,10 @@ public sealed class HostedWorkerOptions
     internal InstanceRange? ReadInstances() => InstanceRange.Parse(Instances);
 
     /// <summary>Applies the defaults, and checks the result.</summary>
-    /// <param name="hasNewDefaults">Whether the program has the defaults of 0.4 or later.</param>
-    internal void Complete(string name, bool hasNewDefaults)
+    internal void Complete(string name, AgentNetOptions node)
     {
-        IsSandbox = Image is not null && (Sandbox ?? hasNewDefaults);
-        if (hasNewDefaults) StartTimeout ??= DefaultStartTimeout;
+        IsSandbox = Image is not null && (Sandbox ?? node.Has(Change.ContainersAreSandboxes));
+        if (node.Has(Change.WorkersHaveStartTimeout)) StartTimeout ??= DefaultStartTimeout;
         Check(name);
     }
 

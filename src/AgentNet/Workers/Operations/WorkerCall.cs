@@ -43,7 +43,7 @@ internal sealed class WorkerCall(WorkerHistory history, WorkerClient workers, Au
         ApprovalId = null;
         if (found.ContainsKey(Id) || known?.State == TaskState.Completed) _ended = known!.EndedAt > 0 ? known : null;
         else _refusal = await SubmitAsync(known, cancellationToken);
-        IsPaused = history.Services.Options.SleepOnCalls && found.GetValueOrDefault(Id) is { EndedAt: 0, PausedSince: > 0 };
+        IsPaused = history.Options.SleepOnCalls && found.GetValueOrDefault(Id) is { EndedAt: 0, PausedSince: > 0 };
     }
 
     /// <summary>Whether the call has ended, and its parent has no place to continue yet.</summary>
@@ -55,7 +55,7 @@ internal sealed class WorkerCall(WorkerHistory history, WorkerClient workers, Au
     {
         if (_ended is not null) return Tasks.WaitForPlaceAsync(history.TaskId, stop);
         if (ApprovalId is not null) return Tasks.WaitAsync(ApprovalId, stop);
-        if (history.Services.Options.SleepOnCalls && !IsPaused) return Tasks.WaitUnlessPausedAsync(Id, isOpen: false, isUrgent: false, stop);
+        if (history.Options.SleepOnCalls && !IsPaused) return Tasks.WaitUnlessPausedAsync(Id, isOpen: false, isUrgent: false, stop);
         return Tasks.WaitAsync(Id, stop);
     }
 

@@ -1,6 +1,7 @@
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
+using AgentNet.Tasks;
 
 namespace AgentNet.Workers.Operations;
 
@@ -24,6 +25,9 @@ internal sealed class WorkerHistory(TaskHistories services, WorkToken work, Task
 
     public string TaskId => request.Id;
 
+    /// <summary>The options with the defaults of the task. They are known once the history has been read.</summary>
+    public TaskOptions Options { get; private set; } = null!;
+
     /// <summary>Held while rules judge a call, so that parallel calls see each other.</summary>
     public SemaphoreSlim Judging { get; } = new(1);
 
@@ -46,7 +50,8 @@ internal sealed class WorkerHistory(TaskHistories services, WorkToken work, Task
                 {
                     // The lease is checked after the read. If a newer attempt writes after that, this row's number is taken.
                     await workers.RenewAsync(work, cancellationToken);
-                    if (!await services.Store.AppendAsync(TaskId, _nextRow++, change.Row, change.Values, cancellationToken, _check)) continue;
+                    var row = change.Row.With(services.DefaultsOf(stored));
+                    if (!await services.Store.AppendAsync(TaskId, _nextRow++, row, change.Values, cancellationToken, _check)) continue;
                 }
 
                 _stored = stored;
@@ -64,6 +69,7 @@ internal sealed class WorkerHistory(TaskHistories services, WorkToken work, Task
         _check = new HistoryCheck(services.Store, TaskId);
         var stored = await services.ReadOrInheritAsync(Request, cancellationToken);
         _nextRow = stored.NextRow;
+        Options = services.OptionsOf(stored).Tasks;
         return stored;
     }
 }

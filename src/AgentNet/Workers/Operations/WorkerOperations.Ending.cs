@@ -22,7 +22,6 @@ internal sealed partial class WorkerOperations
 
         var sleep = new AttemptResult { Sleeps = true };
         await ChangeLastAsync(workers, work, PlanAsync, cancellationToken);
-        if (sleep.AwaitedQuestions.Count > 0 && services.Options.SleepOnCalls) await services.Tasks.AllowSleepingTreesAsync(cancellationToken);
         sleep.MayLeaveMemory = services.Format.IsInUse(Feature.SleepingTrees);
         await workers.EndAsync(work, sleep, cancellationToken);
 
@@ -38,7 +37,7 @@ internal sealed partial class WorkerOperations
                     until = Math.Min(until, begun.Until);
                 else if (begun.Kind == OperationKind.Call && await FindApprovalAsync(history, begun) is { } approval)
                     sleep.AwaitedQuestions.Add(approval);
-                else if (begun.Kind == OperationKind.Call && (begun.Name == Question.Capability || services.Options.SleepOnCalls))
+                else if (begun.Kind == OperationKind.Call && (begun.Name == Question.Capability || history.Options.SleepOnCalls))
                     sleep.AwaitedQuestions.Add(TaskIds.OfCall(history.TaskId, begun.Slot, 1));
                 else
                     throw new AgentNetException("invalid-request", $"The task cannot sleep during '{begun.Name}'. List only operations with 'canSleep'.");
@@ -47,12 +46,13 @@ internal sealed partial class WorkerOperations
             }
 
             sleep.RetryAfter = Math.Max(1, until - now.ToUnixTimeMilliseconds());
+            if (sleep.AwaitedQuestions.Count > 0 && history.Options.SleepOnCalls) await services.Tasks.AllowSleepingTreesAsync(cancellationToken);
         }
 
         // If the approval has just been given, its question wakes the task at once.
         async Task<string?> FindApprovalAsync(WorkerHistory history, OperationBegun call) =>
             await new WorkerRuleCheck(history, workers, call).FindQuestionIdAsync(cancellationToken) is { } question
-            && !(services.Options.SleepOnCalls && await services.FindAsync(TaskIds.OfCall(history.TaskId, call.Slot, 1), cancellationToken) is not null)
+            && !(history.Options.SleepOnCalls && await services.FindAsync(TaskIds.OfCall(history.TaskId, call.Slot, 1), cancellationToken) is not null)
                 ? question
                 : null;
     }

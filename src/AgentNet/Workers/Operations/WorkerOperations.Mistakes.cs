@@ -16,13 +16,14 @@ internal sealed partial class WorkerOperations
         var warning = mistake.ToWarning();
         var history = await OpenAsync(workers, work, cancellationToken);
         using var tenant = Tenant.UseFor(history.Request);
-        var mayHold = mistake.CanHold && services.Options.ChangedCalls == ChangedCalls.Hold;
-        if (mayHold && await history.UpdateAsync(workers, TryHold, cancellationToken)) throw await HoldAsync(workers, history, warning, cancellationToken);
+        if (mistake.CanHold && await history.UpdateAsync(workers, TryHold, cancellationToken))
+            throw await HoldAsync(workers, history, warning, cancellationToken);
 
         await WarnAsync(history, warning, cancellationToken);
 
         bool TryHold(HistoryChange change)
         {
+            if (history.Options.ChangedCalls != ChangedCalls.Hold) return false;
             if (change.Stored.FindDecision(warning.Code, warning.Subject) == true) return false;
 
             change.Add(new HistoryEntry { Held = $"{warning.Code} {warning.Subject}" });

@@ -13,7 +13,7 @@ var refund = AIFunctionFactory.Create((int order) => $"Order {order} is refunded
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddAuthentication().AddCookie();
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent("support", _ =>
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent("support", _ =>
 {
     var triage = model.AsAIAgent(name: "triage", instructions: "Find out what the customer needs.");
     var billing = model.AsAIAgent(name: "billing", description: "Refunds orders.", tools: [refund]);

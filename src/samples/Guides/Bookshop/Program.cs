@@ -2,7 +2,7 @@ using AgentNet;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddSingleton<Catalog>();
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent<Librarian>().AddAgent<Seller>());
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent<Librarian>().AddAgent<Seller>());
 
 var app = builder.Build();
 app.MapAgentNet();

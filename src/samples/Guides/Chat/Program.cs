@@ -11,7 +11,7 @@ var track = AIFunctionFactory.Create(
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddAuthentication().AddCookie();
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent(model.AsAIAgent(name: "support", tools: [track])));
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent(model.AsAIAgent(name: "support", tools: [track])));
 
 var app = builder.Build();
 app.MapAgentChat("/chat", "support").RequireAuthorization();

@@ -8,7 +8,7 @@ var track = AIFunctionFactory.Create(
 var clerk = model.AsAIAgent(name: "clerk", instructions: "You help the customers of a shop.", tools: [track]);
 
 var builder = WebApplication.CreateBuilder(args);
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent(clerk));
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent(clerk));
 
 var app = builder.Build();
 app.MapAgentNet();

@@ -1,7 +1,7 @@
 using AgentNet;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent<Shop>());
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent<Shop>());
 
 var app = builder.Build();
 app.MapAgentNet();

@@ -20,7 +20,7 @@ var sendReceipt = AIFunctionFactory.Create(async (int order, CancellationToken s
     return "The receipt is on its way.";
 }, "send_receipt");
 
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent("support", _ =>
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent("support", _ =>
 {
     var triage = model.AsAIAgent(name: "triage", instructions: "Find out what the customer needs.");
     var billing = model.AsAIAgent(name: "billing", description: "Refunds orders.", tools: [refund, sendReceipt]);

@@ -1,7 +1,7 @@
 using AgentNet;
 using AgentNet.Testing;
 
-var options = new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = "0.4" } };
+var options = new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = "0.5" } };
 
 // Test 1: run an order.
 await using (var network = await TestNetwork.StartAsync(AddShop, options))

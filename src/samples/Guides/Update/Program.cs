@@ -9,7 +9,7 @@ IChatClient model = new StandInModel();
 // Both versions are in this file, so that you can compare them. A real update is another build.
 var builder = WebApplication.CreateBuilder(args);
 var isUpdated = builder.Configuration["AgentNet:Version"] == "2.0.0";
-builder.AddAgentNet(defaults: "0.4", net => net.AddAgent("desk", _ => isUpdated ? Version2() : Version1()));
+builder.AddAgentNet(defaults: "0.5", net => net.AddAgent("desk", _ => isUpdated ? Version2() : Version1()));
 
 var app = builder.Build();
 app.MapAgentNet();

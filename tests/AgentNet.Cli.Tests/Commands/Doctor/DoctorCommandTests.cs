@@ -23,7 +23,13 @@ public sealed class DoctorCommandTests(TestNode node)
     [Fact]
     public async Task Unsafe_settings_of_the_node_are_warnings_whatever_the_settings_of_the_command_are()
     {
-        var examined = await node.RunAsync("doctor", "--set", "AgentNet:Defaults=0.4");
+        using var folder = new TemporaryFolder();
+        await using var app = TestHost.CreateWebBuilder(folder.Path, TestDefaults.None).AddAgentNet().Build().MapAgentNet();
+        await app.StartNodeAsync();
+        await app.UntilReadyAsync();
+
+        var examined = await Outcome.OfAsync("doctor", "--data", folder.Path, "--set", "AgentNet:Defaults=0.4");
+        await app.StopAsync();
 
         examined.ExitCode.ShouldBe(0, examined.Output);
         examined.Output.ShouldMatch("warning +defaults +The program names no defaults");

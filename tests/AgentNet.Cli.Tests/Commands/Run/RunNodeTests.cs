@@ -15,7 +15,7 @@ public sealed class RunNodeTests : IDisposable
     {
         var builder = WebApplication.CreateBuilder(["--urls", "http://127.0.0.1:0", "--AgentNet:DataFolder", _folder["data"]]);
         builder.Logging.ClearProviders();
-        builder.AddAgentNet(net => net.AddAgent<TestAgent>());
+        builder.UseTestDefaults().AddAgentNet(net => net.AddAgent<TestAgent>());
         await using var program = builder.Build();
         program.MapAgentNet();
         await program.StartAsync();

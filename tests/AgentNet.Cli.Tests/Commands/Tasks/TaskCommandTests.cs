@@ -6,6 +6,7 @@ using AgentNet.Messages;
 namespace AgentNet.Cli.Tests.Commands.Tasks;
 
 [Collection(nameof(TestNode))]
+[Trait("Suite", "Smoke")]
 public sealed class TaskCommandTests(TestNode node)
 {
     [Fact]

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AgentNet.Gateway.Tests.Cluster;
 
 [Collection(nameof(GatewayNode))]
+[Trait("Suite", "Smoke")]
 public sealed class ActorTests(GatewayNode node)
 {
     [Fact]

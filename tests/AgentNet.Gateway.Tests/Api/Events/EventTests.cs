@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 namespace AgentNet.Gateway.Tests.Events;
 
 [Collection(nameof(GatewayNode))]
+[Trait("Suite", "Smoke")]
 public sealed class EventTests(GatewayNode node)
 {
     [Fact]

@@ -65,7 +65,7 @@ public sealed class ReadinessTests : IDisposable
         builder.Logging.ClearProviders().AddProvider(_errors)
             .AddFilter<LogLines>((category, level) => level >= LogLevel.Error && category!.Contains("HealthChecks", StringComparison.Ordinal));
         builder.Services.AddSingleton<TimeProvider>(_clock);
-        var app = builder.AddAgentNet().Build().MapAgentNet();
+        var app = builder.UseTestDefaults().AddAgentNet().Build().MapAgentNet();
         await app.StartAsync();
         return app;
     }

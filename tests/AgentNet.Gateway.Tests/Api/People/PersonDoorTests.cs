@@ -15,7 +15,7 @@ public sealed class PersonDoorTests(DeskNode node) : IClassFixture<DeskNode>
         $"{question["addressee"]} {question["person"]} {question["isApproval"]}".ShouldBe("role:staff carol true");
 
         (await node.GetAsync(customer, "/v1/inbox")).AsArray().ShouldBeEmpty();
-        $"{(await node.GetAsync(customer, "/a2a/tasks/refund"))["status"]!["state"]}".ShouldBe("TASK_STATE_WORKING");
+        $"{(await node.GetAsync(customer, "/a2a/tasks/refund"))["status"]!["state"]}".ShouldBeOneOf("TASK_STATE_WORKING", "TASK_STATE_SUBMITTED");
         $"{(await node.PostAsync(customer, $"/v1/inbox/{question["id"]}", new { answer = "yes" }))["code"]}".ShouldBe("unknown-task");
         $"{(await node.PostAsync(staff, $"/v1/inbox/{question["id"]}", new { answer = "no", by = "the boss" }))["by"]}".ShouldBe("sam");
         $"{(await node.GetAsync(customer, "/v1/tasks/refund?wait=60s"))["result"]}".ShouldBe("False");

@@ -50,5 +50,5 @@ public sealed class ForgottenSignalTests : IDisposable
                 if (_isStuck) await Task.Delay(Timeout.Infinite, context.CancellationToken);
                 return await context.WaitForAsync<string>("note", key);
             }),
-        ("AgentNet:Defaults", "0.4"));
+        ("AgentNet:Defaults", TestDefaults.Newest));
 }

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AgentNet.Gateway.Tests.Signals;
 
 [Collection(nameof(GatewayNode))]
+[Trait("Suite", "Smoke")]
 public sealed class SignalTests(GatewayNode node)
 {
     [Fact]

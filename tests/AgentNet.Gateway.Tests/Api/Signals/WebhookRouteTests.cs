@@ -58,8 +58,8 @@ public sealed class WebhookRouteTests(WebhookRouteTests.Shop shop) : IClassFixtu
         using var log = new LogLines();
         var (web, plain) = (TestHost.CreateWebBuilder(folder.Path, Bank), TestHost.CreateBuilder(folder.Path, Bank));
         (isWeb ? web.Logging : plain.Logging).AddProvider(log);
-        if (!isWeb) plain.AddAgentNet(defaults: "0.4");
-        using var host = isWeb ? web.AddAgentNet(defaults: "0.4").Build() : plain.Build();
+        if (!isWeb) plain.AddAgentNet(defaults: TestDefaults.Newest);
+        using var host = isWeb ? web.AddAgentNet(defaults: TestDefaults.Newest).Build() : plain.Build();
 
         await host.StartNodeAsync();
         await host.UntilReadyAsync();
@@ -78,11 +78,11 @@ public sealed class WebhookRouteTests(WebhookRouteTests.Shop shop) : IClassFixtu
 
         protected override IHost Build()
         {
-            var builder = TestHost.CreateWebBuilder(DataFolder, Bank);
+            var builder = TestHost.CreateWebBuilder(DataFolder, [.. TestDefaults.None, .. Bank]);
             builder.Logging.AddProvider(Log);
             builder.Services.AddAuthentication().AddCookie();
             builder.Services.AddAuthorizationBuilder().SetFallbackPolicy(new AuthorizationPolicyBuilder().RequireAuthenticatedUser().Build());
-            App = builder.AddAgentNet(defaults: "0.4").Build();
+            App = builder.AddAgentNet(defaults: TestDefaults.Newest).Build();
             App.MapAgentWebhooks("/hooks");
             return App;
         }

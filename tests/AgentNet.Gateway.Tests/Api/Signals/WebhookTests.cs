@@ -13,6 +13,7 @@ namespace AgentNet.Gateway.Tests.Signals;
 /// <summary>The signal "pull" has a trigger, see <see cref="GatewayNode"/>.</summary>
 [Collection(nameof(GatewayNode))]
 [NotUnder(Profile.Tenant, "A webhook has the tenant of its settings.")]
+[Trait("Suite", "Smoke")]
 public sealed class WebhookTests(GatewayNode node)
 {
     private const string Opened = """{"action":"opened","order":"17","sender":{"login":"octocat"}}""";

@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AgentNet.Gateway.Tests.Tasks;
 
 [Collection(nameof(GatewayNode))]
+[Trait("Suite", "Smoke")]
 public sealed class TaskTests(GatewayNode node)
 {
     [Fact]

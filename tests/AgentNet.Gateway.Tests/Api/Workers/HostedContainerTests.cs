@@ -193,7 +193,7 @@ public sealed class HostedContainerTests : IAsyncLifetime
         _folder.Path,
         net => net.Services.AddSingleton(_clock),
         [
-            ("AgentNet:Defaults", "0.4"), ("AgentNet:ContainerEngine", $"{_engine.Address}"), ("AgentNet:HostedWorkers:box:Image", "countdown:1"),
+            ("AgentNet:Defaults", TestDefaults.Newest), ("AgentNet:ContainerEngine", $"{_engine.Address}"), ("AgentNet:HostedWorkers:box:Image", "countdown:1"),
             .. settings,
         ]);
 

@@ -48,6 +48,7 @@ public sealed class HostedWorkerTests : IAsyncLifetime
             ("Gateway:ApiKeys:0", "secret"), ("AgentNet:Tasks:MaxCrashes", "1"),
             ("AgentNet:HostedWorkers:shouter:Command", "python3 shouter.py"), ("AgentNet:HostedWorkers:shouter:Folder", _folder.Path),
             ("AgentNet:ContainerEngine", $"{_engine.Address}"), ("AgentNet:HostedWorkers:boxed:Image", "countdown:1"),
+            ("AgentNet:HostedWorkers:boxed:Sandbox", "false"),
             ("AgentNet:HostedWorkers:broken:Command", "no-such-program"),
             ("AgentNet:HostedWorkers:forking:Command", "while :; do sleep 30 & sleep 0.01; done"), ("AgentNet:HostedWorkers:forking:Memory", "4Mi"));
         _http.BaseAddress = new Uri(_app.Urls.First());

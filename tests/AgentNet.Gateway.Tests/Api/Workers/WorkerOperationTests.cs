@@ -76,7 +76,8 @@ public sealed class WorkerOperationTests(WorkerNode node) : IClassFixture<Worker
         const string Race = """{"first":"payment","of":[{"signal":"card/race"},{"call":{"capability":"wait"}},{"signal":"cash/race"}],"wait":false}""";
         var work = await BeginAsync("race");
         (await SendAsync(work, Race)).ToJsonString().ShouldBe("""{"state":"open","number":1}""");
-        (await ReportAsync(work, "sleep", """{"operations":[1]}""")).ShouldBe("invalid-request");
+        if (TestDefaults.Release == TestDefaults.Oldest)
+            (await ReportAsync(work, "sleep", """{"operations":[1]}""")).ShouldBe("invalid-request");
         await node.SendAsync("/v1/signals/cash/race", "1");
         var cashAt = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         await Wait.UntilAsync(() => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() > cashAt);
@@ -198,13 +199,15 @@ public sealed class WorkerOperationTests(WorkerNode node) : IClassFixture<Worker
     }
 
     [Fact]
-    public async Task A_mistake_is_only_a_warning_by_default()
+    public async Task A_mistake_is_only_a_warning_with_the_oldest_defaults()
     {
         var work = await BeginAsync("err");
+        var goesOn = TestDefaults.Release == TestDefaults.Oldest;
 
-        (await ReportAsync(work, "warn", """{"code":"uses-ambiguous","kind":"call","name":"greet"}""")).ShouldBe("");
+        (await ReportAsync(work, "warn", """{"code":"uses-ambiguous","kind":"call","name":"greet"}""")).ShouldBe(goesOn ? "" : "attempt-lost");
 
-        (await RunAsync(work, Greet)).ShouldBe("completed Hello, Ada!");
+        if (goesOn) (await RunAsync(work, Greet)).ShouldBe("completed Hello, Ada!");
+        else $"{(await node.SendAsync("/v1/tasks/err"))["heldFor"]}".ShouldBe("uses-ambiguous");
         (await node.GetWarningsAsync("err")).ShouldHaveSingleItem().ShouldStartWith("Parallel branches use the same call 'greet'");
     }
 

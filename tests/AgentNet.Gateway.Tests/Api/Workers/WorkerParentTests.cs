@@ -59,6 +59,6 @@ public sealed class WorkerParentTests(WorkerParentTests.Node node) : IClassFixtu
 
     public sealed class Node : WorkerNode
     {
-        protected override (string Key, string Value)[] MoreSettings => [("AgentNet:Defaults", "0.3")];
+        protected override (string Key, string Value)[] MoreSettings => [("AgentNet:Defaults", TestDefaults.Newest)];
     }
 }

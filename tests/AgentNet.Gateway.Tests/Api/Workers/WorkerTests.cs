@@ -8,6 +8,7 @@ namespace AgentNet.Gateway.Tests.Workers;
 /// <summary>Workers fetch their tasks by HTTP.</summary>
 [Collection(nameof(GatewayNode))]
 [NotUnder(Profile.SecondTenant, "Workers belong to the whole network.")]
+[Trait("Suite", "Smoke")]
 public sealed class WorkerTests(GatewayNode node)
 {
     [Fact]

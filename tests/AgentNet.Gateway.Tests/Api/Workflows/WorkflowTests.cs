@@ -1,6 +1,7 @@
 namespace AgentNet.Gateway.Tests.Workflows;
 
 [Collection(nameof(GatewayNode))]
+[Trait("Suite", "Smoke")]
 public sealed class WorkflowTests(GatewayNode node)
 {
     [Fact]

@@ -43,7 +43,7 @@ public sealed class AccountNode : IAsyncLifetime
         await StopAsync();
         var builder = TestHost.CreateWebBuilder(
             _folder.Path,
-            ("AgentNet:Defaults", "0.4"), ("AgentNet:Seal:Keys:0", Convert.ToBase64String(new byte[32])),
+            ("AgentNet:Defaults", TestDefaults.Newest), ("AgentNet:Seal:Keys:0", Convert.ToBase64String(new byte[32])),
             ("Connections:tickets:Url", $"{Provider.Url}/mcp"), ("Connections:tickets:As", "person"), ("Connections:tickets:ListAs", "admin"),
             ("Connections:tickets:ClientId", "shop"), ("Connections:tickets:ClientSecret", StandInProvider.Secret),
             ("Connections:tickets:RedirectUrl", $"{TicketService.Shop}/accounts/tickets/callback"));

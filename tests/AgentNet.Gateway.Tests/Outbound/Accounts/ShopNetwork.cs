@@ -99,7 +99,7 @@ public sealed class ShopNetwork : IAsyncLifetime
         var builder = TestHost.CreateWebBuilder(
             _folder.Path,
             [
-                ("AgentNet:Defaults", "0.3"), ("AgentNet:Seal:Keys:0", _key), ("Gateway:UserTenantClaim", "tenant"),
+                ("AgentNet:Defaults", TestDefaults.Newest), ("AgentNet:Seal:Keys:0", _key), ("Gateway:UserTenantClaim", "tenant"),
                 .. SettingsOf("tickets"), ("Connections:tickets:Key", TicketService.ListKey),
                 .. SettingsOf("private"), ("Connections:private:ListAs", "admin"), ("Connections:private:ListAsTenant", "acme"),
                 .. settings,

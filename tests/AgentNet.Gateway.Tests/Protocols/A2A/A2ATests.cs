@@ -9,6 +9,7 @@ namespace AgentNet.Gateway.Tests.A2A;
 
 /// <summary>With the official client, over each of its bindings.</summary>
 [Collection(nameof(GatewayNode))]
+[Trait("Suite", "Smoke")]
 public sealed class A2ATests(GatewayNode node)
 {
     private const string Rpc = ProtocolBindingNames.JsonRpc;
@@ -93,6 +94,9 @@ public sealed class A2ATests(GatewayNode node)
 
         var asking = (await client.SendMessageAsync(Say("", "ask"))).Task!;
         asking.Status.State.ShouldBe(TaskState.InputRequired);
+        if (TestDefaults.Release == TestDefaults.Newest)
+            await Wait.UntilAsync(() => node.GetAsync($"/v1/tasks/{asking.Id}"), task => task["asleepSince"] is not null);
+        (await client.ListTasksAsync(new() { Status = TaskState.InputRequired })).Tasks.ShouldContain(task => task.Id == asking.Id);
         asking.Status.Message!.Parts[0].Text.ShouldBe("May I? (yes or no)");
         var answer = Say("yes");
         answer.Message.TaskId = asking.Id;

@@ -5,6 +5,7 @@ using static AgentNet.Gateway.Tests.Chats.ChatPage;
 namespace AgentNet.Gateway.Tests.Chats;
 
 [Collection(nameof(ChatApplication))]
+[Trait("Suite", "Smoke")]
 public sealed class ChatAnswerTests(ChatApplication app)
 {
     public static TheoryData<string> Protocols => ChatInputTests.Protocols;

@@ -26,7 +26,7 @@ public sealed class ChatNodeTests : IDisposable
     [Fact]
     public async Task A_message_that_a_full_queue_has_refused_without_the_reason_can_be_sent_again()
     {
-        await using var app = await StartAsync(("AgentNet:Tasks:MaxOpen", "1"));
+        await using var app = await StartAsync(("AgentNet:Tasks:MaxOpen", "1"), ("AgentNet:Tasks:SharePerPerson", "1"));
         var page = PageOf(app);
         var first = await page.SayUntilAsync("hold forever", "begins");
 

@@ -177,6 +177,7 @@ public sealed class ChatOperationTests(ChatOperationTests.Node node) : IClassFix
                 DataFolder,
                 Model.AddTo,
                 [
+                    ("AgentNet:Tasks:SharePerPerson", "1"),
                     .. Clients.Select(name => ($"Gateway:Clients:{name}:Key", name)),
                     .. Clients.Select(name => ($"Gateway:Clients:{name}:Role", name is "full" or "user" ? name : "operator")),
                     .. Tenants.Select(name => ($"Gateway:Clients:{name}:Tenant", name)),

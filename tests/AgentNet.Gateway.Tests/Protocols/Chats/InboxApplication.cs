@@ -19,7 +19,7 @@ public sealed class InboxApplication : NodeFixture
 
     protected override IHost Build()
     {
-        var builder = TestHost.CreateWebBuilder(DataFolder, ("Gateway:UserTenantClaim", "org"), ("AgentNet:Defaults", "0.4"));
+        var builder = TestHost.CreateWebBuilder(DataFolder, ("Gateway:UserTenantClaim", "org"), ("AgentNet:Defaults", TestDefaults.Newest));
         builder.AddAgentNet(net =>
         {
             Model.AddTo(net);

@@ -100,6 +100,9 @@ public sealed class OverloadTests : IDisposable
     {
         var builder = TestHost.CreateWebBuilder(
             _folder.Path, ("AgentNet:Tasks:MaxExchangesPerNode", "1"), ("AgentNet:Tasks:RefuseUnderOverload", $"{refusesPrograms}"));
+
+        // One user stands for many here.
+        builder.Configuration["AgentNet:Tasks:SharePerPerson"] = "1";
         HeaderSignIn.AddTo(builder.Services);
         builder.AddAgentNet(new DeskModel(_folder.Path).AddTo);
         var app = builder.Build();

@@ -115,7 +115,7 @@ public sealed class PersonLimitTests(PersonLimitTests.Node node) : IClassFixture
         {
             var builder = TestHost.CreateWebBuilder(
                 DataFolder,
-                ("AgentNet:Defaults", "0.4"),
+                ("AgentNet:Defaults", TestDefaults.Newest),
                 ("AgentNet:Tasks:MaxOpen", "40"),
                 ("AgentNet:Caps:files:For", "person"),
                 ("AgentNet:Caps:files:UploadBytes", "100000"),

@@ -11,6 +11,7 @@ namespace AgentNet.Gateway.Tests.Mcp;
 
 /// <summary>With the official client, as a host of models has it.</summary>
 [Collection(nameof(GatewayNode))]
+[Trait("Suite", "Smoke")]
 public sealed class McpTests(GatewayNode node) : IAsyncLifetime
 {
     private McpClient _client = null!;

@@ -4,6 +4,7 @@ using AgentNet.Messages;
 
 namespace AgentNet.Tests.Groups;
 
+[Trait("Suite", "Smoke")]
 public sealed class GroupClientTests
 {
     [Fact]

@@ -211,6 +211,7 @@ public sealed class MoveStoreTests : IDisposable
 
         Move(First, Second);
         Use(Second, db => db.FindSetting("format")).ShouldBe(format);
+        Use(Second, db => db.FindSetting(DefaultsStore.ReleaseSetting)).ShouldBe(AgentNet.Storage.Releases.NameOf(release)[..3]);
         int.Parse(Use(First, db => db.FindSetting("format"))!).ShouldBeGreaterThan(Formats.Newest);
 
         new StoreMover(_ => { }, default).Reopen(First);

@@ -49,7 +49,8 @@ internal sealed class MovingStores : IDisposable
                 : "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%' AND name NOT LIKE 'replica%'")
             .ToList().Except(NodeStore.TableNames)
             .SelectMany(table => db.Query(row => $"{table}: {Describe(row)}", $"SELECT * FROM {table}").ToList())
-            .Where(row => !((string[])["move ", "table ", "lock-space ", "formed "]).Any(name => row.StartsWith($"settings: {name}", StringComparison.Ordinal)))
+            .Where(row => !((string[])["move ", "table ", "lock-space ", "formed ", "earlier-release "])
+                .Any(name => row.StartsWith($"settings: {name}", StringComparison.Ordinal)))
             .Order(StringComparer.Ordinal),
     ]);
 

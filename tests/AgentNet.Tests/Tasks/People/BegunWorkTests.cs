@@ -20,7 +20,7 @@ public sealed class BegunWorkTests : IAsyncLifetime
     [Theory]
     [InlineData("0.2", "durable")]
     [InlineData("0.2", "client")]
-    [InlineData("0.3", "client")]
+    [InlineData(TestDefaults.Newest, "client")]
     public async Task Open_work_outlasts_the_cancels_of_its_person_and_still_asks_them(string defaults, string way)
     {
         await StartAsync(defaults);
@@ -39,7 +39,7 @@ public sealed class BegunWorkTests : IAsyncLifetime
     [Fact]
     public async Task The_events_of_a_person_leave_out_hidden_work()
     {
-        await StartAsync("0.3");
+        await StartAsync(TestDefaults.Newest);
         using var ann = CurrentPerson.Use("ann");
         var events = await Tasks.FollowAsync();
         await Tasks.CallAsync<string>("begin", "wait");
@@ -58,7 +58,7 @@ public sealed class BegunWorkTests : IAsyncLifetime
     [Fact]
     public async Task An_agent_hands_a_task_to_its_person_by_acting_as_them()
     {
-        await StartAsync("0.3");
+        await StartAsync(TestDefaults.Newest);
         using var ann = CurrentPerson.Use("ann");
 
         var id = await Tasks.CallAsync<string>("begin", "hand over", new() { Only = ["serve"] });
@@ -80,9 +80,9 @@ public sealed class BegunWorkTests : IAsyncLifetime
 
     [Theory]
     [InlineData("0.2", "acme~todo", null)]
-    [InlineData("0.3", "acme~todo", "not-allowed")]
-    [InlineData("0.3", "p0123456789abcdef01234567:todo", "not-allowed")]
-    [InlineData("0.3", "todo", null)]
+    [InlineData(TestDefaults.Newest, "acme~todo", "not-allowed")]
+    [InlineData(TestDefaults.Newest, "p0123456789abcdef01234567:todo", "not-allowed")]
+    [InlineData(TestDefaults.Newest, "todo", null)]
     public async Task An_agent_without_a_person_uses_stored_names_only_with_earlier_defaults_or_on_purpose(string defaults, string name, string? code)
     {
         await StartAsync(defaults);

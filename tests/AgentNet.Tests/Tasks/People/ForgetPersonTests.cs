@@ -40,7 +40,10 @@ public sealed class ForgetPersonTests : IAsyncLifetime
         }
 
         await Wait.UntilAsync(() => _network.Get<InboxClient>().GetAsync(), found => found.Count == 1);
-        await Wait.UntilAsync(() => _network.Get<TaskStore>().CountAsync(new FindTasks { States = { TaskState.Pending } }), count => count == 1);
+
+        // A task that sleeps on its question moves to the store with it.
+        var stored = _network.Get<AgentNetOptions>().Tasks.SleepOnCalls ? 3 : 1;
+        await Wait.UntilAsync(() => _network.Get<TaskStore>().CountAsync(new FindTasks { States = { TaskState.Pending } }), count => count == stored);
 
         var result = await Conversations.ForgetPersonAsync(Alice);
 

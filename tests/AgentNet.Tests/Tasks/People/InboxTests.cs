@@ -27,7 +27,8 @@ public sealed class InboxTests : IAsyncLifetime
         await _network.RestartAsync();
         await Wait.UntilAsync(
             () => _network.Get<TaskClient>().GetAsync(task.Id),
-            info => info is { AttemptCount: 2, AsksPersonSince: > 0 } && info.WaitedForPersonUntil(Now()) > Timeout);
+            info => info is { AsksPersonSince: > 0 } and ({ AttemptCount: 2 } or { AsleepSince: > 0 })
+                && info.WaitedForPersonUntil(Now()) > Timeout);
 
         (await Inbox.AnswerAsync(question.Id, "YES", "alice")).ShouldBe(new Answer("yes", "alice"));
         (await _network.Get<TaskClient>().WaitAsync(task.Id)).Result.ShouldBe(Payload.FromObject("Sent."));

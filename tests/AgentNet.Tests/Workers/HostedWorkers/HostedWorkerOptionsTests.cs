@@ -58,7 +58,7 @@ public sealed class HostedWorkerOptionsTests
     {
         var worker = new AgentNet.HostedWorkers.HostedWorkerOptions { Image = "countdown:1", Sandbox = setting };
 
-        worker.Complete("countdown", hasNewDefaults);
+        worker.Complete("countdown", new AgentNetOptions { Defaults = hasNewDefaults ? "0.4" : "0.3" });
 
         (worker.IsSandbox, worker.StartTimeout is not null).ShouldBe((isSandbox, hasNewDefaults));
     }

@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Traces;
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -119,14 +120,14 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
     }
 
     /// <summary>Programs of 0.2 expect a model to go on when an agent that is its tool fails. A failure that may pass is retried first.</summary>
-    private bool IsToldOfAgent(Exception error) => !_context.Options.HasDefaultsOf("0.3")
+    private bool IsToldOfAgent(Exception error) => !_context.Options.Has(Change.InnerAgentFailsTask)
         && (error is PermanentTaskException || _context.Attempt > _context.MaxRetries);
 
     /// <summary>Fails the task if the undo would be lost. Before 0.4, only the function fails, and its model goes on.</summary>
     private void RefuseLostUndo()
     {
         if (invocation.Function.GetService<UndoableFunction>() is null || History.FindStepWithoutUndos() is not { } step) return;
-        if (!_context.Options.HasDefaultsOf("0.4")) return;
+        if (!_context.Options.Has(Change.UnsupportedWiringFails)) return;
 
         throw new PermanentTaskException(
             UnrecordedCalls.Unsupported,

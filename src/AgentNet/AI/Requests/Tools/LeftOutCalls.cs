@@ -1,6 +1,7 @@
 using System.Text.Json;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Durable.Replay;
@@ -19,7 +20,7 @@ internal readonly struct LeftOutCalls(TaskModels models)
 {
     private TaskHistory History => models.Context.TaskHistory;
 
-    private bool Holds => models.Context.Options.HasDefaultsOf("0.4") && History.Holds;
+    private bool Holds => models.Context.Options.Has(Change.ChangedInnerTeamsHold) && History.Holds;
 
     /// <summary>Holds the task if a call repeats one that is left out. Used inside the step of the call.</summary>
     /// <returns>The outcome of the earlier call if an operator has decided to reuse it, and otherwise null.</returns>

@@ -4,6 +4,7 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Inspection;
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable.Operations;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
@@ -52,7 +53,7 @@ internal sealed class NetworkFunction(Capability capability, TaskContext context
         var result = await context.CallToolAsync(capability.Name, input, ModelCall.Current?.Run.MemberName ?? "", created =>
         {
             call = created;
-            call.SharesUndos = hasModel && context.Options.HasDefaultsOf("0.4");
+            call.SharesUndos = hasModel && context.Options.Has(Change.KeyedAgentsShareUndos);
             if (hasModel && context.Turn.ReplacedCalls is { } replaced) call.Prepare = request => PassOn(replaced, request);
         });
 

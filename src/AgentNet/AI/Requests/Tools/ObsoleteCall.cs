@@ -1,5 +1,6 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Schemas;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
@@ -52,7 +53,7 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
         if (FindRenamedParameter() is { } renamed) return $"it has no argument for the parameter '{renamed}'";
 
         // Earlier releases have noted no types, and a middleware of the program may convert an argument.
-        return models.Context.Options.HasDefaultsOf("0.4") && FindRetypedParameter() is { } retyped
+        return models.Context.Options.Has(Change.RetypedParametersHold) && FindRetypedParameter() is { } retyped
             ? $"its argument does not fit the type of the parameter '{retyped}'"
             : null;
     }

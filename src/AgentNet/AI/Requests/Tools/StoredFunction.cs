@@ -125,8 +125,7 @@ internal sealed class StoredFunction(
         var obsolete = await new ObsoleteCall(models, call, invocation).TryEndAsync();
         _result = obsolete ?? await next.InvokeAsync(cancellationToken);
         if (obsolete is null && History.ResumesStep && !next.IsCancelled(cancellationToken)) await leftOut.CheckApprovedAsync();
-        if (_result is DataContent file && _context.Exchange is { } exchange
-            && call.Policy.GivesFilesSince is { } since && _context.Options.HasDefaultsOf(since))
+        if (_result is DataContent file && _context.Exchange is { } exchange && call.Policy.GivesFiles(_context.Options))
             _result = FunctionResult.TryWrite(await exchange.StoreFileAsync(file), _step.What);
         var outcome = effects.AddTo(FunctionResult.Write(_result, call)) with { Amendment = call.Amendment };
 

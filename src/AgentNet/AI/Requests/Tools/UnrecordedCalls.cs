@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.Caps;
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;
@@ -83,13 +84,13 @@ internal sealed class UnrecordedCalls(AgentContext work)
     {
         var (name, agent) = (invocation.Function.Name, AIAgent.CurrentRunContext);
         var result = await FindRefusalAsync(invocation) is { } refusal ? $"Error: {refusal}" : await RunAsync();
-        if (!work.Options.HasDefaultsOf(RunPolicy.Code.EndsLoopsSince)) return result;
+        if (!work.Options.Has(Change.AllAgentsEndLoops)) return result;
 
         var run = (object?)agent?.RequestMessages ?? invocation.Options ?? (object)this;
         if (invocation is { Iteration: 0, FunctionCallIndex: 0 }) _guards.Remove(run);
 
         var guard = _guards.GetOrCreateValue(run);
-        result = guard.Check(invocation.Iteration, invocation.CallContent, result);
+        result = guard.Check(invocation.Iteration, invocation.CallContent, invocation.Function, result);
         if (guard.Failure is { } loop) _failure = loop;
         return result;
 
@@ -133,7 +134,7 @@ internal sealed class UnrecordedCalls(AgentContext work)
     private async Task<Exception?> FindRepetitionAsync(string function)
     {
         if (work is not TaskContext task) return null;
-        if (!work.Options.HasDefaultsOf("0.4"))
+        if (!work.Options.Has(Change.UnrecordedCallsNeverRepeat))
         {
             if (!task.MayHaveRunBefore) return null;
 
@@ -188,7 +189,7 @@ internal sealed class UnrecordedCalls(AgentContext work)
     /// <summary>Programs of earlier releases may have their own way around the problem.</summary>
     private void RefuseOrWarn(string problem, string remedy)
     {
-        if (work.Options.HasDefaultsOf("0.4")) throw new PermanentTaskException(Unsupported, $"{problem}. To correct that, {remedy}.");
+        if (work.Options.Has(Change.UnsupportedWiringFails)) throw new PermanentTaskException(Unsupported, $"{problem}. To correct that, {remedy}.");
 
         work.Logger?.LogWarning("{AgentId} ({Code}): {Problem}. To correct that, {Remedy}.", work.AgentId, Unsupported, problem, remedy);
     }

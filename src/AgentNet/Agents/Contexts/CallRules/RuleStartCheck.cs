@@ -1,4 +1,5 @@
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Registry;
 
 namespace AgentNet.Agents.Contexts.CallRules;
@@ -19,7 +20,7 @@ internal sealed class RuleStartCheck(
     /// <summary>Whether the tools of the program have been noted.</summary>
     public bool HasRun { get; private set; }
 
-    private bool StopsStart => options.HasDefaultsOf("0.4");
+    private bool StopsStart => options.Has(Change.UnmatchedRuleStopsStart);
 
     public static string Describe(string name) => $"The call rule for '{name}' matches no tool";
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Messages;
@@ -32,7 +33,7 @@ internal sealed class WorkJudge(AgentContext context) : WorkGuard
     {
         var hasRules = context.Services.GetRequiredService<CallJudge>().HasRulesFor(context.AgentId)
             || context is TaskContext { TaskHistory.HasVerdicts: true };
-        if (!hasRules || !context.Options.HasDefaultsOf("0.4")) return null;
+        if (!hasRules || !context.Options.Has(Change.RulesJudgeAllWork)) return null;
 
         var capability = context.Request.Capability;
         return capability.StartsWith('.') && capability != DurableMessage.Capability ? null : new WorkJudge(context);

@@ -73,7 +73,7 @@ internal static class Formats
         new(9, ChangesData: false),
         new(10, ChangesData: true, new Release("0.2c", "6e5884f5")),
         new(11, ChangesData: false),
-        new(12, ChangesData: true, new Release("0.3", "6c5fbb7e")),
+        new(12, ChangesData: true, new Release("0.3", "6c5fbb7e"), new Release("0.4", "17e933bf")),
     ];
 
     /// <summary>The formats that a store records. Builds that do not know such a format refuse to open the store.</summary>
