@@ -1,4 +1,4 @@
-# Runs each part of .ci/run on its own machine. tests/README.md describes the parts.
+# Runs each part of .ci/run but soak on its own machine. tests/README.md describes the parts.
 name: Nightly
 
 on:
@@ -6,6 +6,10 @@ on:
     - cron: "17 2 * * *"
   workflow_dispatch:
   workflow_call:
+    inputs:
+      parts:
+        description: Other parts than the nightly ones, as a JSON array
+        type: string
 
 permissions:
   contents: read
@@ -15,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [gate, slow, random, updates, profiles-1, profiles-2, newest, outside, containers, site, packages, stories-1, stories-2, stories-3, stories-4, stories-5, wear, aged, upgrade]
+        part: ${{ fromJSON(inputs.parts || '["gate", "slow", "random", "updates", "profiles", "newest", "outside", "containers", "site", "packages", "stories-1", "stories-2", "stories-3", "stories-4", "stories-5", "aged", "upgrade"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -42,6 +46,7 @@ jobs:
 
   # The part "outside" plays the kubelet itself. Here a real one runs the real image.
   kind:
+    if: ${{ !inputs.parts }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:

@@ -27,4 +27,4 @@ jobs:
           dotnet-version: 10.0.x
       - run: dotnet run --project src/AgentNet.Cli -- run corpus-report --input src/samples/documents --out .artifacts/report.md
       - run: dotnet test AkkaAgentNet.sln
-      - run: dotnet test AkkaAgentNet.sln --filter Speed=Slow
+      - run: dotnet test AkkaAgentNet.sln --filter "Suite!=Smoke|Speed=Slow"

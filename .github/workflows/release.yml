@@ -1,4 +1,4 @@
-# Runs all tests, builds the packages and the image of a tag such as v0.4.0, and attaches them to a draft release.
+# Runs all tests, builds the packages and the image of a tag such as v0.5.0, and attaches them to a draft release.
 # It publishes to no registry.
 name: Release
 
@@ -29,6 +29,12 @@ jobs:
     needs: version
     uses: ./.github/workflows/nightly.yml
 
+  soak:
+    needs: test
+    uses: ./.github/workflows/nightly.yml
+    with:
+      parts: '["soak-1", "soak-2", "soak-3", "soak-4", "soak-5", "soak-6", "soak-7", "soak-8", "soak-9"]'
+
   build:
     needs: version
     runs-on: ubuntu-latest
@@ -50,7 +56,7 @@ jobs:
 
   # Only this job can write to the repository, and it runs none of its code.
   draft:
-    needs: [test, build]
+    needs: [soak, build]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:

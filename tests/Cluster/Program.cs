@@ -10,7 +10,7 @@ if (args is ["node", .. var settings])
     return Environment.ExitCode;
 }
 
-var part = new Option<string>("--part") { Description = "Runs the stories of this part of .ci/run. The part 'gate' judges no times, and has a fixed seed." };
+var part = new Option<string>("--part") { Description = "Runs the stories of this part of .ci/run. 'gate' and 'stories-N' judge no times." };
 part.AcceptOnlyFromAmong([.. Story.Parts.Keys]);
 var large = new Option<bool>("--large") { Description = "Runs the stories with more clients, tasks and faults." };
 var faults = new Option<int?>("--faults") { Description = "The number of faults in the story 'wear'." };
@@ -43,7 +43,7 @@ command.SetAction(async (options, stop) =>
 
     var isGate = options.GetValue(part) == "gate";
     var chosenSeed = options.GetValue(seed) ?? (isGate ? 1 : Random.Shared.Next(1000));
-    WaitLimit.IgnoresTimes = isGate;
+    WaitLimit.IgnoresTimes = !Story.JudgesTimes(options.GetValue(part));
 
     // Other users need access to the folder, since PostgreSQL runs as another user.
     var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"agentnet-cluster-{Path.GetRandomFileName()}"));

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace AgentNet.Repository.Tests.Source;
 
-/// <summary>Every story is in a part of .ci/run, and the nightly workflow runs every part.</summary>
+/// <summary>Every story is in a part of .ci/run, and a workflow runs every part.</summary>
 public sealed class PartTests
 {
     private const string Stories = "tests/Cluster/Stories";
@@ -17,10 +17,15 @@ public sealed class PartTests
         .ShouldBeSubsetOf(Find($"{Stories}/Story.cs", @"(\w+Story\.\w+)"), "Add the story to Story.Parts.");
 
     [Fact]
-    public void The_script_runs_every_part_with_stories() => Find($"{Stories}/Story.cs", @"\[""([\w-]+)""\] =").ShouldBeSubsetOf(Parts);
+    public void The_script_runs_every_part_with_stories() =>
+        Find($"{Stories}/Story.cs", @"\[""([\w-]+)""\] =").SelectMany(part => new[] { part, part.Replace("soak", "stories") })
+            .ShouldBeSubsetOf(Find(".ci/run", @"^([\w-]+: .*)").SelectMany(line => line.Split(' ', ':', '"')));
 
     [Fact]
-    public void The_nightly_workflow_runs_every_part() => Find(".github/workflows/nightly.yml", @"part: \[(.+)\]").Single().Split(", ").ShouldBe(Parts);
+    public void The_workflows_run_every_part() => (
+        from workflow in (string[])["nightly", "release"]
+        from part in Find($".github/workflows/{workflow}.yml", @"'\[(.+)\]'").Single().Split(", ")
+        select part.Trim('"')).ShouldBe(Parts);
 
     [Fact]
     public void Every_part_is_described() => Parts.ShouldBeSubsetOf(Find("tests/README.md", @"^\| `([\w-]+)` \|"));
