@@ -47,7 +47,8 @@ internal static class UplinkStory
         there.Start();
         await TestCluster.UntilAsync("the other network runs again", Patience, there.CheckReadyAsync);
         if (cutAt + interruption - DateTime.UtcNow is { Ticks: > 0 } left) await Task.Delay(left);
-        stage.Expect(await CountAsync(there, "/v1/agents?capability=press&status=disconnected", "agents") == 1, "the other network does not show that the worker is away");
+        await TestCluster.UntilAsync("the other network shows that the worker is away", Patience, async () =>
+            await CountAsync(there, "/v1/agents?capability=press&status=disconnected", "agents") == 1);
 
         var healedAt = DateTime.UtcNow;
         network.Heal();
