@@ -43,6 +43,9 @@ internal sealed class TaskHistories(
 
     public StoreFormat Format => format;
 
+    /// <inheritdoc cref="DefaultsStore.OfEarlierTasks"/>
+    public string DefaultsOfEarlierTasks => defaults.OfEarlierTasks;
+
     public HistoryTimes Times => times;
 
     public TimeProvider Clock => clock;
@@ -70,7 +73,7 @@ internal sealed class TaskHistories(
     public string? DefaultsOf(StoredHistory stored) => stored.Defaults == "" ? options.DefaultsInUse : stored.Defaults;
 
     /// <summary>Returns the options of the program, with the defaults with which a task has begun.</summary>
-    public AgentNetOptions OptionsOf(StoredHistory stored) => options.ForTask(DefaultsOf(stored) ?? defaults.OfEarlierTasks);
+    public AgentNetOptions OptionsOf(StoredHistory stored) => options.ForTask(DefaultsOf(stored) ?? DefaultsOfEarlierTasks);
 
     public void BeginLeaving()
     {

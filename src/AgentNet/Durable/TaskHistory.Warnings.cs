@@ -21,7 +21,7 @@ internal sealed partial class TaskHistory
     }
 
     /// <summary>Whether the task is held when this call changes.</summary>
-    public bool HoldsFor(Operation? call) => Holds || call is { IsTyped: true };
+    public bool HoldsFor(Operation? call) => Holds || call is { IsTyped: true } || (_doubtsDefaults && call is not null);
 
     /// <summary>Holds a task whose input no longer fits, if an earlier attempt has done anything.</summary>
     public async Task HoldIfBegunAsync(string problem)

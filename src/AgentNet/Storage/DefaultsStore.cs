@@ -4,7 +4,7 @@ using LinqToDB.Data;
 namespace AgentNet.Storage;
 
 /// <summary>Keeps the behaviour that a program and its open tasks had on the <see cref="EarlierRelease"/> of their store.</summary>
-internal sealed class DefaultsStore(Database database, AgentNetOptions options)
+internal sealed class DefaultsStore(Database database, AgentNetOptions options, ILogger<DefaultsStore> logger)
 {
     public const string ReleaseSetting = "earlier-release";
 
@@ -29,10 +29,19 @@ internal sealed class DefaultsStore(Database database, AgentNetOptions options)
     public void Open()
     {
         Read();
+        if (Release == EarlierRelease.None && options.DefaultsOfEarlierTasks is null) return;
+        if (database.Read(db => db.FindSetting(ProgramSetting)) == OfEarlierTasks) return;
 
-        // A program that names later defaults has been changed, so they do not tell which ones it had.
-        if (Release != EarlierRelease.None && Release.Knows(options.DefaultsInUse))
-            OfEarlierTasks = database.FindOrAddSetting(ProgramSetting, OfEarlierTasks);
+        database.Write([StoredSettings.Save(ProgramSetting, OfEarlierTasks)]);
+
+        // A program whose defaults the earlier release could not have had was changed together with its upgrade.
+        var level = options.DefaultsOfEarlierTasks is null && OfEarlierTasks != options.DefaultsInUse ? LogLevel.Warning : LogLevel.Information;
+        if (!logger.IsEnabled(level)) return;
+
+        logger.Log(
+            level,
+            "Tasks from before the upgrade continue with the defaults of {Defaults}. If the program had others then, name those in {Setting}.",
+            OfEarlierTasks, DefaultSettings.EarlierTasksKey);
     }
 
     /// <summary>Does the same as <see cref="Open"/>, but records nothing.</summary>
@@ -40,7 +49,9 @@ internal sealed class DefaultsStore(Database database, AgentNetOptions options)
     {
         Release = ReadRelease(database);
         options.KeepBehaviourOf(Release);
-        OfEarlierTasks = database.Read(db => db.FindSetting(ProgramSetting)) ?? Release.Limit(options.DefaultsInUse);
+        OfEarlierTasks = options.DefaultsOfEarlierTasks
+            ?? database.Read(db => db.FindSetting(ProgramSetting))
+            ?? Release.Limit(options.DefaultsInUse);
         if (options.CompactConversations is null && options.Has(Change.NewStoresCompactThreads) && IsNewStore())
             options.CompactConversations = true;
     }

@@ -54,14 +54,16 @@ public sealed class ProgramDefaultsTests(ProgramDefaultsTests.Closed closed, Pro
         using var folder = new TemporaryFolder();
         using var stop = new CancellationTokenSource();
         var data = joins ? open.DataFolder : folder.Path;
+        using var told = new StringWriter();
         var running = CommandLine.RunAsync(
-            ["dev", "--data", data, "--set", "AgentNet:Name=dev", "--set", "urls=http://127.0.0.1:0"], TextWriter.Null, TextWriter.Null, stop.Token);
+            ["dev", "--data", data, "--set", "AgentNet:Name=dev", "--set", "urls=http://127.0.0.1:0"], TextWriter.Null, told, stop.Token);
         try
         {
             var nodes = await Wait.UntilAsync(() => LocalNode.FindOn(data), found => found.Any(node => node.Name == "dev"));
             var url = nodes.Single(node => node.Name == "dev").Url.OriginalString;
             var examined = await Wait.UntilAsync(() => Outcome.OfAsync("doctor", "--data", data, "--url", url), doctor => doctor.ExitCode == 0);
 
+            await Wait.UntilAsync(() => told.GetStringBuilder().Length > 0);
             examined.Output.ShouldNotMatch("warning +(defaults|access)");
             using var file = new FileStream(Path.Combine(data, "nodes", "dev.json"), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             ((string?)(await JsonNode.ParseAsync(file))!["defaults"]).ShouldBe(defaults);
@@ -71,6 +73,8 @@ public sealed class ProgramDefaultsTests(ProgramDefaultsTests.Closed closed, Pro
             await stop.CancelAsync();
             await running;
         }
+
+        $"{told}".ShouldContain($"Defaults: {defaults ?? "0.2"}. For those of a new program");
     }
 
     private static WebApplication Build(string folder, params (string Key, string Value)[] settings) =>

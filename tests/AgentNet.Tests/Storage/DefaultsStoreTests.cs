@@ -1,5 +1,6 @@
 using AgentNet.Storage;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AgentNet.Tests.Storage;
 
@@ -28,8 +29,8 @@ public sealed class DefaultsStoreTests : IDisposable
     [InlineData("0.3", "0.2", "0.2", "0.3-unnamed")]
     [InlineData("0.3", "0.5", "0.5", "0.3")]
     [InlineData("0.4", "0.4", null, "0.4")]
-    [InlineData("0.4", "0.5", "0.2", "0.2")]
-    public void Earlier_tasks_keep_the_first_defaults_that_their_release_knew(string release, string? first, string? second, string kept)
+    [InlineData("0.4", "0.5", null, "0.4")]
+    public void Earlier_tasks_keep_the_defaults_of_the_first_start_as_far_as_their_release_knew_them(string release, string? first, string? second, string kept)
     {
         var database = CreateStoreOf(release);
         Start(database, first);
@@ -37,12 +38,25 @@ public sealed class DefaultsStoreTests : IDisposable
         Start(database, second).Store.OfEarlierTasks.ShouldBe(kept);
     }
 
+    [Fact]
+    public void A_setting_corrects_a_wrong_first_start_for_good()
+    {
+        var database = CreateStoreOf("0.4");
+        Start(database, null);
+        Should.Throw<AgentNetException>(() => Start(database, "0.5", earlier: "0.4.0")).Code.ShouldBe("invalid-setting");
+
+        Start(database, "0.5", earlier: "0.4");
+
+        Start(database, "0.5").Store.OfEarlierTasks.ShouldBe("0.4");
+    }
+
     public void Dispose() => _folder.Dispose();
 
-    private static (DefaultsStore Store, AgentNetOptions Options) Start(Database database, string? defaults)
+    private static (DefaultsStore Store, AgentNetOptions Options) Start(Database database, string? defaults, string? earlier = null)
     {
-        var options = AgentNetOptions.Read(new ConfigurationBuilder().AddInMemoryCollection([new("AgentNet:Defaults", defaults)]).Build());
-        var store = new DefaultsStore(database, options);
+        var options = AgentNetOptions.Read(new ConfigurationBuilder()
+            .AddInMemoryCollection([new("AgentNet:Defaults", defaults), new("AgentNet:DefaultsOfEarlierTasks", earlier)]).Build());
+        var store = new DefaultsStore(database, options, NullLogger<DefaultsStore>.Instance);
         database.Initialize();
         store.Open();
         return (store, options);

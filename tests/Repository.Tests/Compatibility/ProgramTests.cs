@@ -57,6 +57,18 @@ public sealed class ProgramTests
         outcomes.Where(line => KindOf(line) == "open").ShouldBe(ReadOutcomes(release, defaults, "open"));
     }
 
+    [Theory]
+    [InlineData("0.4", null, "0.4")]
+    [InlineData(null, TestDefaults.Newest, TestDefaults.Newest)]
+    public async Task After_a_first_start_with_wrong_defaults_a_task_is_held_and_repeats_nothing(string? before, string? first, string second)
+    {
+        using var program = Upgrade("17e933bf", before);
+        if (first != second) await program.RunAsync(OpenWork, first, "idle");
+
+        (await program.RunAsync(OpenWork, second, "finish")).ShouldContain("open: offer ends with 'held', and has .");
+        program.Log.ShouldContain("But first check the defaults");
+    }
+
     private static string FileOf(string release, string? defaults, string extension) =>
         Path.Combine(RepositoryRoot.Find($"tests/Compatibility/{release}"), $"{(defaults is null ? "unnamed" : "named")}.{extension}");
 

@@ -31,6 +31,9 @@ internal sealed class ReleasedProgram(string release, string libraries) : IDispo
 
     public static string ThisBuild { get; } = Path.ChangeExtension(typeof(ReleasedProgram).Assembly.Location, "deps.json");
 
+    /// <summary>All that the last program has printed.</summary>
+    public string Log { get; private set; } = "";
+
     /// <summary>Returns the outcomes that the program has printed, in the order of the alphabet.</summary>
     /// <param name="defaults">Null to name none.</param>
     public async Task<List<string>> RunAsync(string source, string? defaults, string phase = "")
@@ -44,9 +47,10 @@ internal sealed class ReleasedProgram(string release, string libraries) : IDispo
         ];
         if (defaults is not null) arguments.Add($"--AgentNet:Defaults={defaults}");
         var run = await ProcessResult.RunAsync(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = _folder.Path });
+        Log = run.Output + run.Errors;
 
         var outcomes = run.Output.ReplaceLineEndings("\n").Split('\n').Where(line => Regex.IsMatch(line, "^(yes|no|open|new): ")).ToList();
-        run.ExitCode.ShouldBe(outcomes.Count(line => line.StartsWith("no: ", StringComparison.Ordinal)), run.Output + run.Errors);
+        run.ExitCode.ShouldBe(outcomes.Count(line => line.StartsWith("no: ", StringComparison.Ordinal)), Log);
         return [.. outcomes.Order(StringComparer.Ordinal)];
     }
 

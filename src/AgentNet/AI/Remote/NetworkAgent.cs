@@ -102,6 +102,7 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         // The members of a team see each other's calls. Text before a call would break an answer in JSON.
         // A method of 0.2 expects one message.
         var sharesSession = session is not null && (isMember || caller?.Options.Has(Change.KeyedRunsReturnCalls) == true);
+        if (session is not null && !isMember) caller?.TaskHistory?.RelyOn(Change.KeyedRunsReturnCalls);
         var hasCalls = input.Tools is not null || (sharesSession && input.Options?.ResponseFormat is not ChatResponseFormatJson);
 
         // Of an agent that runs inside a function, the transcript has only that outer call.

@@ -6,6 +6,7 @@ namespace AgentNet.Common.Compatibility;
 internal static class DefaultSettings
 {
     public const string Key = "AgentNet:Defaults";
+    public const string EarlierTasksKey = "AgentNet:DefaultsOfEarlierTasks";
 
     /// <summary>The release whose defaults are those of the options' properties.</summary>
     public const string First = "0.2";

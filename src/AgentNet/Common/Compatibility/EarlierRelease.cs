@@ -20,8 +20,7 @@ internal sealed record EarlierRelease(string Name, string Unnamed, string Newest
     public static EarlierRelease OfSchema(Func<string, string, bool> hasColumn) =>
         hasColumn("signals", "woken_task") ? Release04 : hasColumn("conversations_backfill", "entry") ? Release03 : Release02;
 
-    public bool Knows(string defaults) => DefaultSettings.Includes(Newest, defaults);
-
     /// <summary>Returns the defaults nearest to these that a program can have had on this release.</summary>
-    public string Limit(string defaults) => !Knows(defaults) ? Newest : DefaultSettings.Includes(defaults, Unnamed) ? defaults : Unnamed;
+    public string Limit(string defaults) =>
+        !DefaultSettings.Includes(Newest, defaults) ? Newest : DefaultSettings.Includes(defaults, Unnamed) ? defaults : Unnamed;
 }

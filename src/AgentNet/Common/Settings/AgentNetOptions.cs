@@ -37,9 +37,16 @@ public sealed partial class AgentNetOptions
 
     /// <summary>
     /// The release whose defaults the program uses, from 0.2 to 0.5, which is the safest. This overrides the release
-    /// in the call of AddAgentNet. A setting that is given by itself wins. See docs/reference/configuration.md.
+    /// in the call of AddAgentNet. Without either, a store of release 0.3 gives 0.3-unnamed. A setting that is given
+    /// by itself wins. See docs/reference/configuration.md.
     /// </summary>
     public string Defaults { get; set; } = DefaultSettings.First;
+
+    /// <summary>
+    /// The defaults that the program had before its upgrade to 0.5, for the tasks that it began then. Set it only if they
+    /// differ from those of its first start on 0.5. The store keeps the value. See docs/reference/configuration.md.
+    /// </summary>
+    public string? DefaultsOfEarlierTasks { get; set; }
 
     /// <summary>The name of this program, by default that of its project. All nodes with this name host the same agents; other programs of the network need other names.</summary>
     public string Service { get; set; } = ServiceOf(Assembly.GetEntryAssembly()?.GetName().Name ?? "agentnet");

@@ -27,9 +27,8 @@ internal sealed class SettingsReader(IConfiguration configuration)
     {
         RefuseMisspelt<T>(section, hasEntries: false);
         Collect(configuration.GetSection(section), typeof(T));
-        if (configuration.GetSection(DefaultSettings.Key) is { Value: { } release } defaults && !DefaultSettings.IsKnown(release))
-            throw Wrong(defaults, $"'{defaults.Path}' cannot be '{release}'. {DefaultSettings.Advice}");
-
+        RefuseUnknownDefaults(DefaultSettings.Key);
+        RefuseUnknownDefaults(DefaultSettings.EarlierTasksKey);
         foreach (var setting in DefaultSettings.Of(configuration)) _values.TryAdd(setting.Key, setting.After);
         return new ConfigurationBuilder().AddInMemoryCollection(_values).Build().GetSection(section).Get<T>() ?? new T();
     }
@@ -52,6 +51,12 @@ internal sealed class SettingsReader(IConfiguration configuration)
             if (!hasEntries && properties.FirstOrDefault(property => IsList(property.PropertyType) && Same(other.Key, $"{section}_{property.Name}")) is { } list)
                 throw Wrong(other, $"There is no setting '{other.Key}'; write {section}__{list.Name}, with two underscores.");
         }
+    }
+
+    private void RefuseUnknownDefaults(string key)
+    {
+        if (configuration.GetSection(key) is { Value: { } release } setting && !DefaultSettings.IsKnown(release))
+            throw Wrong(setting, $"'{key}' cannot be '{release}'. {DefaultSettings.Advice}");
     }
 
     private void Collect(IConfigurationSection section, Type options)

@@ -22,6 +22,8 @@ internal sealed class WarningReporter(TaskHistory history)
     {
         Debug.Assert(history.Lock.IsHeldByCurrentThread);
         if (!(_reported ??= []).Add((warning.Code, warning.Subject))) return;
+
+        warning = history.AddDoubt(warning);
         if (isCertain) history.Observer?.Warned(warning);
 
         Services.Logger.LogWarning("Task {TaskId} ({Code}): {Message}", history.TaskId, warning.Code, warning.Message);
@@ -42,6 +44,7 @@ internal sealed class WarningReporter(TaskHistory history)
         history.Recorder.Append(new HistoryEntry { Held = $"{warning.Code} {warning.Subject}" });
 
         var until = Services.Clock.GetUtcNow() + SignalRules.LongestWait;
-        history.End.PauseAfterSteps(new AttemptPause(until, new AttemptResult { Sleeps = true, Problem = CodeWarnings.ExplainHold(warning) }));
+        var problem = CodeWarnings.ExplainHold(history.AddDoubt(warning));
+        history.End.PauseAfterSteps(new AttemptPause(until, new AttemptResult { Sleeps = true, Problem = problem }));
     }
 }

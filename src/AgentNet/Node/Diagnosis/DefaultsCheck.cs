@@ -34,7 +34,7 @@ internal sealed class DefaultsCheck(AgentNetOptions options, ILogger<DefaultsChe
     {
         var risks = string.Join("; ", missing.Select(change => change.Risk).OfType<string>());
         return (risks == "" ? "" : $"With these defaults, {risks}. ")
-            + $"The defaults of {DefaultSettings.Newest} have all safeguards. See docs/releases/defaults.md.";
+            + $"For all safeguards, name {DefaultSettings.Newest} in a later deployment. See docs/releases/defaults.md.";
     }
 
     private Finding? FindUnintended()
