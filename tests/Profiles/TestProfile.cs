@@ -86,7 +86,8 @@ internal static class TestProfile
     {
         if (string.IsNullOrEmpty(names)) return Profile.None;
         if (!Enum.TryParse<Profile>(names, ignoreCase: true, out var chosen) || chosen.HasFlag(Profile.Postgres | Profile.Replicated))
-            throw new InvalidOperationException($"{Variable} cannot be '{names}'. List any of tenant, sealed, tight and oldest, and postgres or replicated, with commas.");
+            throw new InvalidOperationException(
+                $"{Variable} cannot be '{names}'. List any of tenant, sealed, tight and oldest, and postgres or replicated, with commas.");
         return chosen.HasFlag(Profile.Tenant) ? chosen | Profile.SecondTenant : chosen;
     }
 }

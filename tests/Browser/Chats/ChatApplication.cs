@@ -69,7 +69,8 @@ internal sealed class ChatApplication : IAsyncDisposable
             $"--Models:default:Endpoint={Model.Url}", "--Models:default:Name=small", "--Models:default:InputPrice=3", "--Models:default:OutputPrice=15",
         ]);
         builder.Logging.ClearProviders();
-        builder.UseTestDefaults().AddAgentNet(net => net.AddConfiguredModels().AddAgent("support", CreateAgent, options => options.Memory = MemoryScope.Person));
+        builder.UseTestDefaults();
+        builder.AddAgentNet(net => net.AddConfiguredModels().AddAgent("support", CreateAgent, options => options.Memory = MemoryScope.Person));
         _app = builder.Build();
         MapPages(_app);
         _app.MapAgentChat("/chat", "support", chat => chat.MaxTextLength = 500);

@@ -130,7 +130,10 @@ public sealed class RandomWorkerProgramTests(ITestOutputHelper output) : IAsyncL
         public ConcurrentQueue<(string Program, WorkerProgram.Note Note)> Effects { get; } = [];
 
         protected override (string Key, string Value)[] MoreSettings =>
-            [("AgentNet:Defaults", TestDefaults.Newest), ("AgentNet:Tasks:MaxRetries", "100"), ("AgentNet:Tasks:MaxRetryDelay", "10ms"), ("AgentNet:Tasks:MaxCrashes", "99")];
+        [
+            ("AgentNet:Defaults", TestDefaults.Newest),
+            ("AgentNet:Tasks:MaxRetries", "100"), ("AgentNet:Tasks:MaxRetryDelay", "10ms"), ("AgentNet:Tasks:MaxCrashes", "99"),
+        ];
 
         /// <summary>Removes a worker that has ended, and ends its leases, which would take 20 s.</summary>
         public async Task RemoveAsync(string worker)
