@@ -114,7 +114,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         [
             new("upgrade", UpgradeStory.RunAsync, Setup.LastRelease),
             new("upgrade-previous", UpgradeStory.RunAsync, Setup.PreviousRelease),
-            new("upgrade-0.2c", UpgradeStory.RunWithoutMarksAsync, Setup.WithoutMarks),
+            new("upgrade-unmarked", UpgradeStory.RunWithoutMarksAsync, Setup.WithoutMarks),
             new("upgrade-oldest", OldReleaseStory.RunAsync, Setup.Earlier),
             new("sleepers", SleepersStory.RunAsync, Setup.WithoutHistory),
             new("sleepers", SleepersStory.RunAsync, Setup.OldSqlite),
