@@ -172,8 +172,9 @@ public sealed partial class OriginTests
         using (Tenant.Use("factory.shop")) await network.Far.Services.GetRequiredService<ConversationClient>().ForgetPersonAsync("factory|ann");
 
         var left = (await FindMarksAsync(network.Home)).Concat(await FindMarksAsync(network.Far)).Select(mark => $"{ways[mark.Index]} in {mark.Table}");
+        string[] signals = defaults == TestDefaults.Oldest ? ["signal in payloads", "signal of an outbox in payloads"] : [];
         left.Distinct().Where(place => !place.StartsWith("keyed agent without the person", StringComparison.Ordinal))
-            .ShouldBe(["bid in journal", "signal in payloads", "signal of an outbox in payloads"], ignoreOrder: true);
+            .ShouldBe(["bid in journal", .. signals], ignoreOrder: true);
         foreach (var place in (string[])["calls for bids", "signals", "schedules", "outbox", "CurrentPerson.Suppress()"]) remains.ShouldContain(place);
     }
 

@@ -65,7 +65,8 @@ public sealed class WarningTests : TaskQueueTest
         statistics.Count(new TaskEvent { TaskId = "1", Step = StepOf("1", "call-changed") });
         statistics.Count(new TaskEvent { TaskId = "2", Step = StepOf("1", "history-long") });
         statistics.Count(new TaskEvent { TaskId = "1", Step = StepOf("another step", "step-name-reused") });
-        statistics.Count(new TaskEvent { TaskId = "1", AttemptEnded = new AttemptEnded { Problem = new Problem(Problem.Held, "Correct 1.") } });
+        var hold = new Problem(Problem.Held, "Other words.") { Attached = new ProblemReason { HeldFor = "call-changed" } };
+        statistics.Count(new TaskEvent { TaskId = "1", AttemptEnded = new AttemptEnded { Problem = hold } });
 
         statistics.Totals.Warnings.Select(warning => warning.WasHeld).ShouldBe([true, false, false]);
     }
