@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
+using AgentNet.Agents;
 using AgentNet.Messages;
 using AgentNet.Node.Updates;
 using AgentNet.People;
 using AgentNet.Retries;
+using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Testing.Tests.Updates;
 using AgentNet.Tests.Profiles;
@@ -61,6 +63,12 @@ public sealed class ChatUpdateTests : NodeFixture
     public async Task The_check_does_not_call_a_member_that_becomes_local_stranded()
     {
         await Chat.SayAsync("word1 find:1001 pay:1002");
+
+        // The check reads the registry from the store, which gets it a moment after the start.
+        var agents = Services.GetRequiredService<AgentCatalog>().Agents;
+        await Wait.UntilAsync(
+            Services.GetRequiredService<DescriptorStore>().LoadAgentsAsync,
+            parts => parts.SelectMany(part => part.Bucket.Entries.Values).DistinctBy(agent => agent.Name).Count() == agents.Count());
 
         var build = new Assistant(Team(Cashier));
         var report = await UpdateCheck.RunAsync(Services, program => program.AddAgentNet(net => build.AddTo(net, addsAllKeyed: false)));
