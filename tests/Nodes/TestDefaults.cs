@@ -14,7 +14,7 @@ internal static class TestDefaults
     public static string Release { get; } =
         Environment.GetEnvironmentVariable("AGENTNET_PROFILE")?.Split(',').Contains("oldest") == true ? Oldest : Newest;
 
-    /// <summary>For a test of behaviour that only the oldest defaults have.</summary>
+    /// <summary>The setting that gives a host the oldest defaults, under any profile.</summary>
     public static (string Key, string Value) OldestSetting => ("AgentNet:Defaults", Oldest);
 
     /// <summary>Settings for a test whose host must have only the defaults that the test names.</summary>
