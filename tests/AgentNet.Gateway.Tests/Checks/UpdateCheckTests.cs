@@ -4,7 +4,11 @@ using AgentNet.Node.Updates;
 using AgentNet.Signals;
 using AgentNet.Storage;
 using AgentNet.Tenants;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using ModelContextProtocol.Client;
+using ModelContextProtocol.Server;
 
 namespace AgentNet.Gateway.Tests.Checks;
 
@@ -88,6 +92,31 @@ public sealed class UpdateCheckTests(ShopNode node) : IClassFixture<ShopNode>
 
         Find(report, "order").Reason.ShouldStartWith("The code sends a POST request to 127.0.0.1");
         server.Pending().ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(false, nameof(Forecast.GoesOn))]
+    [InlineData(true, nameof(Forecast.Unknown))]
+    public async Task The_tools_of_an_MCP_server_can_be_listed_but_not_called(bool isCalled, string forecast)
+    {
+        var calls = 0;
+        var builder = WebApplication.CreateSlimBuilder(["--urls=http://127.0.0.1:0"]);
+        builder.Logging.ClearProviders();
+        builder.Services.AddMcpServer().WithHttpTransport().WithTools([McpServerTool.Create(() => ++calls, new() { Name = "pay" })]);
+        await using var server = builder.Build();
+        server.MapMcp();
+        await server.StartAsync();
+
+        var verdict = Find(await CheckAsync(new Shop { OutsideOfSteps = UseServerAsync }), "order");
+
+        ($"{verdict.Forecast}", calls).ShouldBe((forecast, 0), verdict.Reason);
+
+        async Task UseServerAsync(TaskContext context)
+        {
+            await using var client = await McpClient.CreateAsync(new HttpClientTransport(new() { Endpoint = new(server.Urls.Single()) }));
+            var tool = (await client.ListToolsAsync()).Single();
+            if (isCalled) await tool.CallAsync();
+        }
     }
 
     [Fact]

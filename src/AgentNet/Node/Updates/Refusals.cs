@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using AgentNet.Agents;
 using AgentNet.Durable.Replay;
 
 namespace AgentNet.Node.Updates;
@@ -10,7 +11,7 @@ internal sealed class Refusals : IObserver<DiagnosticListener>, IObserver<KeyVal
 
     private static readonly Lazy<IDisposable> Watching = new(() => DiagnosticListener.AllListeners.Subscribe(new Refusals()));
 
-    /// <summary>From now on, every HttpClient sends only GET and HEAD for the code of a dry run. Requests to models are among the others.</summary>
+    /// <summary>From now on, every HttpClient only reads for the code of a dry run. Requests to models are refused.</summary>
     public static void WatchHttp() => _ = Watching.Value;
 
     public static void RefuseMessage(object message, Action<object> answer) => answer(new Status.Failure(Refuse("sends a message")));
@@ -30,7 +31,8 @@ internal sealed class Refusals : IObserver<DiagnosticListener>, IObserver<KeyVal
 
         // The type of the event is not public.
         var request = happened.Value?.GetType().GetProperty("Request")?.GetValue(happened.Value) as HttpRequestMessage;
-        if (request?.Method.Method is not ("GET" or "HEAD")) throw Refuse($"sends a {request?.Method} request to {request?.RequestUri?.Host}");
+        if (request?.Method.Method is not ("GET" or "HEAD") && !IsMcpRead(request))
+            throw Refuse($"sends a {request?.Method} request to {request?.RequestUri?.Host}");
     }
 
     public void OnCompleted()
@@ -39,6 +41,17 @@ internal sealed class Refusals : IObserver<DiagnosticListener>, IObserver<KeyVal
 
     public void OnError(Exception error)
     {
+    }
+
+    /// <summary>MCP sends everything by POST. Its handshake and its lists change nothing but a session, which ends with DELETE.</summary>
+    private static bool IsMcpRead(HttpRequestMessage? request)
+    {
+        if (request?.Method == HttpMethod.Delete) return request.Headers.Contains("Mcp-Session-Id");
+        if (request is not { Method.Method: "POST", Content: { Headers.ContentType.MediaType: "application/json" } content }) return false;
+
+        return AgentJson.TryParse(content.ReadAsStringAsync().GetAwaiter().GetResult()) is JsonObject call && $"{call["jsonrpc"]}" == "2.0"
+            && $"{call["method"]}" is "initialize" or "notifications/initialized" or "server/discover" or "ping"
+                or "tools/list" or "prompts/list" or "prompts/get" or "resources/list" or "resources/templates/list" or "resources/read";
     }
 
     private static AgentNetException Refuse(string deed)
