@@ -46,6 +46,12 @@ internal static class Descriptors
         "The items of this loop come to this {0} in no fixed order, so a replay cannot tell whose result is whose. {1}.",
         category: "AgentNet.Keys");
 
+    public static readonly DiagnosticDescriptor LostScope = Create(
+        "AGN008",
+        "The scope of a person or tenant does not reach into a stream",
+        "{0} no longer holds for what runs after this. Open the scope in a middleware, or around the loop that reads the stream.",
+        category: "AgentNet.People");
+
     // Suggestions, so that a new rule breaks no build that treats warnings as errors. A project raises the whole category in its .editorconfig.
     private static DiagnosticDescriptor Create(string id, string title, string message, string category = "AgentNet") =>
         new(id, title, message, category, DiagnosticSeverity.Info, isEnabledByDefault: true);

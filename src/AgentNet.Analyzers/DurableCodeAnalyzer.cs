@@ -20,6 +20,7 @@ public sealed class DurableCodeAnalyzer : DiagnosticAnalyzer
         Descriptors.LostSignal,
         Descriptors.UnreadableResult,
         Descriptors.MissingKey,
+        Descriptors.LostScope,
     ];
 
     public override void Initialize(AnalysisContext context)
@@ -52,7 +53,10 @@ public sealed class DurableCodeAnalyzer : DiagnosticAnalyzer
             .. MissingKeyRule.Check(call, source),
         ],
         IInvocationOperation other =>
-            [.. SwallowedSleepRule.Check(other, source), .. UnrecordedRaceRule.Check(other, source), .. LostSignalRule.Check(other, source)],
+        [
+            .. SwallowedSleepRule.Check(other, source), .. UnrecordedRaceRule.Check(other, source), .. LostSignalRule.Check(other, source),
+            .. LostScopeRule.Check(other),
+        ],
         ITryOperation attempt => SwallowedSleepRule.Check(attempt, source),
         _ => [],
     };
@@ -64,7 +68,7 @@ public sealed class DurableCodeAnalyzer : DiagnosticAnalyzer
         InvocationExpressionSyntax call => SourceCode.NameOf(call)?.Identifier.ValueText switch
         {
             null => false,
-            "WhenAny" or "WaitAsync" => true,
+            "WhenAny" or "WaitAsync" or "Use" or "Suppress" => true,
             "ConfigureAwait" => call.ArgumentList.Arguments.Any(argument => argument.Expression is not LiteralExpressionSyntax),
             var name => DurableCall.IsKnownName(name),
         },
