@@ -1,3 +1,4 @@
+using AgentNet.Common.Tenants;
 using AgentNet.Dashboard.Hosting;
 using AgentNet.Dashboard.Network;
 using AgentNet.Gateway.Access;
@@ -28,11 +29,18 @@ public static class DashboardHosting
         var mapped = app.Services.GetRequiredService<MappedRoutes>();
         mapped.HasDashboard = true;
         var routes = mapped.Group ?? (IEndpointRouteBuilder)app;
-        routes.Map($"{Path}/{{**page}}", (HttpContext http) => dashboard.Value.ServeAsync(http)).ExcludeFromDescription().Add(endpoint =>
+        routes.Map($"{Path}/{{**page}}", ServeAsync).ExcludeFromDescription().Add(endpoint =>
         {
             // The dashboard has its own sign-in, so the application's fallback policy does not apply.
             if (!ApplicationPolicy.IsRequired(endpoint)) endpoint.Metadata.Add(new AllowAnonymousAttribute());
         });
         return app;
+
+        async Task ServeAsync(HttpContext http)
+        {
+            // An operator may be signed in to the application too.
+            RequestUser.Current = null;
+            await dashboard.Value.ServeAsync(http);
+        }
     }
 }

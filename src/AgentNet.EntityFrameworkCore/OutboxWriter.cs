@@ -10,6 +10,7 @@ using AgentNet.People;
 using AgentNet.Sealing;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Callers;
 using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Waits;
 using AgentNet.Tenants;
@@ -22,7 +23,7 @@ namespace AgentNet.EntityFrameworkCore;
 /// Checks tasks and signals, and adds their entries to a context. It waits for the network only to store the verdict
 /// of a rule, so a commit does not depend on it.
 /// </summary>
-internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, AgentNetOptions options, PayloadSeal seal)
+internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, AgentNetOptions options, PayloadSeal seal, CallerContexts? callers = null)
 {
     private static readonly OutboxWriter WithoutNode =
         new(TimeProvider.System, new AgentCatalog(), new AgentNetOptions(), new PayloadSeal(new AgentNetOptions()));
@@ -74,6 +75,8 @@ internal sealed class OutboxWriter(TimeProvider clock, AgentCatalog catalog, Age
         if (TaskRequestRules.Check(entered) is { } wrong) throw new AgentNetException(Tenant.Current.Leave(wrong)!);
         CheckInput(request);
         WorkGuard.Check([request]);
+        callers?.AddTo(entered);
+        request.Caller = entered.Caller;
         request.Person = entered.Person;
         entry.Person = entered.Person is "" ? null : entered.Person;
         return Add(db, entry, [.. request.ToByteArray(), .. new AttachedOrigin { Origin = origin }.ToByteArray()]);

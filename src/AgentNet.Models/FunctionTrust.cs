@@ -13,6 +13,8 @@ public static class FunctionTrust
     /// </summary>
     public static AIFunction Untrusted(this AIFunction function) => new UntrustedFunction(function);
 
+    internal static bool IsUntrusted(AITool tool) => tool.GetService<UntrustedFunction>() is not null;
+
     private sealed class UntrustedFunction(AIFunction function) : DelegatingAIFunction(function)
     {
         protected override async ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)

@@ -3,10 +3,12 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.AI.Runs;
 using AgentNet.Common;
 using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
 using AgentNet.Models.Answers;
+using AgentNet.Models.Callers;
 using AgentNet.Models.Notes;
 using AgentNet.Models.Requests;
 using AgentNet.Models.Servers;
@@ -32,6 +34,10 @@ internal sealed class HostedTurn(
     private readonly AgentTools _tools = new(services.GetRequiredService<AgentClient>(), context.Options);
     private readonly ModelFiles _files = new(context.Exchange);
     private readonly Handover _handover = new(context);
+    private readonly CallerTurn? _caller = input.Caller is { } caller ? new(agent, caller, context) : null;
+
+    /// <summary>Set if the application has called its own agent.</summary>
+    public OwnTurn? Own { get; init; }
 
     /// <param name="format">The format that the caller has asked for, if any.</param>
     public async Task<string> AnswerAsync(ChatResponseFormat? format, bool savesSession)
@@ -39,12 +45,14 @@ internal sealed class HostedTurn(
         if (context.TaskHistory.DryRun is { IsOfThread: false }) await DryAnswer.HaltAsync(_members, context);
         var chat = input.Options?.Clone() ?? new ChatOptions();
         chat.Tools = [.. await _tools.FindAsync(settings.Tools, context), .. DeclaredTools.Of(input)];
+        chat.AdditionalProperties ??= RunProperties.Read(input.Caller?.ChatProperties);
         chat.ResponseFormat = format ?? chat.ResponseFormat;
         chat.AllowBackgroundResponses ??= agent.GetService<ChatOptions>()?.AllowBackgroundResponses;
         var hasNotes = settings.Memory == MemoryScope.Person || (input.UsesNotes == true && PersonMemory.FindObstacle(agent, "") is null);
         var notes = hasNotes ? await PersonMemory.OpenAsync(agent, context, services) : null;
         notes?.AddTo(chat);
 
+        _caller?.ImportSession();
         var shapes = new AnswerShapes(_members, context);
         try
         {
@@ -79,26 +87,39 @@ internal sealed class HostedTurn(
         if (session.IsReplaced && context.Exchange is { } exchange)
         {
             var rebuilt = new RebuiltConversation(exchange, context, services.GetRequiredService<TeamWarnings>());
-            ended = await rebuilt.ReadAsync();
+            ended = [.. _caller?.ReadImportedTexts() ?? [], .. Own is null ? await rebuilt.ReadAsync() : ended];
             host.ActiveMemberId = await rebuilt.FindActiveMemberAsync(_members, _handover.ActiveMember, shapes.Generation);
         }
 
         NameAuthors(ended);
-        var declared = new DeclaredTools(input, agent, session.Session);
+        _caller?.Begin(session.Session);
         ended = await KeyedMembers.PinAsync(ended, agent, _members, shapes.Generation, context);
         List<ChatMessage> earlier = session.IsReplaced ? [.. ended, .. session.Missed] : [.. session.Missed, .. ended];
-        IReadOnlyList<ChatMessage> messages = [.. declared.PairCalls([.. earlier, .. _handover.Notes]), .. _handover.Steering];
+        earlier.AddRange(_handover.Notes);
 
-        // An agent without a client may read the files itself.
-        if (fit is null) messages = await _files.LoadAsync(messages);
-
-        var options = new ChatClientAgentRunOptions(chat) { ResponseFormat = chat.ResponseFormat, ChatClientFactory = host.BeginRun };
-        var updates = new AgentStream(agent, host, context).RunAsync(messages, session.Session, options);
-        var answer = await collector.CollectAsync(declared.Watch(updates), isJson: chat.ResponseFormat is ChatResponseFormatJson);
+        var options = new ChatClientAgentRunOptions(chat)
+        {
+            ResponseFormat = chat.ResponseFormat, ChatClientFactory = host.BeginRun, AdditionalProperties = RunProperties.Read(input.Caller?.RunProperties),
+        };
+        var stream = new AgentStream(agent, host, context);
+        var updates = Own?.RunAsync(earlier, session.Session, options, stream, collector) ?? await RunHostedAsync();
+        var answer = await collector.CollectAsync(updates, isJson: chat.ResponseFormat is ChatResponseFormatJson);
         shapes.CheckWay();
-        if (answer == "" && !collector.HasFile && !collector.EndsEmpty && !host.HasCalled) throw ModelFailure.Temporary("its answer was empty");
+        if (answer == "" && Own is null && !collector.HasFile && !collector.EndsEmpty && !host.HasCalled)
+            throw ModelFailure.Temporary("its answer was empty");
         if (savesSession) await session.SaveAsync([.. unfinished.Ended, .. input.Messages], answer);
+        context.Exchange?.Outcome = _caller?.End(session.Session, Own?.Outcome);
         return answer;
+
+        async Task<IAsyncEnumerable<AgentResponseUpdate>> RunHostedAsync()
+        {
+            var declared = new DeclaredTools(input, agent, session.Session);
+            IReadOnlyList<ChatMessage> messages = [.. declared.PairCalls(earlier), .. _handover.Steering];
+
+            // An agent without a client may read the files itself.
+            if (fit is null) messages = await _files.LoadAsync(messages);
+            return declared.Watch(stream.RunAsync(messages, session.Session, options));
+        }
     }
 
     /// <summary>Gives answers the present names of their members. A team passes those of any other author to a member as messages of the user.</summary>

@@ -8,6 +8,7 @@ using AgentNet.Common;
 using AgentNet.Durable.Warnings;
 using AgentNet.Exchanges;
 using AgentNet.Models.Answers;
+using AgentNet.Models.Callers;
 using AgentNet.Models.Notes;
 using AgentNet.Models.Requests;
 using AgentNet.Models.Servers;
@@ -50,9 +51,17 @@ internal sealed class ModelAgent(AIAgent agent, AIAgentOptions settings, TaskCli
         var instruction = context.Exchange?.Instruction;
         var input = instruction is null ? context.Exchange?.Input ?? context.Turn.Sent ?? ChatInput.Of(message) : ChatInput.Of(Opening.ToPrompt(instruction));
         input = input with { Messages = await KeyedMembers.RemoveOwnCallsAsync(input.Messages, context) };
-        var (unfinished, later) = await EnterConversationAsync(context);
+        var (unfinished, later) = input.Caller?.Own is { } call ? (new(call.Missed, call.Paused), null) : await EnterConversationAsync(context);
         services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, TeamMembers.Of(agent));
+        if (input.Caller is not null) services.GetRequiredService<TeamWarnings>().CheckMiddleware(context.Capability, agent);
         context.Exchange?.HasUntrustedFiles = settings.UntrustedFiles;
+
+        if (input.Caller?.Own is not null)
+        {
+            var own = new OwnTurn(agent, input, services, context);
+            var hosted = new HostedTurn(agent, settings, input with { Messages = own.Messages }, unfinished, later, services, context) { Own = own };
+            return await own.WatchAsync(() => hosted.AnswerAsync(format: null, savesSession: input.Caller.Session is not null));
+        }
 
         var turn = new HostedTurn(agent, settings, input, unfinished, later, services, context);
         var typed = input.ResultSchema is null ? null : new TypedAnswer(input.ResultSchema);

@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.Definitions;
 using AgentNet.Models;
+using AgentNet.Models.Callers;
 using AgentNet.Models.Notes;
 using AgentNet.Models.Replays;
 using AgentNet.Models.Teams;
@@ -103,6 +104,7 @@ public static class ModelAgentHosting
             throw new ArgumentException($"MaxFileSize of '{name}' is {options.MaxFileSize}. Use 1 to {LargestFileSize} bytes.");
 
         if (options is not ModelAgentOptions) NamedCallRule.CheckNone(name, net.Configuration);
+        HiddenAgents.CheckKey(net.Services, name);
         net.Services.TryAddSingleton<TeamWarnings>();
         net.Services.AddHostedService<RetiredMemberFinder>();
         net.Services.AddSingleton(new AddedTools(

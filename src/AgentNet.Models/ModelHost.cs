@@ -76,18 +76,19 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
     public IChatClient BeginRun(IChatClient client)
     {
         // Programs of 0.2 rely on the node's loop around their own, and on its limit.
-        var needsLongerLoop = !context.Options.Has(Change.OwnLoopKeepsItsLimit)
+        var isOwnCall = context.Models.IsOwnCall;
+        var needsLongerLoop = !isOwnCall && !context.Options.Has(Change.OwnLoopKeepsItsLimit)
             && client.GetService<FunctionInvokingChatClient>() is { MaximumIterationsPerRequest: UsualIterations } own
             && !ClientLayers.IsOfOneAgent(own);
         if (needsLongerLoop || !ClientLayers.AlwaysReachLoop(client)) client = DurableChatClient.AddLoop(client);
 
         var loop = DurableChatClient.InsertInto(client)!;
-        if (loop.MaximumIterationsPerRequest == UsualIterations && (needsLongerLoop || ClientLayers.IsOfOneAgent(loop)))
+        if (!isOwnCall && loop.MaximumIterationsPerRequest == UsualIterations && (needsLongerLoop || ClientLayers.IsOfOneAgent(loop)))
             loop.MaximumIterationsPerRequest = HostedIterations;
 
         var rules = new ToolRules(context, context.Models.Runs.BeginOwn(AIAgent.CurrentRunContext!, loop));
-        return new ConfigureOptionsChatClient(
-            client, options => options.Tools = options.Tools is { } tools ? FittedFunction.Fit(tools.Select(rules.Guard)) : null);
+        return new ConfigureOptionsChatClient(client, options =>
+            options.Tools = options.Tools?.Select(rules.Guard) is not { } tools ? null : isOwnCall ? [.. tools] : FittedFunction.Fit(tools));
     }
 
     /// <summary>Returns what an agent says instead of an answer when the budget is used up.</summary>

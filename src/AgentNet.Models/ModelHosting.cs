@@ -33,7 +33,7 @@ internal static class ModelHosting
             var service = net.Services[index];
             var serviceKey = service.ServiceKey ?? ModelOptions.Default;
             if (service.ServiceType == typeof(IChatClient) && serviceKey is string name && models.TryGetValue(name, out var options))
-                ModelStepHosting.Wrap(net.Services, index, (client, _, ownsClient) => Configure(client, options, ownsClient));
+                Registrations.Wrap<IChatClient>(net.Services, index, (_, client, _, ownsClient) => Configure(client, options, ownsClient));
         }
 
         // The default model is registered with and without a key, whichever of the two the program has added.

@@ -7,6 +7,7 @@ using AgentNet.People;
 using AgentNet.Scores;
 using AgentNet.Storage;
 using AgentNet.Storage.Postgres;
+using AgentNet.Tasks.Callers;
 
 namespace AgentNet;
 
@@ -19,6 +20,8 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
     public IServiceCollection Services => services;
 
     internal List<Action<AkkaConfigurationBuilder, IServiceProvider>> AkkaConfigurations { get; } = [];
+
+    internal CallerOptions Callers { get; } = new();
 
     /// <summary>Adds a class with [Agent]. Give it another name to add the same class as a second agent.</summary>
     /// <example><code>
@@ -149,6 +152,29 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
     {
         ArgumentNullException.ThrowIfNull(handler);
         services.AddSingleton(new QuestionHandler(handler));
+        return this;
+    }
+
+    /// <summary>
+    /// Stores these claims of the signed-in user with their tasks, so that tools find them on any node. The user's id, name and
+    /// roles are always stored. See docs/secure/caller.md.
+    /// </summary>
+    /// <param name="types">The types of the claims, or "*" for all but credentials.</param>
+    public AgentNetBuilder CarryClaims(params string[] types)
+    {
+        ArgumentNullException.ThrowIfNull(types);
+        foreach (var type in types) ArgumentException.ThrowIfNullOrWhiteSpace(type, nameof(types));
+        (Callers.Claims ??= new(StringComparer.OrdinalIgnoreCase)).UnionWith(types);
+        return this;
+    }
+
+    /// <summary>
+    /// Stores the access token and the Authorization header of a signed-in request with its tasks, for handlers that pass them on.
+    /// They are encrypted, so this needs AgentNet:Seal:Keys. See docs/secure/caller.md.
+    /// </summary>
+    public AgentNetBuilder CarryTokens()
+    {
+        Callers.CarriesTokens = true;
         return this;
     }
 

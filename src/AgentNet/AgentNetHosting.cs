@@ -7,6 +7,7 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Remote;
 using AgentNet.AI.Requests;
+using AgentNet.AI.Runs;
 using AgentNet.AI.Turns;
 using AgentNet.Common.Compatibility;
 using AgentNet.Common.Sealing;
@@ -32,6 +33,7 @@ using AgentNet.Storage;
 using AgentNet.Storage.Audit;
 using AgentNet.Storage.Standby;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Callers;
 using AgentNet.Tasks.Costs;
 using AgentNet.Tasks.People;
 using AgentNet.Tasks.Search;
@@ -95,6 +97,7 @@ public static class AgentNetHosting
             .AddRegistry()
             .AddResources()
             .AddCosts()
+            .AddCallers(net.Callers, options)
             .AddTasks()
             .AddSearch()
             .AddPeople()
@@ -111,6 +114,7 @@ public static class AgentNetHosting
             .AddRunning()
             .AddConversations()
             .AddAgents()
+            .AddCallerRuns()
             .AddRemoteAgents()
             .AddTurns()
             .AddRetries()

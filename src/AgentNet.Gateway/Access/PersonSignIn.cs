@@ -42,12 +42,12 @@ internal static class PersonSignIn
         };
 
     /// <summary>Returns the signed-in user of the application.</summary>
-    public static PersonIdentity OfUser(ClaimsPrincipal user, GatewayOptions options)
-    {
-        var tenant = string.IsNullOrEmpty(options.UserTenantClaim) ? ""
+    public static PersonIdentity OfUser(ClaimsPrincipal user, GatewayOptions options) =>
+        new(tenant: TenantOf(user, options), person: CurrentPerson.IdOf(user)) { Roles = CurrentPerson.RolesOf(user) };
+
+    public static string TenantOf(ClaimsPrincipal user, GatewayOptions options) =>
+        string.IsNullOrEmpty(options.UserTenantClaim) ? ""
             : user.FindAll(options.UserTenantClaim).Select(claim => claim.Value).Distinct().ToList() is [var one] && TenantId.IsValid(one) ? one
             : throw new AgentNetException(
                 "not-allowed", $"The user needs exactly one tenant in the claim '{options.UserTenantClaim}'. {ClientOptions.NameAdvice}");
-        return new PersonIdentity(CurrentPerson.IdOf(user), tenant) { Roles = CurrentPerson.RolesOf(user) };
-    }
 }

@@ -1,3 +1,4 @@
+using AgentNet.Common.Tenants;
 using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Gateway.Http;
@@ -18,6 +19,8 @@ internal static class UnexpectedErrors
 
     private static async Task AnswerAsync(HttpContext http, RequestDelegate next)
     {
+        // The node's own routes identify their clients themselves.
+        RequestUser.Current = null;
         try
         {
             await next(http);

@@ -31,6 +31,19 @@ internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext con
         while (messages.Count > 0);
     }
 
+    /// <summary>The loop makes up a result for a call that sleeps or ends the run.</summary>
+    public bool IsMadeUp(AIContent content) => content is FunctionResultContent { Exception: { } error } && _models.IsFailureOfAgent(error);
+
+    /// <summary>Warns of a member whose requests are not stored.</summary>
+    public void CheckSpeaker(AgentResponseUpdate update)
+    {
+        if (update is { AgentId: { } id, RawRepresentation: ChatResponseUpdate } && _speakers.Add(id) && !host.Knows(id))
+        {
+            context.TaskHistory.Advise(
+                CodeWarnings.NotDurable(update.AuthorName ?? "agent", "its chat client is unknown, also to budgets. Call AsDurable() on it."));
+        }
+    }
+
     private static Exception Unwrap(Exception error) => error is TargetInvocationException { InnerException: { } inner } ? Unwrap(inner) : error;
 
     private AgentResponseUpdate? Read(AgentResponseUpdate update)
@@ -41,12 +54,7 @@ internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext con
             return null;
         }
 
-        if (update is { AgentId: { } id, RawRepresentation: ChatResponseUpdate } && _speakers.Add(id) && !host.Knows(id))
-        {
-            context.TaskHistory.Advise(
-                CodeWarnings.NotDurable(update.AuthorName ?? "agent", "its chat client is unknown, also to budgets. Call AsDurable() on it."));
-        }
-
+        CheckSpeaker(update);
         if (update.RawRepresentation is RequestInfoEvent { Request.PortInfo.PortId: var port } && !update.Contents.Any(IsHidden))
         {
             context.TaskHistory.Advise(new CodeWarning(
@@ -66,9 +74,7 @@ internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext con
         };
     }
 
-    /// <summary>The loop makes up a result for a call that sleeps or ends the run.</summary>
-    private bool IsHidden(AIContent content) =>
-        content is ToolApprovalRequestContent || (content is FunctionResultContent { Exception: { } error } && _models.IsFailureOfAgent(error));
+    private bool IsHidden(AIContent content) => content is ToolApprovalRequestContent || IsMadeUp(content);
 
     private async Task<IReadOnlyList<ChatMessage>> AskAsync()
     {

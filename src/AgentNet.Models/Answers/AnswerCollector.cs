@@ -82,7 +82,8 @@ internal sealed class AnswerCollector(AIAgent agent, TeamMembers members, TaskCo
             : context.Transcript.HaltIfEndedAsync());
     }
 
-    private string? MemberOf(AgentResponseUpdate update)
+    /// <summary>Returns null for the hosted agent itself.</summary>
+    public string? MemberOf(AgentResponseUpdate update)
     {
         if (update.AgentId is not { } id) return update.AuthorName is { } author && author != agent.Name && members.ByName.ContainsKey(author) ? author : null;
         if (_memberNames.TryGetValue(id, out var known)) return known;

@@ -75,8 +75,13 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
         return Policy.AnswersTask ? run.Files.StoreAsync(update.Contents) : default;
     }
 
-    // The message may contain prompts and keys, so it is only logged at the level Trace.
-    public override void NoteFailure(Exception error) => _logger.LogTrace(error, "The language model failed.");
+    public override void NoteFailure(Exception error)
+    {
+        if (error is not PermanentTaskException) context.WaitingCaller?.Failure = error;
+
+        // The message may contain prompts and keys, so it is only logged at the level Trace.
+        _logger.LogTrace(error, "The language model failed.");
+    }
 
     public override Exception Explain(Exception error)
     {
@@ -105,6 +110,8 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
 
     public override void Check(ChatResponse answer, ModelMeter meter)
     {
+        context.WaitingCaller?.Failure = null;
+        if (Policy.IsOwnCall && ModelFailure.FindDeclined(answer) is not null) return;
         try
         {
             var model = meter.Fallback ?? request.Client;

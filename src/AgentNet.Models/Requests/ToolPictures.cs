@@ -43,6 +43,7 @@ internal sealed class ToolPictures(IChatClient model) : DelegatingChatClient(mod
     {
         private readonly List<ChatMessage> _messages;
         private readonly bool _takesFilesInResults;
+        private readonly bool _isOwnCall = TaskContext.Current?.Models.IsOwnCall == true;
         private readonly List<AIContent> _following = [];
 
         // The indexes of the messages whose files are sent.
@@ -95,6 +96,9 @@ internal sealed class ToolPictures(IChatClient model) : DelegatingChatClient(mod
 
         private FunctionResultContent Convert(FunctionResultContent content, int index)
         {
+            // The prompts of an application stay as they were before it became durable.
+            if (_isOwnCall && ToolResult.PartsOf(content.Result)?.Exists(part => part is DataContent) != true) return content;
+
             // A stored session has turned the text into JSON, which clients would send with quotation marks and escapes.
             if (content.Result is JsonElement { ValueKind: JsonValueKind.String } text) return content.With(text.GetString());
             if (ToolResult.PartsOf(content.Result) is not { } parts) return content;

@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using AgentNet.Agents;
 using AgentNet.AI.Requests;
+using AgentNet.Models.Callers;
 using AgentNet.Models.Updates;
 using AgentNet.Models.Workflows;
 using Microsoft.Agents.AI;
@@ -160,7 +161,7 @@ internal sealed class TeamMembers
             AIFunction => new(HasApprovalRules: false, IsInWorkflow: false, IsInFunction: true),
             Workflow => this with { IsInWorkflow = true },
             ToolApprovalAgent => this with { HasApprovalRules = true },
-            OpenTelemetryAgent or LoggingAgent or RenamedAgent => this,
+            OpenTelemetryAgent or LoggingAgent or RenamedAgent or DurableAgent => this,
             Delegate code when FrameworkInternals.IsOfFramework(code.Method.DeclaringType ?? typeof(object)) => this,
             AIAgent or Delegate => this with { IsInWorkflow = false },
             Executor when !FrameworkInternals.IsOfFramework(owner.GetType()) => this with { IsInWorkflow = false },

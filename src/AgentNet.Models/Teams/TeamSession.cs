@@ -41,10 +41,13 @@ internal static partial class TeamSession
     }
 
     /// <summary>Replaces the random ids that the members had in another process. The framework uses them in keys, values and the ids of executors.</summary>
-    public static JsonElement Unpack(JsonElement session, IReadOnlyDictionary<string, AIAgent> members)
+    public static JsonElement Unpack(JsonElement session, IReadOnlyDictionary<string, AIAgent> members) => ReplaceIds(session, session, members);
+
+    /// <summary>Does the same for other JSON that belongs to a session, such as an approval request.</summary>
+    public static JsonElement ReplaceIds(JsonElement content, JsonElement session, IReadOnlyDictionary<string, AIAgent> members)
     {
         var ids = session.TryGetProperty(Ids, out var stored) ? stored.Deserialize<Dictionary<string, string>>() : null;
-        var original = JsonMarshal.GetRawUtf8Value(session);
+        var original = JsonMarshal.GetRawUtf8Value(content);
         byte[]? json = null;
         foreach (var (name, member) in members)
         {
@@ -55,7 +58,7 @@ internal static partial class TeamSession
             json = Replace(json, InExecutorId(earlier), InExecutorId(member.Id));
         }
 
-        return json is null ? session : JsonElement.Parse(json);
+        return json is null ? content : JsonElement.Parse(json);
     }
 
     public static List<ChatMessage> MissedOf(JsonElement? session) =>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AgentNet.AI.Requests;
 using Microsoft.Agents.AI;
 using Microsoft.Agents.AI.Compaction;
 using Microsoft.Agents.AI.Workflows;
@@ -9,6 +10,8 @@ namespace AgentNet.Models.Teams;
 /// <summary>Names what a hosted agent loses in a replay or an update, once on each node.</summary>
 internal sealed class TeamWarnings(ILogger<TeamWarnings> logger)
 {
+    private static readonly Type InlineMiddleware = typeof(AIAgentBuilder).Assembly.GetType("Microsoft.Agents.AI.AnonymousDelegatingAIAgent") ?? typeof(void);
+
     private readonly ConcurrentDictionary<string, bool> _checked = [];
 
     public void Check(string name, AIAgent agent, AIAgentOptions settings, TeamMembers members)
@@ -37,6 +40,18 @@ internal sealed class TeamWarnings(ILogger<TeamWarnings> logger)
 
         if (settings.Tools.Length > 0 && agent.GetService<WorkflowAgentMetadata>() is not null)
             logger.LogWarning("{Agent} is a workflow, which passes no Tools to its members. Give a member the keyed AIAgent's AsAIFunction().", name);
+    }
+
+    /// <summary>An application's middleware often saves or counts messages, and was written for a run that happens once.</summary>
+    public void CheckMiddleware(string name, AIAgent agent)
+    {
+        var hasOwn = agent is DelegatingAIAgent && (!FrameworkInternals.IsOfFramework(agent.GetType()) || agent.GetService(InlineMiddleware) is not null);
+        if (!hasOwn || !_checked.TryAdd($"{name} middleware", true)) return;
+
+        logger.LogWarning(
+            "{Agent} (not-durable): its middleware runs again after a crash or a wait. If that saves anything, do so after the inner agent has "
+            + "answered, or add the middleware where the agent is called. See docs/reference/semantics/callers.md.",
+            name);
     }
 
     /// <param name="lost">What a conversation cannot keep.</param>

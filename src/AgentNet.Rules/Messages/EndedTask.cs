@@ -22,6 +22,7 @@ public sealed partial class EndedTask
     public static ulong FingerprintOf(TaskRequest request)
     {
         if (DurableMessage.Is(request)) request = DurableMessage.WithoutTimes(request);
+        if (request is not { Caller: null, CallerNode: "" }) request = new TaskRequest(request) { Caller = null, CallerNode = "" };
         if (request.HasUndo) request = new TaskRequest(request) { HasUndo = false };
         if (request.InheritsRegion) request = new TaskRequest(request) { Region = "", InheritsRegion = false };
 

@@ -263,6 +263,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         if (tasks.Find(attempt) is not { Attempt.AgentId: var agentId } task) return;
 
         var request = task.Info.InheritedLabels.Count == 0 ? task.Request : new TaskRequest(task.Request) { Labels = { task.Info.InheritedLabels } };
+        if (TaskQueue.FindInheritedCaller(task) is { } caller) request = new TaskRequest(request) { Caller = caller };
         sendToAgent(new RunAttempt
         {
             AgentId = agentId, Attempt = attempt, Number = task.Info.AttemptCount, Task = request, HasBudget = tasks.LimitsModels(task),

@@ -65,6 +65,7 @@ internal static class TaskEraser
         (request.Input, request.Name, request.RetryFrom) = (null, "", "");
         request.Agent = WithoutName(request.Agent);
         request.Person = "";
+        request.Caller = null;
         request.Labels.Clear();
     }
 

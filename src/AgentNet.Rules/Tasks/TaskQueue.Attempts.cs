@@ -369,6 +369,9 @@ public sealed partial class TaskQueue
         var now = Now;
         if (task.Info.RetryAt > now || task.WaitsForModel || (task.Deadline > 0 && task.Deadline <= now)) return false;
 
+        // The node of a caller may have joined only a moment ago.
+        if (task.Request.CallerNode is not "" and var node && now - task.Info.SubmittedAt < LeaseTime && !Versions.Knows(node)) return false;
+
         // A suspect task may crash its process, so each node runs only one of them.
         var taken = task.IsSuspect
             ? _running.Where(other => other is { IsSuspect: true, SubTasks.Count: 0 }).Select(other => other.Attempt!.Node).ToHashSet()

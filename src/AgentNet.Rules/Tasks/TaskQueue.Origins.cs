@@ -21,6 +21,10 @@ public sealed partial class TaskQueue
         };
     }
 
+    /// <summary>Returns the caller that a sub-task gets from the top of its tree, where it is stored once.</summary>
+    internal static Payload? FindInheritedCaller(OpenTask task) =>
+        task.Parent is not null && RootOf(task).Request is var root && root.Person == task.Request.Person ? root.Caller : null;
+
     private static OpenTask RootOf(OpenTask task)
     {
         while (task.Parent is { } parent) task = parent;

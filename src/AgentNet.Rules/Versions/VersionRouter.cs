@@ -47,6 +47,8 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
     /// <param name="taken">Nodes that must not get the task.</param>
     public bool TryRoute(OpenTask task, AttemptAssigned assigned, HashSet<string>? taken)
     {
+        if (task.Request.CallerNode != "" && TryRouteToCaller(task, assigned, taken)) return true;
+
         var mayStay = balancer.Locations.MayRunOn(task, assigned.Node);
         if (mayStay && !IsUsed && task.KeptBy is null) return true;
 
@@ -113,6 +115,26 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
 
         var running = VersionsOf(service);
         return running.Count > 1 && (Rollouts.Find(service, running[0].Version) is not null || running.Any(Rollouts.IsWithdrawn));
+    }
+
+    /// <summary>Whether a node runs any version. Right after it has joined, that is not known yet.</summary>
+    public bool Knows(string node) => _byService.Count == 0 || (FindVersionOn(node) is not null && !balancer.IsLost(node));
+
+    private RunningVersion? FindVersionOn(string node) => _byService.Values.SelectMany(all => all).FirstOrDefault(one => one.Nodes.Contains(node));
+
+    /// <summary>Only the caller's node has its tools and services. So even a node that is full or drained gets the first attempt.</summary>
+    private bool TryRouteToCaller(OpenTask task, AttemptAssigned assigned, HashSet<string>? taken)
+    {
+        var node = task.Request.CallerNode;
+        var isAble = task.Info.AttemptCount == 0 ? !balancer.IsLost(node) && balancer.Locations.MayRunOn(task, node) : balancer.TakesWork(node, task);
+        if (!isAble || taken?.Contains(node) == true || FindVersionOn(node) is not { } running) return false;
+        if (FindKeeping(task) is { } kept && kept.Version != running.Version) return false;
+
+        var keeps = task.KeptBy is not null || options.KeepVersion.Contains(task.Request.Capability);
+        assigned.Route = new VersionRoute { Service = running.Service, Version = running.Version, Node = node, KeepsTask = keeps };
+        assigned.Version = running.Version;
+        assigned.Node = node;
+        return true;
     }
 
     private (RunningVersion? Chosen, RunningVersion? Other) Choose(OpenTask task, VersionRoute route, List<RunningVersion> usable, string? ofParent)

@@ -45,7 +45,7 @@ public sealed class MessageTests : IClassFixture<ConversationNode>
         var response = await _node.Keyed("support").RunAsync("Draw.");
         var streamed = await _node.Keyed("support").RunStreamingAsync("Again.").ToAgentResponseAsync();
 
-        StagedModel.Describe(response.Messages).ShouldBe(["assistant: Here. + application/pdf of 4 + image/png of 7"]);
+        StagedModel.Describe(response.Messages).Last().ShouldBe("assistant: Here. + application/pdf of 4 + image/png of 7");
         StagedModel.Describe(streamed.Messages).ShouldBe(["assistant: image/png of 8"]);
         StagedModel.Describe(_model.Requests.ElementAt(1).Messages).Last().ShouldBe("tool: [The file label.pdf was given to the user]");
     }

@@ -16,7 +16,7 @@ internal sealed class Cast(IChatClient model, IServiceProvider services)
     private static readonly AIFunction Transfer = CreateTool("transfer").ApprovedBy(Addressee.Role("staff"));
 
     // The node has a rule that refuses delete_account, and guards refund after untrusted content.
-    private static readonly AITool[] Tools =
+    public static readonly AITool[] Tools =
     [
         CreateTool("look"),
         CreateTool("pay"),

@@ -1,9 +1,12 @@
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 using AgentNet.Gateway.Tests.Chats;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Retries;
 using AgentNet.Tasks;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Gateway.Tests.Wirings;
@@ -16,6 +19,7 @@ internal sealed partial class Cell
     private readonly HashSet<string> _waiting = [];
     private JsonObject _lastBody = [];
     private string _exchange = "";
+    private AgentSession? _session;
 
     public ChatPage Page { get; private set; } = null!;
 
@@ -115,6 +119,12 @@ internal sealed partial class Cell
         MessageCount++;
         HasSubjectAnswered = false;
         Prompts.Clear();
+        if (!Wiring.HasChat)
+        {
+            await CallAsync(new ChatMessage(ChatRole.User, $"{body["messages"]![0]!["content"]}") { MessageId = $"{body["messages"]![0]!["id"]}" });
+            return;
+        }
+
         var response = await Page.PostAsync(ChatPage.AiSdk, body);
         if (response.Status != 200)
         {
@@ -124,6 +134,27 @@ internal sealed partial class Cell
 
         _exchange = $"{response.Event("start")["messageId"]}";
         await SettleAsync(id => id.StartsWith($"{_exchange}-p", StringComparison.Ordinal));
+    }
+
+    private async Task CallAsync(ChatMessage message)
+    {
+        var before = (await FindTasksAsync()).Select(task => task.Request.Id).ToList();
+        try
+        {
+            using var request = Page.Headers.TryGetValue("traceparent", out var parent) ? new Activity("request").SetParentId(parent).Start() : null;
+            using var person = CurrentPerson.Use(Person);
+            var agent = Wiring.Call!(_node.Services);
+            await agent.RunStreamingAsync(message, _session ??= await agent.CreateSessionAsync()).ToAgentResponseAsync();
+        }
+        catch (AgentNetException error)
+        {
+            Refuse(error.Code, error.Message);
+        }
+
+        if ((await FindTasksAsync()).LastOrDefault(task => !before.Contains(task.Request.Id)) is not { } run) return;
+
+        _exchange = run.Request.Id;
+        await SettleAsync(id => id == _exchange);
     }
 
     private void Refuse(string code, string message)
@@ -156,6 +187,7 @@ internal sealed partial class Cell
         _log.Enqueue($"  the answer is {State} {Question?.Text}");
     }
 
-    private Task StopWaitingAnswersAsync() =>
-        Task.WhenAll(_waiting.Select(id => Page.PostAsync($"threads/{Page.Thread}/exchanges/{id}/stop", new { })));
+    private Task StopWaitingAnswersAsync() => Task.WhenAll(_waiting.Select(Task (id) => Wiring.HasChat
+        ? Page.PostAsync($"threads/{Page.Thread}/exchanges/{id}/stop", new { })
+        : Get<TaskClient>().CancelAsync(new CancelTasks { TaskId = id })));
 }

@@ -257,6 +257,13 @@ internal static class Scenarios
     public static async Task ForgetAsync(Cell cell)
     {
         await CompleteAsync(cell, "pay");
+        if (!cell.Wiring.HasChat)
+        {
+            await cell.Get<ConversationClient>().ForgetPersonAsync(cell.Person);
+            cell.Expect(await cell.FindTasksAsync() is [], "A task remains.");
+            return;
+        }
+
         await ExpectNothingAfterAsync(cell, () => cell.Page.CallAsync(HttpMethod.Delete, $"threads/{cell.Page.Thread}"));
 
         await CompleteAsync(cell);

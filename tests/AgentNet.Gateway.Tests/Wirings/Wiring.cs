@@ -1,4 +1,6 @@
 using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Gateway.Tests.Wirings;
 
@@ -34,9 +36,18 @@ internal sealed record Wiring(string Name, string Meaning, Func<Cast, AIAgent>? 
             { Method = _ => Code.SendAsync, IsTask = false },
         new("executor", "An executor does the same, in a workflow of `RunWorkflowAsync`.")
             { Method = code => code.RunWorkflowAsync },
+        new("durable-agent", "The application calls its own agent, which `MakeDurable` has named, and keeps the session.")
+            { Call = services => services.GetRequiredKeyedService<AIAgent>("durable-agent"), Last = "subject" },
+        new("durable-client", "It passes the tools and the history to its chat client, which `MakeChatClientDurable` has named.")
+            { Call = services => new Cast(services.GetRequiredKeyedService<IChatClient>("durable-client"), services).Subject, Last = "subject" },
     ];
 
     public Func<Code, Delegate>? Method { get; init; }
+
+    /// <summary>Returns the agent that the application calls from C#, if there is no chat.</summary>
+    public Func<IServiceProvider, AIAgent>? Call { get; init; }
+
+    public bool HasChat => Call is null;
 
     /// <summary>The agent that writes the end of the answer.</summary>
     public string Last { get; init; } = "closer";

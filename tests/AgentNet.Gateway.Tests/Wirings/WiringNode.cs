@@ -37,14 +37,17 @@ public sealed class WiringNode : NodeFixture
         builder.Services.AddSingleton<IChatClient, Model>().AddSingleton<IAccessTokenSource, Tokens>()
             .AddSingleton<Cast>().AddSingleton(cast);
 
-        List<string> chats = [.. Wiring.All.Select(wiring => wiring.Name)];
+        builder.Services.AddKeyedTransient("durable-agent", (services, _) => services.GetRequiredService<Cast>().Subject);
+        builder.Services.AddKeyedChatClient("durable-client", new Model()).UseFunctionInvocation();
+
+        List<string> chats = [.. Wiring.All.Where(wiring => wiring.HasChat).Select(wiring => wiring.Name)];
         builder.AddAgentNet(net =>
         {
             net.AddCallRule("delete_account", (PendingCall _) => CallVerdict.Refuse("Accounts are never deleted."));
             net.AskAfterUntrusted(Addressee.Role("staff"), "refund");
-            net.AddAgent<Code>();
+            net.AddAgent<Code>().MakeDurable("durable-agent").MakeChatClientDurable("durable-client", _ => Cast.Tools);
             Add(net, Wiring.All[0], "subject", MemoryScope.Person);
-            foreach (var wiring in Wiring.All)
+            foreach (var wiring in Wiring.All.Where(wiring => wiring.HasChat))
             {
                 if (wiring.IsHosted) Add(net, wiring, wiring.Name, MemoryScope.Conversation);
                 else net.AddAgent(wiring.Name, wiring.Name, wiring.Method!(new Code(cast)));

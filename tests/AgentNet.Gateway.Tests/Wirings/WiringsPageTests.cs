@@ -36,9 +36,10 @@ public sealed class WiringsPageTests
           says what to do.
         * **n/a** ({Count("n/a")}): the promise has no meaning there. A plain message is never retried or replaced,
           an agent that your code runs has no stored session and no options, and only handoffs and tools can pass work
-          back.
+          back. An application that [calls its own agent](../start/existing-agent.md) has no thread on the node, and no
+          token or chat that could set limits. It regenerates and edits by sending a new message, whose tools run anew.
 
-        {string.Join("\n\n", Wiring.All.Chunk(8).Select(CreateMatrix))}
+        {string.Join("\n\n", Wiring.All.Chunk(9).Select(CreateMatrix))}
 
         ## Promises
 
@@ -47,7 +48,7 @@ public sealed class WiringsPageTests
         ## Wirings
 
         A **local** agent is an object inside the added agent. A **keyed** one is
-        [an agent of the network](../ai/network-teams.md), whose runs are sub-tasks. Except in `single`, another agent
+        [an agent of the network](../ai/network-teams.md), whose runs are sub-tasks. Except in `single` and the last two, another agent
         ends the answer after the one that is tested.
 
         {Table(["wiring", "meaning"], Wiring.All.Select(one => Row(one.Name, one.Meaning)))}

@@ -1,7 +1,9 @@
 using System.Security.Claims;
+using AgentNet.Common.Tenants;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Access.Tenants;
 using AgentNet.Gateway.Access.Threats;
+using AgentNet.Gateway.Callers;
 using AgentNet.Gateway.Http;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Mvc;
@@ -12,7 +14,7 @@ namespace AgentNet.Gateway.Api.People;
 internal static class PeopleRoutes
 {
     /// <summary>Returns a group whose requests run for the tenant and as the person who sends them. Its user is the node's own principal.</summary>
-    public static RouteGroupBuilder MapForPeople(this IEndpointRouteBuilder app, string prefix)
+    public static RouteGroupBuilder MapForPeople(this IEndpointRouteBuilder app, string prefix, bool allowsGuests = false)
     {
         if (app.ServiceProvider.GetService<GatewayOptions>() is null) throw new InvalidOperationException("Call builder.AddAgentNet() first.");
 
@@ -26,7 +28,10 @@ internal static class PeopleRoutes
             var next = endpoint.RequestDelegate!;
             endpoint.RequestDelegate = async http =>
             {
-                http.User = new ClaimsPrincipal(await FindPersonAsync(http));
+                using var user = WebUser.Of(http);
+                var (person, isOfApplication) = await FindPersonAsync(http, allowsGuests);
+                if (isOfApplication) RequestUser.Current = user;
+                http.User = new ClaimsPrincipal(person);
                 await next(http);
             };
         });
@@ -34,7 +39,7 @@ internal static class PeopleRoutes
         return group.WithProblemsForErrors();
     }
 
-    private static async Task<PersonIdentity> FindPersonAsync(HttpContext http)
+    private static async Task<(PersonIdentity Person, bool IsOfApplication)> FindPersonAsync(HttpContext http, bool allowsGuests)
     {
         var options = http.RequestServices.GetRequiredService<GatewayOptions>();
         var key = AccessHandler.KeyOf(http.Request);
@@ -44,7 +49,7 @@ internal static class PeopleRoutes
         if (!isOurs && user.Identity is not null)
         {
             if (key == "" && http.GetEndpoint()?.Metadata.GetMetadata<OpenedByLink>() is null) RefuseOtherSites(http.Request);
-            return PersonSignIn.OfUser(user, options);
+            return (PersonSignIn.OfUser(user, options), true);
         }
 
         if (isOurs || (key != "" && options.JwtAuthority is not null))
@@ -52,8 +57,15 @@ internal static class PeopleRoutes
             var signedIn = await http.AuthenticateAsync(AccessHandler.SchemeName);
             if (signedIn.Failure is AgentNetException refused) throw refused;
             if (TokenRefusal.Explain(signedIn.Failure, options) is { } invalid) throw new AgentNetException(invalid);
-            if (PersonIdentity.Of(signedIn.Principal) is { } person) return person;
-            if (!isOurs && signedIn.Principal is { } subject) return PersonSignIn.OfToken(http, subject, agents: null);
+            if (PersonIdentity.Of(signedIn.Principal) is { } person) return (person, false);
+            if (!isOurs && signedIn.Principal is { } subject) return (PersonSignIn.OfToken(http, subject, agents: null), false);
+        }
+
+        // A credential that has expired must not turn its user into a guest.
+        if (allowsGuests && !isOurs && key == "")
+        {
+            RefuseOtherSites(http.Request);
+            return (GuestSignIn.Of(http), true);
         }
 
         throw new AgentNetException(

@@ -24,13 +24,13 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
 
     private object Status => new { view.Id, view.State, view.Questions, view.Error, view.IsCutOff, view.IsDelayed, view.IsHeld };
 
-    private object StatusEvent => new { type = "CUSTOM", name = "exchange", value = Status };
+    private object[] StatusEvents => view.SendsCustomEvents ? [new { type = "CUSTOM", name = "exchange", value = Status }] : [];
 
     public IEnumerable<object> Begin()
     {
         _hasBegun = true;
         yield return new { type = "RUN_STARTED", threadId, runId };
-        yield return StatusEvent;
+        foreach (var status in StatusEvents) yield return status;
         if (view.Steps.Count > 0 || history.Any(message => IsPartOf(message, view.Id, replaced))) yield return Snapshot();
     }
 
@@ -43,7 +43,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
         ExchangeUpdate.StepFinished => Close(),
         ExchangeUpdate.StepRetracted or ExchangeUpdate.FileAdded or ExchangeUpdate.SourcesAdded or ExchangeUpdate.ToolEdited or ExchangeUpdate.ToolUndone =>
             [.. Close(), Snapshot()],
-        ExchangeUpdate.Delayed => [StatusEvent],
+        ExchangeUpdate.Delayed => StatusEvents,
         ExchangeUpdate.Paused when view.Questions.Count > 0 => Finish(new { type = "interrupt", interrupts = view.Questions.Select(InterruptOf) }),
         ExchangeUpdate.Paused => Finish(new { type = "success" }),
         ExchangeUpdate.Ended ended => Finish(new { type = ended.State == ExchangeState.Stopped ? "cancelled" : "success" }, ended),
@@ -122,7 +122,7 @@ internal sealed class AgUiEncoder(ExchangeView view, string threadId, string run
     {
         var events = Close();
         if (view.Calls.Any(call => call.State == ToolCallState.Interrupted)) events.Add(Snapshot());
-        return [.. events, StatusEvent];
+        return [.. events, .. StatusEvents];
     }
 
     private List<object> Close()

@@ -33,10 +33,14 @@ internal static class AgUiEndpoint
         var resume = body.Items("resume");
         var named = body.Field("forwardedProps").Text("exchange");
         var last = history.LastOrDefault(one => one.Text("role") == "user");
-        var isFinal = history is [.., var final] && final.Text("role") == "user";
+
+        // The client for .NET gives messages no ids, and removes the answer when it resolves an interrupt.
+        var messageId = last.Text("id") ?? (resume.Count == 0 ? runId : null);
+        var isFinal = history is [.., var final] && final.Text("role") == "user"
+            && (messageId is not null || resume.TrueForAll(entry => entry.Text("status") == "cancelled"));
         var mayRepeat = last.ValueKind != JsonValueKind.Undefined && named is null
             && resume.TrueForAll(entry => isFinal && entry.Text("status") == "cancelled");
-        var known = isFinal || mayRepeat ? await thread.FindSentAsync(last.Text("id")) : null;
+        var known = isFinal || mayRepeat ? await thread.FindSentAsync(messageId) : null;
         await RestoreFilesAsync(thread, history);
 
         AnswerRun? run = null;
@@ -64,7 +68,7 @@ internal static class AgUiEndpoint
             ?? thread.Continue(named is null ? known ?? throw NewMessage.Missing() : await thread.GetAsync(named));
         return new AnswerStream(run, new AgUiEncoder(run.View, thread.Id, runId, history, old));
 
-        ChatMessage ReadLast() => Read(last, body, request);
+        ChatMessage ReadLast() => Read(last, body, request).Build(messageId!);
     }
 
     private static JsonElement InputOf(ChatThread thread, Exchange exchange) =>
@@ -108,7 +112,7 @@ internal static class AgUiEndpoint
                 "invalid-request", """An interrupt is 'cancelled', or 'resolved' with a payload such as { "approved": true } or { "answer": "..." }.""");
     }
 
-    private static ChatMessage Read(JsonElement message, JsonElement body, ChatRequest request)
+    private static NewMessage Read(JsonElement message, JsonElement body, ChatRequest request)
     {
         var read = new NewMessage(request);
         if (message.Text("content") is { } text) read.AddText(text);
@@ -140,8 +144,8 @@ internal static class AgUiEndpoint
             }
         }
 
-        PageContext.ReportTools(request, body);
+        PageContext.ReportSetup(request, body);
         PageContext.AddTo(read, request, ("context", body.Field("context")), ("state", body.Field("state")));
-        return read.Build(message.Text("id")!);
+        return read;
     }
 }

@@ -8,6 +8,9 @@ public sealed class AgentChatOptions
     /// <summary>The limits of the answer to each message. The budget of a token applies too.</summary>
     public BudgetLimits? Budget { get; set; }
 
+    /// <summary>Whether visitors can chat without a login. A cookie gives each of them their own threads.</summary>
+    public bool AllowGuests { get; set; }
+
     /// <summary>Whether people see the reasoning of the model.</summary>
     public bool ShowReasoning { get; set; } = true;
 
@@ -16,6 +19,9 @@ public sealed class AgentChatOptions
 
     /// <summary>Whether the agent gets the context and state of AG-UI, and the data parts of the AI SDK, as a text file of the message.</summary>
     public bool AttachPageContext { get; set; }
+
+    /// <summary>Whether AG-UI sends the custom event "exchange". Early clients for .NET fail on every custom event.</summary>
+    public bool SendCustomEvents { get; set; } = true;
 
     /// <summary>The major version of the npm package "ai" that the page uses: 6 or 7. Version 6 cannot take text back.</summary>
     public int AiSdkVersion { get; set; } = 7;

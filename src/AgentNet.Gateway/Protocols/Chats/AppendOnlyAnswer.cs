@@ -1,11 +1,12 @@
 using AgentNet.AI.Exchanges;
+using AgentNet.AI.Runs;
 
 namespace AgentNet.Gateway.Protocols.Chats;
 
 /// <summary>Replaces retractions, for clients that cannot take text back. A note separates the new text from the one that no longer counts.</summary>
 internal sealed class AppendOnlyAnswer
 {
-    public const string Note = "\n\n[This answer was interrupted, and starts again.]\n\n";
+    public const string Note = RunUpdates.Interrupted;
 
     private bool _hasReasoning;
     private bool _hasText;

@@ -36,7 +36,7 @@ public static class ChatHosting
         options.Validate();
         if (!options.ShowToolCalls) app.ServiceProvider.GetRequiredService<MappedRoutes>().AgentsWithHiddenCalls.Add(agent);
 
-        var group = app.MapForPeople(prefix).AuditOnlyRefusals();
+        var group = app.MapForPeople(prefix, options.AllowGuests).AuditOnlyRefusals();
         var routes = new ChatRoutes(group, agent, options);
         routes.MapThreads();
         routes.MapVotes();

@@ -19,6 +19,8 @@ internal sealed class ExchangeView(string id, string threadPath, AgentChatOption
 
     public string Id => id;
 
+    public bool SendsCustomEvents => options.SendCustomEvents;
+
     public DateTimeOffset? SentAt { get; private set; }
 
     public ExchangeState State { get; private set; }

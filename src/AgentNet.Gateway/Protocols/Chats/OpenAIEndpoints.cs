@@ -32,7 +32,7 @@ internal static class OpenAIEndpoints
             throw new AgentNetException("unknown-agent", $"This chat has only the model '{request.Agent}'.");
         if (body.Items("messages") is not [.., var last] || last.Text("role") is not ("user" or "assistant")) throw NewMessage.Missing();
 
-        PageContext.ReportTools(request, body);
+        PageContext.ReportSetup(request, body);
         var isStreamed = body.Flag("stream") == true;
         var (run, thread) = await (last.Text("role") == "user" ? BeginAsync(request, body, last, isStreamed) : ContinueAsync(request, body));
         var earlier = thread is null ? null : await thread.FindOpenQuestionAsync(except: run.View.Id);

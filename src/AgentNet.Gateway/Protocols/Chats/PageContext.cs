@@ -31,9 +31,12 @@ internal static class PageContext
         }
     }
 
-    public static void ReportTools(ChatRequest request, JsonElement body)
+    /// <summary>Reports the tools and instructions of a request.</summary>
+    public static void ReportSetup(ChatRequest request, JsonElement body)
     {
         if (HasContent(body.Field("tools"))) Report(request, "tools", "The agent calls only its own tools: make them functions of the agent.");
+        if (body.Items("messages").Exists(message => message.Text("role") is "system" or "developer"))
+            Report(request, "system", "A user could forge it: put instructions into the agent, and data into the user's message.");
     }
 
     /// <summary>Tells the page each time, and the log once.</summary>

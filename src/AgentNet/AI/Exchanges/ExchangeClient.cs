@@ -1,5 +1,7 @@
 using AgentNet.Agents;
+using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Exchanges.Streaming;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Storage;
@@ -65,11 +67,18 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
 
     /// <summary>Returns the answer of a task from its beginning, as it is written.</summary>
     public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, CancellationToken cancellationToken) =>
-        new ExchangeReader(exchanges, questions, taskId).ReadAsync(cancellationToken);
+        FollowAsync(taskId, isOwnCall: false, cancellationToken);
+
+    public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, bool isOwnCall, CancellationToken cancellationToken) =>
+        new ExchangeReader(exchanges, questions, taskId, isOwnCall).ReadAsync(cancellationToken);
 
     /// <summary>Returns the file that an update refers to.</summary>
-    public async Task<AIContent> OpenAsync(TaskRequest request, HostedFileContent file, CancellationToken cancellationToken) =>
-        await exchanges.Files.FindAsync(ExchangeServices.OwnerOf(request), file.FileId, cancellationToken) ?? (AIContent)file;
+    public async Task<AIContent> OpenAsync(TaskRequest request, HostedFileContent file, CancellationToken stop) =>
+        await Retry.WhileUnavailableAsync(() => exchanges.Files.FindAsync(ExchangeServices.OwnerOf(request), file.FileId, stop), stop) ?? (AIContent)file;
+
+    /// <summary>Returns a result with its files, which no other conversation could read.</summary>
+    public async Task<AIContent> OpenAsync(TaskRequest request, FunctionResultContent content, CancellationToken stop) =>
+        await ToolResult.ReplaceAsync<HostedFileContent>(content.Result, file => OpenAsync(request, file, stop)) is { } parts ? content.With(parts) : content;
 
     private static long SizeOfFiles(ChatInput input) =>
         input.Messages.SelectMany(message => message.Contents).OfType<DataContent>().Sum(file => (long)file.Data.Length);

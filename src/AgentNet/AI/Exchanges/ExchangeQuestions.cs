@@ -11,7 +11,8 @@ namespace AgentNet.AI.Exchanges;
 internal sealed class ExchangeQuestions(InboxClient inbox, TaskClient tasks, TranscriptStore store, IQuestionSteps steps)
 {
     /// <returns>A question has no call if the chat does not show its call, or if several calls may have asked it.</returns>
-    public async Task<IReadOnlyList<(OpenQuestion Question, string? CallId)>> FindAsync(string taskId, ExchangeCalls shown, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<(OpenQuestion Question, string? CallId)>> FindAsync(
+        string taskId, ExchangeCalls shown, CancellationToken cancellationToken, bool withHidden = false)
     {
         var questions = await inbox.GetAsync(taskId, cancellationToken);
         if (questions.Count == 0) return [];
@@ -26,7 +27,7 @@ internal sealed class ExchangeQuestions(InboxClient inbox, TaskClient tasks, Tra
             () => steps.FindAsync(storedId, questions.Select(question => question.Id), cancellationToken), cancellationToken);
         return [.. questions.Select(question => (question, IdOf(FindCall(around[question.Id]))))];
 
-        string? IdOf(ExchangeCall? call) => call is not null && shown.Find(call.Key) is { Entry: not null } ? call.Content.CallId : null;
+        string? IdOf(ExchangeCall? call) => call is not null && (withHidden || shown.Find(call.Key) is { Entry: not null }) ? call.Content.CallId : null;
 
         // Only a note has the name of a step. A step without one is that of the call that needs no note.
         ExchangeCall? FindCall(IEnumerable<string> names) => running.Find(call => names.Contains(call.Step))

@@ -31,7 +31,11 @@ internal abstract record ExchangeUpdate
     /// <summary>A person has approved an earlier call with other arguments.</summary>
     public sealed record ToolEdited(FunctionCallContent Call) : ExchangeUpdate;
 
-    public sealed record StepFinished : ExchangeUpdate;
+    public sealed record StepFinished : ExchangeUpdate
+    {
+        /// <summary>The contents that no other update has, such as links. Null if there are none.</summary>
+        public IReadOnlyList<AIContent>? Others { get; init; }
+    }
 
     /// <summary>The text and reasoning of the unfinished step no longer count. It may start again, with the same id.</summary>
     public sealed record StepRetracted : ExchangeUpdate;
@@ -54,6 +58,9 @@ internal abstract record ExchangeUpdate
     {
         /// <summary>Whether it waits for an operator, since its task or a sub-task is held.</summary>
         public bool IsHeld { get; init; }
+
+        /// <summary>The calls that wait for an approval.</summary>
+        public IReadOnlyList<FunctionCallContent> Unapproved { get; init; } = [];
     }
 
     /// <summary>The last update.</summary>
@@ -67,5 +74,7 @@ internal abstract record ExchangeUpdate
 
         /// <inheritdoc cref="ExchangeCalls.HasEffects"/>
         public bool HasEffects { get; init; }
+
+        public RunOutcome? Outcome { get; init; }
     }
 }

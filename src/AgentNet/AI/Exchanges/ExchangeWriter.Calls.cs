@@ -161,6 +161,9 @@ internal sealed partial class ExchangeWriter
     /// <summary>Members may use the same id at the same time, and readers match results by it. The calls of the agent itself keep their ids.</summary>
     private FunctionCallContent WithUniqueId(FunctionCallContent call, string? messageId, string? member)
     {
+        // The application has seen the calls of its own agent with the ids that their model has chosen.
+        if (Input.Caller?.Own is not null) return call;
+
         var scope = AnswerId.IsOf(_taskId, messageId) ? (AnswerId.IsOfFirstRun(_taskId, messageId) ? null : messageId)
             : member is null ? null
             : $"{_taskId} {member} {_callsByMember[member] = _callsByMember.GetValueOrDefault(member) + 1}";

@@ -1,6 +1,7 @@
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Common;
 using AgentNet.Durable;
+using AgentNet.Durable.Operations;
 
 namespace AgentNet.AI.Exchanges;
 
@@ -53,6 +54,7 @@ internal sealed partial class ExchangeWriter
     {
         AfterTurn = afterTurn,
         IsCutOff = entry.IsLast && IsCutOff ? true : entry.IsCutOff,
+        Outcome = entry.IsLast ? Outcome : null,
 
         // The team may read this entry after the task and its mark have expired.
         Untrusted = Input.SharesCalls == true ? [.. _mark?.All?.Names ?? []] : entry.Untrusted,

@@ -93,6 +93,9 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
     /// <inheritdoc cref="Exchange.IsCutOff"/>
     public bool IsCutOff { get; set; }
 
+    /// <inheritdoc cref="TranscriptEntry.Outcome"/>
+    public RunOutcome? Outcome { get; set; }
+
     /// <summary>Whether the task is marked as untrusted before a model gets a file of the user, or only its name.</summary>
     public bool HasUntrustedFiles { get; set; }
 

@@ -18,6 +18,7 @@ namespace AgentNet.AI.Exchanges;
 internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMessage> Paused)
 {
     private const string Waits = "This call still waits, and continues by itself. Do not repeat it.";
+    private const string StillOpen = "[This request is still open.]";
     private const string Uncertain = "The answer ended before this call had a result. It may or may not have taken effect.";
     private const string Undone = "This call has run, and was undone afterwards. It has no effect any more.";
     private const string NotRun = "The answer ended before this call began. It had no effect.";
@@ -69,7 +70,7 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
                 var whole = await CompleteAsync([.. entries]);
                 found.Paused.AddRange(task.IsUndoing
                     ? Close(whole, Uncertain, NotRun, "[This answer has ended, and is being undone.]")
-                    : Close(whole, Waits, Waits, "[This request is still open.]"));
+                    : Close(whole, Waits, Waits, StillOpen));
             }
             else if (IsOpeningWithAnswer(entries) || (entries.Last().IsLast && task is null or { State: TaskState.Completed }))
             {
@@ -78,9 +79,8 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
             else if (hasAnswer || task?.State == TaskState.Cancelled)
             {
                 // A message that has failed without any answer is left out: if the model has refused it, it would refuse all later ones too.
-                var note = task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]";
                 var whole = task is null ? [.. entries] : await StoppedDraft.AddToAsync([.. entries], task, own.Services, stop);
-                found.Ended.AddRange(Close(await CompleteAsync(whole), Uncertain, NotRun, note + DescribeUndos(task), task));
+                found.Ended.AddRange(Close(await CompleteAsync(whole), Uncertain, NotRun, DescribeEnd(task), task));
             }
 
             async Task<List<TranscriptEntry>> CompleteAsync(List<TranscriptEntry> stored)
@@ -101,6 +101,17 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
 
     /// <summary>Returns the messages that an exchange has stored so far, with all its calls.</summary>
     public static List<ChatMessage> MessagesOf(ExchangeWriter own) => Close([.. own.Entries], Uncertain, NotRun, note: "");
+
+    /// <summary>Returns the messages of an exchange outside of a conversation, which waits or has ended.</summary>
+    public static List<ChatMessage> MessagesOf(List<TranscriptEntry> entries, TaskInfo task) => task switch
+    {
+        { EndedAt: 0 } => Close(entries, Waits, Waits, StillOpen),
+        { State: TaskState.Completed } => Close(entries, Uncertain, NotRun, note: ""),
+        _ => Close(entries, Uncertain, NotRun, DescribeEnd(task), task),
+    };
+
+    private static string DescribeEnd(TaskInfo? task) =>
+        (task is { State: not TaskState.Cancelled } ? "[This answer has failed.]" : "[This answer was stopped.]") + DescribeUndos(task);
 
     private static async Task TakeMarksAsync(TaskInfo unfinished, ExchangeServices exchanges, CancellationToken stop)
     {

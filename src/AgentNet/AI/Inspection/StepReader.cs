@@ -15,9 +15,15 @@ internal sealed class StepReader(
     /// <summary>The result of a function that has thrown an exception. Earlier releases have stored nothing else about it.</summary>
     public const string FunctionFailed = "Error: the function failed.";
 
+    /// <summary>The same in the words of the framework, which a caller in C# gets.</summary>
+    public const string FailedAsLocal = "Error: Function failed.";
+
     public const string Failed = "failed";
     private const string Completed = "completed";
     private const string Open = "open";
+
+    public static bool IsFailure(string result) =>
+        result.StartsWith(FunctionFailed, StringComparison.Ordinal) || result.StartsWith(FailedAsLocal, StringComparison.Ordinal);
 
     /// <summary>Returns the number of an attempt. A task lists only its first attempt and the newest ones.</summary>
     public static int NumberOf(TaskInfo task, int index) => index == 0 ? 1 : task.AttemptCount - (task.Attempts.Count - 1 - index);
@@ -81,7 +87,7 @@ internal sealed class StepReader(
             .ElementAtOrDefault(index);
         if (details.Result is { } stored) details = details with { Result = FunctionOutcome.Read(stored).Result };
         var hasThrown = details.Result is { ValueKind: JsonValueKind.String } result
-            && result.GetString()!.StartsWith(FunctionFailed, StringComparison.Ordinal);
+            && IsFailure(result.GetString()!);
         return details with { What = details.What ?? call?.TextOf("name"), Input = call?.Find("arguments"), State = hasThrown ? Failed : details.State };
     }
 

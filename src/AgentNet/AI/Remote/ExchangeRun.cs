@@ -3,7 +3,6 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Exchanges.Transcript;
-using AgentNet.Common;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Tasks;
@@ -45,7 +44,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
         await foreach (var update in exchanges.FollowAsync(taskId, stop))
         {
             if (update is SourcesAdded sources) others.Add(Citations.ToContent(sources.Citations));
-            if (update is FileAdded added) others.Add(await OpenAsync(added.File, stop));
+            if (update is FileAdded added) others.Add(await exchanges.OpenAsync(Request, added.File, stop));
             if (update is Ended ended) Write($"{taskId}-1", ChatRole.Assistant, [new TextContent(ended.Answer), .. others, new UsageContent(ended.Usage)]);
             if (update is Ended { IsCutOff: true }) WriteCutOff($"{taskId}-1");
         }
@@ -71,7 +70,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                     Add(Citations.ToContent(sources.Citations));
                     break;
                 case FileAdded added:
-                    Add(await OpenAsync(added.File, stop));
+                    Add(await exchanges.OpenAsync(Request, added.File, stop));
                     break;
                 case StepFinished:
                     finished = text.Length;
@@ -130,7 +129,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                     Write(id, role, Citations.ToContent(sources.Citations));
                     break;
                 case FileAdded added:
-                    files.Add(await OpenAsync(added.File, stop));
+                    files.Add(await exchanges.OpenAsync(Request, added.File, stop));
                     break;
                 case ToolCalled called:
                     calls.Add(called.Call);
@@ -143,7 +142,7 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
                     if (edits.Remove(returned.CallId, out var arguments)) returned = NoteEdit(returned, arguments);
                     if (role != ChatRole.Tool) (id, role) = ($"{id}-results", ChatRole.Tool);
                     isRetracted = false;
-                    Write(lastWithCalls = id, role, await OpenAsync(returned, stop));
+                    Write(lastWithCalls = id, role, await exchanges.OpenAsync(Request, returned, stop));
                     break;
                 case Paused:
                     _paused.TrySetResult(lastWithCalls);
@@ -163,11 +162,4 @@ internal sealed class ExchangeRun(string name, NewExchange exchange, TaskClient 
         {
             RawRepresentation = new EditedResult(JsonElement.Parse(arguments), ToolResult.WithoutFiles(returned.Result)),
         };
-
-    private Task<AIContent> OpenAsync(HostedFileContent file, CancellationToken stop) =>
-        Retry.WhileUnavailableAsync(() => exchanges.OpenAsync(Request, file, stop), stop);
-
-    /// <summary>The caller's conversation cannot read the files of this one.</summary>
-    private async Task<AIContent> OpenAsync(FunctionResultContent content, CancellationToken stop) =>
-        await ToolResult.ReplaceAsync<HostedFileContent>(content.Result, file => OpenAsync(file, stop)) is { } parts ? content.With(parts) : content;
 }

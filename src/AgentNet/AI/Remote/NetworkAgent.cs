@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Remote;
 using AgentNet.AI.Requests;
+using AgentNet.AI.Runs;
 using AgentNet.Common.Compatibility;
 using AgentNet.Common.Tenants;
 using AgentNet.Durable;
@@ -40,32 +41,68 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         && !Tenant.Current.IsDetached && Tenant.Current.Name == TenantId.TenantOf(context.TaskId)
         && Tenant.Current.Person == context.Request.Person ? context : null;
 
-    protected override ValueTask<AgentSession> CreateSessionCoreAsync(CancellationToken cancellationToken = default) => new(RunSession.Create(Caller));
+    protected override ValueTask<AgentSession> CreateSessionCoreAsync(CancellationToken cancellationToken = default)
+    {
+        var session = RunSession.Create(Caller);
+        if (Services is { ActsLocal: true }) SessionNote.Claim(session, Tenant.Current);
+        return new(session);
+    }
 
     protected override ValueTask<JsonElement> SerializeSessionCoreAsync(
         AgentSession session, JsonSerializerOptions? jsonSerializerOptions = null, CancellationToken cancellationToken = default) =>
         new(session.StateBag.Serialize());
 
     protected override ValueTask<AgentSession> DeserializeSessionCoreAsync(
-        JsonElement serializedState, JsonSerializerOptions? jsonSerializerOptions = null, CancellationToken cancellationToken = default) =>
-        new(new RunSession(AgentSessionStateBag.Deserialize(serializedState)));
+        JsonElement serializedState, JsonSerializerOptions? jsonSerializerOptions = null, CancellationToken cancellationToken = default)
+    {
+        if (RunSession.IsForeign(serializedState))
+        {
+            if (Caller?.Options.Has(Change.TasksImportSessions) != false) return new(RunSession.Import(serializedState, Caller));
+            Caller.Logger?.LogWarning("{Agent} remembers nothing in the session of a local agent. With the defaults of 0.5, it becomes a thread.", name);
+        }
+
+        return new(new RunSession(AgentSessionStateBag.Deserialize(serializedState)));
+    }
 
     protected override async Task<AgentResponse> RunCoreAsync(
         IEnumerable<ChatMessage> messages, AgentSession? session = null, AgentRunOptions? options = null, CancellationToken cancellationToken = default)
     {
+        if (await FindThreadRunAsync(messages, session, options, isStreamed: false, cancellationToken) is { } run) return await run.GetAsync(cancellationToken);
+
         var response = await AnswerAsync(messages, session, options, isStreamed: false, cancellationToken).ToAgentResponseAsync(cancellationToken);
         response.AgentId = name;
         return response;
     }
 
     protected override IAsyncEnumerable<AgentResponseUpdate> RunCoreStreamingAsync(
-        IEnumerable<ChatMessage> messages, AgentSession? session = null, AgentRunOptions? options = null, CancellationToken cancellationToken = default) =>
-        AnswerAsync(messages, session, options, isStreamed: true, cancellationToken);
+        IEnumerable<ChatMessage> messages, AgentSession? session = null, AgentRunOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        return Services is { ActsLocal: true } ? StreamAsync(cancellationToken) : AnswerAsync(messages, session, options, isStreamed: true, cancellationToken);
+
+        async IAsyncEnumerable<AgentResponseUpdate> StreamAsync([EnumeratorCancellation] CancellationToken stop)
+        {
+            var run = await FindThreadRunAsync(messages, session, options, isStreamed: true, stop);
+            await foreach (var update in run?.StreamAsync(stop) ?? AnswerAsync(messages, session, options, isStreamed: true, stop)) yield return update;
+        }
+    }
 
     /// <summary>Returns what the rules over calls see of a run.</summary>
     private static JsonElement ArgumentsOf(TaskRequest request, List<ChatMessage> sent) => ChatInput.Is(request.Input)
         ? JsonSerializer.SerializeToElement(string.Join("\n", sent.Select(message => message.Text)), AgentJson.Options)
         : StoredVerdict.ReadInput(request.Input.Inline.Memory);
+
+    /// <summary>Returns null inside a task, with earlier defaults, and for an agent without a model.</summary>
+    private async Task<ThreadRun?> FindThreadRunAsync(
+        IEnumerable<ChatMessage> messages, AgentSession? session, AgentRunOptions? options, bool isStreamed, CancellationToken stop)
+    {
+        if (Services is not { ActsLocal: true }) return null;
+        if (session is not (null or RunSession))
+            throw new AgentNetException("invalid-request", $"Another agent has created the session. Load its JSON with DeserializeSessionAsync of '{name}'.");
+
+        var target = ChatTarget.Of(name, await agents.DescribeAsync(name, stop));
+        var call = new AgentCall(this, target.Capability.Name, [.. messages], session, options, RunServices.ChatOptionsOf(options), isStreamed);
+        return target.Capability.TakesMessages ? new ThreadRun(Services.Runs, call, target) : null;
+    }
 
     private async IAsyncEnumerable<AgentResponseUpdate> AnswerAsync(
         IEnumerable<ChatMessage> messages, AgentSession? session, AgentRunOptions? options, bool isStreamed, [EnumeratorCancellation] CancellationToken stop)
@@ -79,6 +116,7 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         var input = new ChatInput(sent)
         {
             ReplacedCalls = caller?.Turn.ReplacedCalls?.Results, UsesNotes = isMember && caller!.Models.Host!.HasNotes ? true : null,
+            Caller = RunSession.FindImport(session) is { } imported ? new CallerInput { Session = imported } : null,
         };
         if (options is not null && Services is not null) input = Services.AddOptions(input, options, target.Capability);
 
@@ -114,5 +152,6 @@ public sealed class NetworkAgent(string name, TaskClient tasks, AgentClient agen
         run.Arguments = arguments;
         await foreach (var update in run.RunAsync(place => RunMessages.Identify(input, place, isNew ? "new" : conversation), stop)) yield return update;
         if (isNew) RunSession.Continue(session!, run.Request.Agent);
+        RunSession.EndImport(session);
     }
 }

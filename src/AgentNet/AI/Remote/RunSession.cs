@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.AI.Runs;
 using Microsoft.Agents.AI;
 
 namespace AgentNet.AI.Remote;
@@ -11,6 +12,9 @@ internal sealed class RunSession(AgentSessionStateBag state) : AgentSession(stat
 {
     private const string Conversation = "conversation";
     private const string NewInTask = "newInTask";
+    private const string Imported = StateBags.OwnPrefix + "imported";
+
+    public static string[] OwnKeys { get; } = [Conversation, NewInTask];
 
     public static RunSession Create(TaskContext? caller)
     {
@@ -20,6 +24,25 @@ internal sealed class RunSession(AgentSessionStateBag state) : AgentSession(stat
         if (caller is not null) session.StateBag.SetValue(NewInTask, FirstIdOf(caller));
         return session;
     }
+
+    /// <summary>Whether a local agent has stored this session.</summary>
+    public static bool IsForeign(JsonElement stored) => stored.ValueKind == JsonValueKind.Object
+        && !stored.TryGetProperty(Conversation, out _) && stored.TryGetProperty("stateBag", out _);
+
+    /// <summary>Returns a session whose first run begins a thread with that of a local agent.</summary>
+    public static RunSession Import(JsonElement stored, TaskContext? caller)
+    {
+        var session = Create(caller);
+        var foreign = new RunSession(AgentSessionStateBag.Deserialize(stored.GetProperty("stateBag")));
+        StateBags.Share(foreign.StateBag, session.StateBag, OwnKeys);
+        SessionNote.Update(session, note => note with { Owner = SessionNote.Of(foreign).Owner });
+        session.StateBag.SetValue(Imported, stored.GetRawText());
+        return session;
+    }
+
+    public static JsonElement? FindImport(AgentSession? session) => session?.StateBag.GetValue<string>(Imported) is { } json ? JsonElement.Parse(json) : null;
+
+    public static void EndImport(AgentSession? session) => session?.StateBag.TryRemoveValue(Imported);
 
     public static string? ConversationOf(AgentSession? session) => session?.StateBag.GetValue<string>(Conversation);
 

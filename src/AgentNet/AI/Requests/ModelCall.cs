@@ -30,7 +30,7 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
     public FunctionCallContent Content => content;
 
     /// <summary>Null if the request has offered no such function.</summary>
-    public AIFunction? Function => function;
+    public AIFunction? Function { get; set; } = function;
 
     public string Step { get; } = StepOf(run.Prefix, answer, index);
 
@@ -39,7 +39,7 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
     public RunPolicy Policy => run.Policy;
 
     /// <summary>The name by which the model has called a function that has another one now, or null.</summary>
-    public string? FormerName => (function as RenamedFunction.Alias)?.Name;
+    public string? FormerName => (Function as RenamedFunction.Alias)?.Name;
 
     /// <summary>The call as its transcript gets it.</summary>
     public ExchangeWriter.Invocation Invocation => new(content, MessageId, Step, IsInOrder: Policy.LeadsCalls);

@@ -27,7 +27,7 @@ internal sealed class ModelRun(TaskModels models, string prefix)
 
     public RunPolicy Policy
     {
-        get => field ??= RunPolicy.Of(models.IsHosting, hasAgent: Agent is not null, isInFunction: Caller is not null);
+        get => field ??= models.PolicyOf(hasAgent: Agent is not null, isInFunction: Caller is not null);
         init;
     }
 
@@ -41,7 +41,7 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     public ModelCall? Caller { get; } = ModelCall.Current;
 
     /// <summary>The name for timelines and costs. Empty for the hosted agent itself.</summary>
-    public string MemberName => Policy.AnswersTask ? "" : Member?.Name ?? Agent?.Agent.Name ?? "";
+    public string MemberName => Policy.AnswersTask || (Policy.IsOwnCall && prefix == "") ? "" : Member?.Name ?? Agent?.Agent.Name ?? "";
 
     /// <summary>The name that its member had in the first attempt, if known. A question for approval is recognized by that text.</summary>
     public string? AskingName { get; init; }

@@ -3,7 +3,6 @@ using AgentNet.AI.Traces;
 using AgentNet.Common;
 using AgentNet.Durable.Scheduling;
 using Microsoft.Extensions.AI;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace AgentNet.AI.Requests;
 
@@ -30,9 +29,10 @@ internal static class ModelStepHosting
             if (services[index].ServiceType != typeof(IChatClient)) continue;
 
             // Such an instance stays registered as it is, so that the container does not dispose it.
-            if (InstanceOf(services[index]) is { } own && DurableChatClient.InsertInto(own, prices.FindByKey(services[index].ServiceKey)) is not null) continue;
+            var own = Registrations.InstanceOf(services[index]) as IChatClient;
+            if (own is not null && DurableChatClient.InsertInto(own, prices.FindByKey(services[index].ServiceKey)) is not null) continue;
 
-            Wrap(services, index, (client, key, ownsClient) => DurableChatClient.Over(client, prices.FindByKey(key), ownsClient));
+            Registrations.Wrap<IChatClient>(services, index, (_, client, key, ownsClient) => DurableChatClient.Over(client, prices.FindByKey(key), ownsClient));
         }
 
         var wrapped = services.Where(service => service.ServiceType == typeof(IChatClient)).ToHashSet();
@@ -47,30 +47,4 @@ internal static class ModelStepHosting
             }
         });
     }
-
-    /// <summary>Replaces the registration of a client by one that wraps it.</summary>
-    /// <param name="wrap">Gets the client, its key, and whether the wrapper must dispose it.</param>
-    public static void Wrap(IServiceCollection services, int index, Func<IChatClient, object?, bool, IChatClient> wrap)
-    {
-        var own = services[index];
-
-        // Only the container can pass the key to a constructor.
-        var keyedType = own.IsKeyedService ? own.KeyedImplementationType : null;
-        if (keyedType is not null) services.TryAdd(new ServiceDescriptor(keyedType, own.ServiceKey, keyedType, own.Lifetime));
-        services[index] = new ServiceDescriptor(typeof(IChatClient), own.ServiceKey, Create, own.Lifetime);
-
-        IChatClient Create(IServiceProvider provider, object? key)
-        {
-            if (InstanceOf(own) is { } instance) return wrap(instance, key, false);
-            if (keyedType is not null) return wrap((IChatClient)provider.GetRequiredKeyedService(keyedType, key), key, false);
-
-            var created = own.IsKeyedService
-                ? own.KeyedImplementationFactory!(provider, key)
-                : own.ImplementationFactory?.Invoke(provider) ?? ActivatorUtilities.CreateInstance(provider, own.ImplementationType!);
-            return wrap((IChatClient)created, key, true);
-        }
-    }
-
-    private static IChatClient? InstanceOf(ServiceDescriptor service) =>
-        (IChatClient?)(service.IsKeyedService ? service.KeyedImplementationInstance : service.ImplementationInstance);
 }

@@ -35,7 +35,7 @@ internal sealed class RunFinder(TaskModels models)
         var member = models.Host!.FindMember(agent.Agent);
         var name = scope == "" ? models.Names.FindEarlier("", member is { IsAlone: true } ? [member.Name] : []) : $"{scope}run";
         var prefix = models.Names.Open(name, input, input, followsOrder: scope == "");
-        var policy = scope == "" ? RunPolicy.Own : RunPolicy.Of(isInAddedAgent: true, hasAgent: true, isInFunction: ModelCall.Current is not null);
+        var policy = scope == "" && !models.IsOwnCall ? RunPolicy.Own : models.PolicyOf(hasAgent: true, isInFunction: ModelCall.Current is not null);
         var run = new ModelRun(models, prefix) { Agent = agent, Member = member, Loop = loop, Policy = policy, AskingName = scope == "" ? name : null };
         lock (_lock) return _runs[(IdentityOf(agent), scope)] = run;
     }

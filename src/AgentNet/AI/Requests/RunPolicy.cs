@@ -45,11 +45,17 @@ internal sealed record RunPolicy
     /// <summary>Whether a replay may ask something else without a warning, since the conversation goes on while the task sleeps.</summary>
     public bool MayChangePrompt { get; private init; }
 
+    /// <summary>
+    /// Whether the application has called its own agent, and expects what the framework alone returns: plain approval requests, files,
+    /// and answers that are empty, filtered or cut off.
+    /// </summary>
+    public bool IsOwnCall { get; init; }
+
     /// <summary>Whether the <see cref="LoopGuard"/> applies.</summary>
     public bool EndsLoops(AgentNetOptions options) => LeadsCalls || options.Has(Change.AllAgentsEndLoops);
 
     /// <summary>Whether the single file that a function returns goes to the person, and not to the model.</summary>
-    public bool GivesFiles(AgentNetOptions options) => AnswersTask || (WritesTranscript && options.Has(Change.MembersGiveFiles));
+    public bool GivesFiles(AgentNetOptions options) => AnswersTask || (WritesTranscript && !IsOwnCall && options.Has(Change.MembersGiveFiles));
 
     /// <summary>Returns the policy of any run but that of the added agent itself.</summary>
     public static RunPolicy Of(bool isInAddedAgent, bool hasAgent, bool isInFunction) => (isInAddedAgent, hasAgent, isInFunction) switch

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
+using AgentNet.AI.Exchanges;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests.Tools;
@@ -54,6 +55,9 @@ internal sealed class TaskModels
     /// <summary>Whether the task is that of an added agent.</summary>
     public bool IsHosting => Host is not null;
 
+    /// <inheritdoc cref="RunPolicy.IsOwnCall"/>
+    public bool IsOwnCall => Context.Find<TurnState>()?.Sent?.Caller?.Own is not null;
+
     /// <summary>The exception that ends the attempt, even if the framework swallows it.</summary>
     public Exception? Failure => _failure;
 
@@ -95,6 +99,10 @@ internal sealed class TaskModels
             throw;
         }
     }
+
+    /// <summary>Returns the policy of any run but one whose answer is the result of the task.</summary>
+    public RunPolicy PolicyOf(bool hasAgent, bool isInFunction) =>
+        RunPolicy.Of(IsHosting, hasAgent, isInFunction) is var policy && IsOwnCall ? policy with { IsOwnCall = true } : policy;
 
     /// <summary>Makes all further requests and functions throw. A sleep replaces a failure, which the next attempt meets again.</summary>
     public void Fail(Exception error)

@@ -9,6 +9,7 @@ using AgentNet.People;
 using AgentNet.State;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Callers;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
@@ -84,6 +85,9 @@ public sealed partial class TaskContext : AgentContext
 
     /// <summary>Whether the method has returned a result, so that no other attempt follows.</summary>
     internal bool HasCompleted { get; set; }
+
+    /// <summary>The code that lends its context to this attempt, or null.</summary>
+    internal WaitingCaller? WaitingCaller { get; set; }
 
     internal bool MayHaveRunBefore => !TaskHistories.IsFirstRun(_run);
 

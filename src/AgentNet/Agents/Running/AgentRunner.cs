@@ -12,6 +12,7 @@ using AgentNet.Signals;
 using AgentNet.State;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Callers;
 using AgentNet.Telemetry;
 using AgentNet.Tenants;
 
@@ -56,6 +57,8 @@ public sealed partial class AgentRunner(
 
     private MessageReceiver Receiver => field ??= scopes.GetService<MessageReceiver>();
 
+    private CallerContexts Callers => field ??= scopes.GetService<CallerContexts>();
+
     private MarkKeeper Marks => field ??= new MarkKeeper(tasks, regions, _payloads);
 
     private FailureStore Failures => field ??= scopes.GetService<FailureStore>();
@@ -74,6 +77,7 @@ public sealed partial class AgentRunner(
     public async Task<AttemptResult> RunAsync(
         RunAttempt run, IReadOnlyList<ConversationTurn> history, IActorRef attempts, CancellationToken cancellationToken)
     {
+        var caller = EnterCaller(run);
         using var tenant = UseTenant(run, options);
         UntrustedMark.Current = Marks.Create(run);
         var result = new AttemptResult { Attempt = run.Attempt, AgentId = run.AgentId, StartedAt = Now(), Version = Version, Route = run.Route };
@@ -99,7 +103,7 @@ public sealed partial class AgentRunner(
             // An agent that ignores the token goes on, but its attempt ends in time.
             var output = capability is null ? HandleAsync(run, reports, time.End)
                 : run.Task.TakesBack && !result.IsOfUndo ? BeginTakingBackAsync(result, time.End)
-                : InvokeAsync(run, capability, history, reports, taskHistory, time.End);
+                : InvokeAsync(run, capability, history, reports, taskHistory, caller, time.End);
             result.Output = output.IsCompleted ? await output : await (running = output.AsTask()).WaitAsync(time.End);
             result.Outcome = TaskState.Completed;
         }
@@ -163,6 +167,17 @@ public sealed partial class AgentRunner(
     private static IDisposable UseTenant(RunAttempt run, AgentNetOptions options) =>
         Tenant.UseFor(TenantId.TenantOf(run.Task.Id), new Work(run.Task, run.Origin, options.Tasks.PassOrigin));
 
+    /// <summary>Gives the attempt the ambient values of the code that waits for its task on this node, if there is any.</summary>
+    private WaitingCaller? EnterCaller(RunAttempt run)
+    {
+        if (run.Task.CallerNode == "" || Callers.Waiting.GetValueOrDefault(run.Task.Id) is not { } caller) return null;
+
+        var observer = WaitObserver.Current;
+        if (caller.Flow is { } flow) ExecutionContext.Restore(flow);
+        WaitObserver.Current = observer;
+        return caller;
+    }
+
     /// <summary>The code of the handler belongs to this task, so rules, budgets and caps apply to it.</summary>
     private async ValueTask<Payload> HandleAsync(RunAttempt run, AttemptReports reports, CancellationToken cancellationToken)
     {
@@ -185,6 +200,7 @@ public sealed partial class AgentRunner(
         IReadOnlyList<ConversationTurn> history,
         AttemptReports reports,
         TaskHistory? taskHistory,
+        WaitingCaller? caller,
         CancellationToken cancellationToken)
     {
         // A method whose work is undone is replayed with the history that it had.
@@ -197,6 +213,9 @@ public sealed partial class AgentRunner(
         if (taskHistory is { MayHaveRunBefore: true, DryRun: null }) context.Budget.RepeatReports();
 
         await using var scope = scopes.CreateAsyncScope();
+        context.WaitingCaller = caller;
+        if (caller is null && run.Task.Caller is not null) (await Callers.LoadAsync(run.Task, scope.ServiceProvider, cancellationToken))?.Invoke();
+
         var invocation = new MethodInvocation(run, capability, context, reports)
         {
             Input = taskHistory?.Round?.Input.Memory ?? await tasks.Inputs.ReadAsync(run.Task, cancellationToken),

@@ -8,6 +8,7 @@ using AgentNet.Registry;
 using AgentNet.State;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.Callers;
 using AgentNet.Telemetry;
 using AgentNet.Tenants;
 
@@ -93,6 +94,9 @@ public sealed class MessageReceiver(
             DurableTask = run.Task, Services = Services, Logger = logger,
         };
         await using var scope = scopes.CreateAsyncScope();
+        if (run.Task.Caller is not null)
+            (await Services.GetRequiredService<CallerContexts>().LoadAsync(run.Task, scope.ServiceProvider, cancellationToken))?.Invoke();
+
         var result = await handler.InvokeAsync(scope.ServiceProvider, await store.ReadAsync(message.Content, cancellationToken), context, cancellationToken);
         return await store.SaveAsync(run.Task.Id, result, cancellationToken: cancellationToken);
     }

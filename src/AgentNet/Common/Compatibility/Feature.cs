@@ -45,13 +45,14 @@ public static class Feature
     internal const int Untrusted = 12;   // earlier versions would lose the mark of work that has read something untrusted
     internal const int SleepingTrees = 12;   // earlier versions would wake a stored task without its parent and its sub-tasks
     internal const int Places = 11;      // earlier coordinators would not tell a task that it may continue after its sub-tasks
+    internal const int Callers = 13;     // earlier versions would run a task without its caller, and not erase that with its person
 }
 
 /// <summary>The list of formats. A test compares the constants in this file with it, and CONTRIBUTING.md tells how to add one.</summary>
 internal static class Formats
 {
     /// <summary>The last format in the list. It is a constant, because a public one repeats it.</summary>
-    public const int Newest = 12;
+    public const int Newest = 13;
 
     /// <summary>The last format that changes data. It is a constant for the same reason.</summary>
     public const int NewestOfData = 12;
@@ -74,6 +75,7 @@ internal static class Formats
         new(10, ChangesData: true, new Release("0.2c", "6e5884f5")),
         new(11, ChangesData: false),
         new(12, ChangesData: true, new Release("0.3", "6c5fbb7e"), new Release("0.4", "17e933bf")),
+        new(13, ChangesData: false),
     ];
 
     /// <summary>The formats that a store records. Builds that do not know such a format refuse to open the store.</summary>

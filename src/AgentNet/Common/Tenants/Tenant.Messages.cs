@@ -113,6 +113,7 @@ public sealed partial class Tenant
         Change(own.Request, LeaveId, LeaveAgent);
         Change(own.DeclinedBy, LeaveAgent);
         own.Problem = LeaveFailure(own.Problem, goesOn: own.EndedAt == 0);
+        HideCaller(own.Request);
         if (IsRestricted) (own.WaitsFor, own.Origin) = ("", null);
         if (own.Undo is { Ending: { } ending } undo) undo.Ending = Leave(ending);
         foreach (var attempt in own.Attempts)
@@ -154,6 +155,7 @@ public sealed partial class Tenant
         var own = happened.Clone();
         (own.Id, own.TaskId) = (happened.Id, LeaveId(own.TaskId));
         if (own.Submitted is { } request) Change(request, LeaveId, LeaveAgent);
+        HideCaller(own.Submitted);
         own.Origin = null;
         if (own.Assigned is { } assigned)
             (assigned.AgentId, assigned.Node, assigned.Host) = (LeaveAgent(assigned.AgentId), LeaveNode(assigned.Node), LeaveNode(assigned.Host));
@@ -169,6 +171,15 @@ public sealed partial class Tenant
         }
 
         return own;
+    }
+
+    /// <summary>The call of an application's own agent has its instructions and its session in the input, which are not the person's to read.</summary>
+    private void HideCaller(TaskRequest? task)
+    {
+        if (!IsRestricted || task is null) return;
+        if (task.CallerNode != "") task.Input = Payload.OfBytes("""{"messages":[]}"""u8.ToArray(), Payload.MessagesType);
+        task.Caller = null;
+        task.CallerNode = "";
     }
 
     /// <summary>The ids that a person names are resolved later, among their own tasks.</summary>

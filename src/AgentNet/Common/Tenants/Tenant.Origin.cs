@@ -40,7 +40,8 @@ public sealed partial class Tenant
 
     /// <summary>Keeps only the tenant, and the restrictions of code that acts as a person, until the returned object is disposed.</summary>
     internal IDisposable Detach() =>
-        new Tenant(Name, IsRestricted ? Person : "", IsRestricted ? Roles : null) { _usesStoredNames = IsAtWork, IsDetached = IsAtWork }.Resume();
+        new Tenant(Name, IsRestricted ? Person : "", IsRestricted ? Roles : null)
+            { _usesStoredNames = IsAtWork, IsDetached = IsAtWork, Obstacle = Obstacle }.Resume();
 
     private Tenant With(string name, string person, IReadOnlyList<string>? roles, Work? work, bool usesStoredNames) =>
         new(name, person, roles) { _work = work, _usesStoredNames = usesStoredNames, IsDetached = IsDetached };

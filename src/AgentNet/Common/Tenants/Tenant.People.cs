@@ -8,7 +8,7 @@ public sealed partial class Tenant
 {
     // Other messages may contain the text of an exception, or the name of a node.
     private static readonly string[] ExplainedProblems =
-        ["timed-out", "deadline-passed", "dependency-failed", "dependency-skipped", "budget-exceeded", "file-too-large", Problem.CapReached];
+        ["timed-out", "deadline-passed", "dependency-failed", "dependency-skipped", "budget-exceeded", "file-too-large", "caller-gone", Problem.CapReached];
 
     /// <summary>The owner of the tasks and conversations that the current code begins. Empty if there is none.</summary>
     internal string Person { get; }
@@ -27,7 +27,7 @@ public sealed partial class Tenant
         With(Name, person, roles, _work is null ? null : _work with { Person = "", IsRequest = true }, usesStoredNames: false).Resume();
 
     internal IDisposable WithoutPerson() => Person == "" && _work is null
-        ? Resume()
+        ? (IsUndecided ? new Tenant(Name, "", roles: null) : this).Resume()
         : With(Name, "", roles: null, _work is null ? null : _work with { Person = "" }, usesStoredNames: !IsRestricted).Resume();
 
     /// <summary>Whether a task exists for the current code.</summary>

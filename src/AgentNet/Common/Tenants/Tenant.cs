@@ -1,3 +1,4 @@
+using AgentNet.Common.Tenants;
 using AgentNet.People;
 
 namespace AgentNet.Tenants;
@@ -21,7 +22,8 @@ public sealed partial class Tenant
     }
 
     /// <summary>The tenant for which the current code works: the one of the client that sent the request, or of the task that an agent works on.</summary>
-    public static Tenant Current => Local.Value ?? None;
+    public static Tenant Current =>
+        Local.Value is { IsUndecided: false } chosen ? chosen : RequestUser.Current is { IsDefault: true } ? OfRequest : Chosen;
 
     /// <summary>Empty if there is no tenant.</summary>
     public string Name { get; }
@@ -32,7 +34,8 @@ public sealed partial class Tenant
         if (name != "" && !TenantId.IsValid(name))
             throw new AgentNetException("invalid-id", $"'{name}' is not the name of a tenant. Use 1 to {TenantId.MaxLength} letters, digits, '.', '_' and '-'.");
 
-        var current = Current;
+        var current = Chosen;
+        if (current.IsUndecided) return new Tenant(name, "", roles: null) { IsUndecided = true }.Resume();
         if (name == current.Name && !current.IsConfined) return current.Resume();
 
         // An agent that leaves its tenant on purpose is an operator.
@@ -47,7 +50,7 @@ public sealed partial class Tenant
     internal IDisposable Resume()
     {
         var before = Local.Value;
-        if (this != Current) Local.Value = this;
+        if (this != Chosen) Local.Value = this;
         return new Scope(before);
     }
 

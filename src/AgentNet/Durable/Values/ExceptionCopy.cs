@@ -89,7 +89,7 @@ internal static partial class ExceptionCopy
         ? []
         : FieldsOf(type.BaseType!).Concat(type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly));
 
-    private static string NameOf(Type type) => Versions().Replace(type.AssemblyQualifiedName!, "");
+    public static string NameOf(Type type) => Versions().Replace(type.AssemblyQualifiedName!, "");
 
     [GeneratedRegex(@", (Version|Culture|PublicKeyToken)=[^,\]]+")]
     private static partial Regex Versions();

@@ -11,7 +11,7 @@ namespace AgentNet.Node.Updates;
 
 /// <summary>Runs the next attempt of a task as a <see cref="DryRun"/>, with the runner of real attempts, and says how it has ended.</summary>
 internal sealed class DryRunner(
-    AgentRunner runner, AttemptWatcher watcher, CoordinatorStandIn coordinator, ILiveNetwork network, PayloadSeal seal, ActorSystem system)
+    AgentRunner runner, AttemptWatcher watcher, CoordinatorStandIn coordinator, ILiveNetwork network, TaskClient tasks, PayloadSeal seal, ActorSystem system)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(5);
@@ -31,6 +31,9 @@ internal sealed class DryRunner(
         var state = AgentId.IsConversation(agentId) ? await network.ReadAgentAsync(agentId) : new AgentState();
         if (verdict.IsThread && state.History.Count == 0) return verdict;
 
+        var run = state.AddMarkTo(CreateAttempt(task, agentId));
+        run.Task.Caller ??= await FindInheritedCallerAsync(task.Request, cancellationToken);
+
         var dry = new DryRun { IsOfThread = verdict.IsThread };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         coordinator.Add(task);
@@ -40,7 +43,7 @@ internal sealed class DryRunner(
                 () =>
                 {
                     WaitObserver.Current = dry;
-                    return runner.RunAsync(state.AddMarkTo(CreateAttempt(task, agentId)), state.History, _reports, stop.Token);
+                    return runner.RunAsync(run, state.History, _reports, stop.Token);
                 },
                 cancellationToken);
             var isInTime = await WatchAsync(dry, attempt, idle, cancellationToken);
@@ -68,6 +71,13 @@ internal sealed class DryRunner(
         Untrusted = task.Untrusted,
         UntrustedAtStart = task.UntrustedAtStart,
     };
+
+    private async Task<Payload?> FindInheritedCallerAsync(TaskRequest task, CancellationToken cancellationToken)
+    {
+        while (task.ParentId != "" && await tasks.FindAsync(new FindTasks { Ids = { task.ParentId }, Limit = 1 }, cancellationToken) is [var parent])
+            task = parent.Request;
+        return task.Caller;
+    }
 
     /// <summary>Returns false if the time has run out.</summary>
     private static async Task<bool> WatchAsync(DryRun dry, Task attempt, Action idle, CancellationToken cancellationToken)

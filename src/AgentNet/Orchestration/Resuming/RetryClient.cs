@@ -35,7 +35,7 @@ public sealed partial class RetryClient
         _clock = clock;
     }
 
-    internal IRetryCheck Check { get; init; } = null!;
+    internal IRetryCheck[] Checks { get; init; } = [];
 
     /// <summary>Returns what <see cref="RetryAsync"/> would do, and changes nothing.</summary>
     public async Task<RetryPlan> PlanAsync(string taskId, RetryOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -161,7 +161,8 @@ public sealed partial class RetryClient
             return (plan with { Existing = true }, request);
         }
 
-        if (await Check.FindObstacleAsync(task, cancellationToken) is { } obstacle) throw new AgentNetException(NotRetryable, obstacle);
+        foreach (var check in Checks)
+            if (await check.FindObstacleAsync(task, cancellationToken) is { } obstacle) throw new AgentNetException(NotRetryable, obstacle);
 
         var effects = await _planner.PlanAsync(task, options.From ?? "", cancellationToken);
         request.RetryFrom = effects.From;

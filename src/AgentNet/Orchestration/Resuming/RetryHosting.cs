@@ -14,5 +14,5 @@ internal static class RetryHosting
             provider.GetRequiredService<PayloadStore>(),
             provider.GetRequiredService<HistoryStore>(),
             provider.GetRequiredService<RetryPlanner>(),
-            provider.GetRequiredService<TimeProvider>()) { Check = provider.GetRequiredService<IRetryCheck>() });
+            provider.GetRequiredService<TimeProvider>()) { Checks = [.. provider.GetServices<IRetryCheck>()] });
 }

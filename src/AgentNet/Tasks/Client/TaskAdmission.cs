@@ -8,6 +8,7 @@ using AgentNet.People;
 using AgentNet.Registry;
 using AgentNet.Resources;
 using AgentNet.Storage;
+using AgentNet.Tasks.Callers;
 using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
@@ -29,14 +30,17 @@ public sealed class TaskAdmission(
 
     internal TaskAdmission(
         AgentRegistry registry, AgentCatalog catalog, DescriptorStore descriptors, PayloadStore payloads, StoreFormat format, CoordinatorJournal journal,
-        TaskNeeds needs, AgentNetOptions options, UploadQuota uploads)
+        TaskNeeds needs, AgentNetOptions options, UploadQuota uploads, CallerContexts callers)
         : this(registry, catalog, descriptors, payloads, format, journal, needs)
     {
         Options = options;
         Uploads = uploads;
+        Callers = callers;
     }
 
     internal UploadQuota? Uploads { get; }
+
+    internal CallerContexts? Callers { get; }
 
     /// <summary>The settings of this node.</summary>
     internal AgentNetOptions Options { get; } = new();

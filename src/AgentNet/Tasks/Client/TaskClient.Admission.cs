@@ -20,7 +20,7 @@ public sealed partial class TaskClient
     {
         if (task.IsAdmitted || !format.CanUse(Feature.Admission)) return null;
 
-        var request = new AdmitExchange { Task = Identify(new TaskRequest(task) { Input = null }, origin: null) };
+        var request = new AdmitExchange { Task = Identify(new TaskRequest(task) { Input = null, Caller = null }, origin: null) };
         var pending = new PendingExchange(this, task, (task.Capability, Tenant.Current.Name));
         request.Pending = pending.Count(1) - 1;
         try

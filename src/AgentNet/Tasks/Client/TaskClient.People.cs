@@ -109,6 +109,7 @@ public sealed partial class TaskClient
     private static void AssignPerson(TaskRequest task)
     {
         var tenant = Tenant.Current;
+        if (tenant.Obstacle is { } obstacle) throw new AgentNetException(obstacle);
         if (task.Person == "") task.Person = tenant.Person;
         if (!tenant.IsRestricted) return;
 

@@ -100,6 +100,7 @@ public sealed partial class TaskClient(
             if (TaskRequestRules.Check(task) is { } wrong) throw new AgentNetException(tenant.Leave(wrong)!);
 
         await WorkGuard.CheckAsync(tasks, cancellationToken);
+        foreach (var task in requests) admission.Callers?.AddTo(task);
         var upload = await CountUploadAsync(requests, cancellationToken);
         foreach (var task in requests) await StoreInputAsync(task, cancellationToken);
         try

@@ -36,6 +36,9 @@ internal sealed record ChatInput(IReadOnlyList<ChatMessage> Messages, ChatOption
     /// <summary>The id of the chat request that has sent the message, if its protocol has one.</summary>
     public string? RequestId { get; init; }
 
+    /// <summary>Null unless code in C# has called the agent.</summary>
+    public CallerInput? Caller { get; init; }
+
     /// <summary>Null if the exchange answers its messages.</summary>
     public Opening? Opening { get; init; }
 

@@ -7,7 +7,7 @@ namespace AgentNet.People;
 public static class CurrentPerson
 {
     /// <summary>The id of the person, or null. For an agent, this is the person of its task.</summary>
-    public static string? Id => Tenant.Current.Person is not "" and var person ? person : null;
+    public static string? Id => Tenant.Current is { Obstacle: null, Person: not "" and var person } ? person : null;
 
     /// <summary>Acts as a person until the returned object is disposed: <c>using (CurrentPerson.Use("42")) await tasks.SubmitAsync(task);</c></summary>
     /// <param name="id">An id that never changes and is never given to another person, so neither a name nor an email address.</param>
@@ -27,7 +27,7 @@ public static class CurrentPerson
     {
         ArgumentNullException.ThrowIfNull(user);
         var subject = user.Identities.Where(identity => identity.IsAuthenticated)
-            .Select(identity => identity.FindFirst(ClaimTypes.NameIdentifier) ?? identity.FindFirst("sub"))
+            .Select(identity => identity.FindFirst(ClaimTypes.NameIdentifier) ?? identity.FindFirst("sub") ?? identity.FindFirst(ClaimTypes.PrimarySid))
             .FirstOrDefault(claim => !string.IsNullOrWhiteSpace(claim?.Value))
             ?? throw new AgentNetException("person-required", "The user is not signed in, or has neither the claim 'sub' nor a name identifier.");
         return Check(subject.Issuer == ClaimsIdentity.DefaultIssuer ? subject.Value : $"{subject.Issuer}|{subject.Value}");

@@ -29,6 +29,8 @@ internal sealed class AnswerProgress(string taskId)
 
     public bool IsCutOff { get; private set; }
 
+    public RunOutcome? Outcome { get; private set; }
+
     public List<ExchangeUpdate> Add(AnswerPart part)
     {
         if (part.Index != Next || part.Writer < _writer) return [];
@@ -52,6 +54,7 @@ internal sealed class AnswerProgress(string taskId)
     {
         IsJoined |= entry.JoinedTo is not null;
         IsCutOff |= entry.IsCutOff == true;
+        Outcome ??= entry.Outcome;
         Calls.Add(entry);
         if (entry.Call is not null) BeginDraft();
         var updates = entry.Messages switch
@@ -79,7 +82,8 @@ internal sealed class AnswerProgress(string taskId)
         var updates = Append(message.AuthorName, reasoning, message.Text, isWhole: true);
         if (Citations.Of(message) is [_, ..] citations) updates.Add(new SourcesAdded(citations));
         updates.AddRange(message.Contents.Select(Describe).OfType<ExchangeUpdate>());
-        updates.Add(new StepFinished());
+        var others = message.Contents.Where(content => content is not (TextContent or TextReasoningContent or { Annotations: not null }));
+        updates.Add(new StepFinished { Others = others.Where(content => Describe(content) is null).ToList() is [_, ..] some ? some : null });
         Clear();
         return updates;
     }

@@ -14,7 +14,8 @@ using static AgentNet.AI.Exchanges.ExchangeUpdate;
 namespace AgentNet.AI.Exchanges.Streaming;
 
 /// <summary>Follows one answer. Finished messages come from the transcript, and the one that is being written from its writer and the task's events.</summary>
-internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestions asked, string taskId)
+/// <param name="isOwnCall">Whether the application calls its own agent. Such a run has paused only when it no longer uses its caller's services.</param>
+internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestions asked, string taskId, bool isOwnCall = false)
 {
     // An exchange counts as new for so many turns of the coordinator.
     private const int MaxTurnsOfNew = 100;
@@ -158,12 +159,13 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
         var updates = await ReadEntriesAsync(_answer.Next, cancellationToken);
 
         // A pause ends the response of a chat. Other members or calls may still write or ask until the turn sleeps.
-        if (_answer.Calls.HasNotes && _task.AsleepSince == 0 && AgentId.IsConversation(_task.Request.Agent)) return updates;
+        if (_task.AsleepSince == 0 && (isOwnCall || (_answer.Calls.HasNotes && AgentId.IsConversation(_task.Request.Agent)))) return updates;
 
-        var questions = _task.AsksPersonSince == 0 ? [] : await asked.FindAsync(taskId, _answer.Calls, cancellationToken);
+        var questions = _task.AsksPersonSince == 0 ? [] : await asked.FindAsync(taskId, _answer.Calls, cancellationToken, withHidden: isOwnCall);
         var isHeld = _task.AsksPersonSince == 0 && await asked.IsHeldAsync(taskId, cancellationToken);
         var pause = $"{_answer.Next} {isHeld} {string.Join(' ', questions.Select(open => open.Question.Id))}";
-        if (pause != _pause) updates.Add(new Paused(_answer.Calls.Current?.Content, questions) { IsHeld = isHeld });
+        var open = _answer.Calls.All.Where(call => call is { Result: null, AwaitsApproval: true }).Select(call => call.Content);
+        if (pause != _pause) updates.Add(new Paused(_answer.Calls.Current?.Content, questions) { IsHeld = isHeld, Unapproved = [.. open] });
         _pause = pause;
         return updates;
     }
@@ -192,7 +194,10 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
         var (input, output) = (_task.Usage?.InputTokens ?? 0, _task.Usage?.OutputTokens ?? 0);
         var usage = new UsageDetails { InputTokenCount = input, OutputTokenCount = output, TotalTokenCount = input + output };
         var problem = state == ExchangeState.Failed ? ExchangeFailure.ForPerson(_task.Problem) : null;
-        updates.Add(new Ended(state, problem, usage, _answer.IsJoined, answer) { IsCutOff = _answer.IsCutOff, HasEffects = _answer.Calls.HasEffects });
+        updates.Add(new Ended(state, problem, usage, _answer.IsJoined, answer)
+        {
+            IsCutOff = _answer.IsCutOff, HasEffects = _answer.Calls.HasEffects, Outcome = _answer.Outcome,
+        });
         return updates;
     }
 }

@@ -39,6 +39,9 @@ internal sealed record TranscriptEntry(IReadOnlyList<ChatMessage> Messages)
     /// <summary>Only in the last entry: true if the answer has ended at the length limit of its model.</summary>
     public bool? IsCutOff { get; init; }
 
+    /// <summary>Only in the last entry, if a caller in C# needs it.</summary>
+    public RunOutcome? Outcome { get; init; }
+
     /// <summary>In an entry without a message: true when the next call begins to wait for approval, and false when it has been approved.</summary>
     public bool? AwaitsApproval { get; init; }
 

@@ -29,4 +29,12 @@ internal sealed class AddressedFunction(AIFunction function, Addressee to, strin
         var values = arguments.Where(argument => argument.Value is not TaskContext).ToDictionary();
         return new ApprovalEdit(JsonSerializer.SerializeToElement(values, ChatInput.Json), JsonSerializer.SerializeToElement(schema));
     }
+
+    /// <summary>Outside of a task nobody asks the role, and the framework takes the yes of the user who wants the call.</summary>
+    protected override ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken) =>
+        !to.IsPerson && AgentContext.Ambient is null && FunctionInvokingChatClient.CurrentContext is not null
+            ? throw new AgentNetException(
+                UnrecordedCalls.Unsupported,
+                $"The function {Name} was not run: it needs the approval of {to}, and its agent runs outside of a task. Call net.MakeDurable for that agent.")
+            : base.InvokeCoreAsync(arguments, cancellationToken);
 }

@@ -22,7 +22,9 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
     {
         ModelCall.Current = call;
         var function = invocation.Function is RenamedFunction.Alias alias ? alias.Function : invocation.Function;
-        invocation.Function = (AIFunction)new ToolRules(_context, call.Run).Bind(function);
+        var rules = new ToolRules(_context, call.Run);
+        invocation.Function = (AIFunction)(call.IsApproved ? rules.Bind(function) : rules.Enforce(function));
+        if (invocation.Function.GetService<ApprovedFunction>() != function.GetService<ApprovedFunction>()) call.Function = invocation.Function;
 
         // An agent is usually created without services, and its functions get those of the task.
         if (call.Run.Host is { } host && (call.Policy.LeadsCalls || invocation.Arguments.Services?.GetService<IServiceScopeFactory>() is null))
@@ -54,7 +56,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
     private async ValueTask<object?> GetResultAsync(CancellationToken cancellationToken)
     {
         var name = invocation.Function.Name;
-        if (call.Policy.IsHosted && ModelCall.IsUnreadable(call.Content))
+        if (call.Policy.IsHosted && ModelCall.IsUnreadable(call.Content) && !(call.Policy.IsOwnCall && call.Content.Arguments is null))
         {
             models.Logger.LogWarning(
                 "The language model called {Function} with arguments that are not a JSON object. The function does not run, and the model is asked to "

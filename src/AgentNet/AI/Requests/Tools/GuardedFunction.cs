@@ -6,6 +6,7 @@ using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Tasks.Callers;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
@@ -26,7 +27,8 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
     private TaskHistory History => _context.TaskHistory;
 
     public static bool EndsAttempt(Exception error) =>
-        error is TaskSleepsException or TaskPostponedException or PermanentTaskException { Code: "signal-mismatch" or UnrecordedCalls.Unsupported };
+        error is TaskSleepsException or TaskPostponedException
+            or PermanentTaskException { Code: "signal-mismatch" or UnrecordedCalls.Unsupported or CallerContexts.NotCarried };
 
     public async Task<object?> InvokeAsync(CancellationToken cancellationToken)
     {
@@ -36,7 +38,8 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
             RuledFunction.NoteJudged(invocation.Function);
 
             // The program's own invoker may do the work without calling the function.
-            var approved = hook.HasOwnInvoker || History.DryRun is not null ? invocation.Function.GetService<ApprovedFunction>() : null;
+            var asksFirst = hook.HasOwnInvoker || History.DryRun is not null || _context.WaitingCaller is not null;
+            var approved = asksFirst ? invocation.Function.GetService<ApprovedFunction>() : null;
             var result = await new FunctionRules(_context, call).EnforceAsync(invocation)
                 ?? await ApplyEarlierApprovalsAsync()
                 ?? (approved is null ? null : (await approved.AskAsync(invocation.Arguments)).Refusal)
@@ -55,12 +58,14 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
                 error, "The function {Function} failed. The failure is reported to the language model. (task {TaskId}, user {Person})",
                 invocation.Function.Name, Tenant.LoggedTask, Tenant.LoggedPerson);
             HasFailed = true;
+            _context.WaitingCaller?.ToolFailures[call.Content.CallId] = error;
             GenAISpans.CurrentTool?.NoteFailure(error);
             History.ReportFailure(error);
 
             // Only these exceptions have a text that is written for the caller.
             var hasDetails = error is PermanentTaskException or AgentNetException { Code: Problem.NotAllowed } || call.Run.Loop?.IncludeDetailedErrors == true;
             var details = hasDetails ? error.Message : FindWrongArgument(error);
+            if (_context.Turn.Sent?.Caller is not null) return StepReader.FailedAsLocal + (details is null ? "" : $" Exception: {details}");
             return details is null ? StepReader.FunctionFailed : $"{StepReader.FunctionFailed} {details}";
         }
     }
@@ -72,7 +77,9 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
         if (History.DryRun is not null
             && (hook.HasOwnInvoker || !(StoredFunction.MayRunAgain(function) || function.GetService<NetworkFunction>() is not null)))
             await History.HaltIfDryAsync(History.CurrentStep?.Begun.Name == call.Step ? null : $"the function '{function.Name}'");
-        return await hook.RunAsync(invocation, cancellationToken);
+        return _context.WaitingCaller is { } caller && History.Finder is null
+            ? await caller.RunToolAsync(stop => hook.RunAsync(invocation, stop), cancellationToken)
+            : await hook.RunAsync(invocation, cancellationToken);
     }
 
     /// <summary>Returns the result for the model if a guard that an update has removed does not let the call run.</summary>

@@ -44,8 +44,7 @@ internal sealed class StoredFunction(
         if (IsOfBackgroundAgents(function) || !call.Run.IsStored) return await RunUnstoredAsync(cancellationToken);
 
         var outcome = await RunStepAsync(cancellationToken);
-        if (outcome.Result.ValueKind == JsonValueKind.String && outcome.Result.GetString()!.StartsWith(StepReader.FunctionFailed, StringComparison.Ordinal))
-            call.Run.NoteFailedCall(call);
+        if (outcome.Result.ValueKind == JsonValueKind.String && StepReader.IsFailure(outcome.Result.GetString()!)) call.Run.NoteFailedCall(call);
         if (_step.StartedAt == 0) return await RecallAsync(outcome, cancellationToken);
 
         _step.EndedAt = Now();

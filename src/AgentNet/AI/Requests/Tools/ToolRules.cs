@@ -1,3 +1,4 @@
+using AgentNet.Common.Compatibility;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;
@@ -28,6 +29,12 @@ internal readonly struct ToolRules(TaskContext context, ModelRun run)
         return bound is AIFunction function && AsksPerson(function) ? new ApprovedFunction(function, context) : bound;
     }
 
+    /// <summary>Prepares a function that is about to run. The framework accepts the approval of any caller, so an addressee is still asked.</summary>
+    public AITool Enforce(AITool tool) =>
+        tool.GetService<AddressedFunction>() is not null && (run.Policy.IsOwnCall || context.Options.Has(Change.AddresseeIsAlwaysAsked))
+            ? Guard(tool)
+            : Bind(tool);
+
     /// <summary>Does all but approvals, which the framework has seen to if a function gets here without <see cref="Guard"/>.</summary>
     public AITool Bind(AITool tool)
     {
@@ -44,5 +51,6 @@ internal readonly struct ToolRules(TaskContext context, ModelRun run)
 
     /// <summary>Otherwise the framework returns a request for approval: to the agent's own rules, or to the class that runs the agent.</summary>
     private bool AsksPerson(AIFunction function) => function.GetService<ApprovalRequiredAIFunction>() is not null
-        && (function.GetService<AddressedFunction>() is not null || run is { Policy.IsHosted: true, Member: not { HasApprovalRules: true } });
+        && (function.GetService<AddressedFunction>() is not null
+            || run is { Policy: { IsHosted: true, IsOwnCall: false }, Member: not { HasApprovalRules: true } });
 }

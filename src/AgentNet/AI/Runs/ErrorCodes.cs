@@ -1,0 +1,6 @@
+using AgentNet;
+
+[assembly: ErrorCode("agent-hidden", 500, "The program's own registration of an agent hides the durable one, so its runs would be no tasks",
+    "Register the agent before AddAgentNet, and call net.MakeDurable(NAME) instead of net.AddAgent. See docs/start/existing-agent.md.")]
+[assembly: ErrorCode("caller-gone", 200, "A run needs tools or options of its call site, and that call has returned or its process has ended",
+    "Give MakeDurable or MakeChatClientDurable a factory for the tools, and retry the task. Finished calls are not repeated.")]

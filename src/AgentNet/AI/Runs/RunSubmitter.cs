@@ -1,0 +1,121 @@
+using System.Security.Cryptography;
+using AgentNet.AI.Exchanges;
+using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.Common;
+using AgentNet.Messages;
+using AgentNet.Orchestration.Resuming;
+using AgentNet.People;
+using AgentNet.Sealing;
+using AgentNet.Tasks;
+using AgentNet.Tasks.Inputs;
+using AgentNet.Tenants;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.AI.Runs;
+
+/// <summary>Submits the runs of callers in C#. The id of a run begins with the hash of its request, by which a repeated request finds it.</summary>
+internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices services, InboxClient inbox, PayloadSeal seal) : IRetryCheck
+{
+    private const string Prefix = "run-";
+    private const int HashLength = 24;
+    private const string Try = "-try-";
+    private const int MaxTries = 100;
+
+    private TaskClient Tasks => services.Tasks;
+
+    public static bool IsIdOfRun(string? id) => id?.StartsWith(Prefix, StringComparison.Ordinal) == true && IsOwnId(id);
+
+    /// <summary>A plain hash would give away a short message.</summary>
+    public string Hash(object content)
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(content, ChatInput.Json);
+        return Convert.ToHexStringLower(seal.TryHash(json) ?? SHA256.HashData(json))[..HashLength];
+    }
+
+    /// <summary>Submits a run, unless it repeats one. Returns whether it is new.</summary>
+    /// <param name="message">The hash of <see cref="AgentCall.UniqueMessage"/>, or empty. Its other runs count as earlier tries.</param>
+    /// <param name="hasId">Whether the caller has identified its message. Any other one only joins an equal run that is paused.</param>
+    /// <param name="announce">Gets the id before the task can begin.</param>
+    public async Task<bool> SubmitAsync(NewExchange exchange, string message, string hash, bool hasId, Action<string> announce, CancellationToken stop)
+    {
+        var prefix = Prefix + message + hash;
+        var query = new FindTasks { IdPrefix = message == "" ? prefix : Prefix + message, Limit = MaxTries };
+        if (!hasId) query.States.Add([TaskState.Pending, TaskState.Assigned, TaskState.InProgress]);
+        var earlier = hasId || Tenant.Current.Person != "" ? await Tasks.FindAsync(query, stop) : [];
+        var equal = earlier.Where(task => task.Request.Id.StartsWith(prefix, StringComparison.Ordinal));
+        if (equal.FirstOrDefault(task => hasId ? task.State <= TaskState.Completed && !task.IsUndoing : task.PausedSince > 0) is { } same)
+        {
+            announce(same.Request.Id);
+            return false;
+        }
+
+        if (earlier.Any(task => task is { PausedSince: > 0, EndedAt: 0, IsUndoing: false }))
+            throw new AgentNetException("duplicate-id", "This message waits already, in a run with other options. Attach to that run, or use a new MessageId.");
+        if (hasId && earlier.Count > 0) exchange = exchange with { Input = exchange.Input with { ReplacedCalls = await ReadCallsAsync(earlier, stop) } };
+        for (var number = 1; ; number++)
+        {
+            var id = prefix + (hasId ? Try + number : $"-{RandomNumberGenerator.GetHexString(HashLength, lowercase: true)}");
+            if (earlier.Any(task => task.Request.Id == id)) continue;
+
+            stop.ThrowIfCancellationRequested();
+            exchange.Request.Id = id;
+            exchange.Request.HasNewId = !hasId;
+            announce(id);
+            try
+            {
+                // A caller that leaves meanwhile must find the task, to cancel it.
+                return !(await exchanges.SendAsync(exchange, CancellationToken.None)).Existing;
+            }
+            catch (AgentNetException taken) when (taken.Code is "duplicate-id" or Problem.TaskDeleted)
+            {
+                if (taken.Code != Problem.TaskDeleted) return false;
+            }
+        }
+    }
+
+    /// <summary>Returns a run of the current person. Even the application reaches no other one by an id that a page has sent.</summary>
+    public async Task<TaskInfo> GetAsync(string taskId, string capability, CancellationToken stop) =>
+        await FindOwnAsync(taskId, stop) is { } task && task.Request.Capability == capability ? task : throw new AgentNetException(
+            "unknown-task", $"'{capability}' has no such run for this user. It may belong to another user or agent, or have expired.");
+
+    public async Task AnswerAsync(string questionId, ApprovalAnswer answer, CancellationToken stop)
+    {
+        if (await FindOwnAsync(questionId, stop) is not { Request: { IsQuestion: true, Addressee: TaskRequest.ToPerson } })
+            throw new AgentNetException("unknown-task", "There is no such approval request for this user.");
+        await inbox.AnswerAsync(questionId, answer, cancellationToken: stop);
+    }
+
+    /// <summary>Refuses the retry of a message that its caller has sent again, since both runs would have their effects.</summary>
+    public async Task<string?> FindObstacleAsync(TaskInfo failed, CancellationToken cancellationToken)
+    {
+        var id = failed.Request.Id;
+        if (!IsIdOfRun(TenantId.RemoveFromId(TenantId.TenantOf(id), id)) || id.LastIndexOf(Try, StringComparison.Ordinal) is not (> 0 and var end)) return null;
+
+        var tries = await Tasks.FindAsync(new FindTasks { IdPrefix = id[..end], Limit = MaxTries }, cancellationToken);
+        return tries.FirstOrDefault(other => other.Number > failed.Number && other.Request.RetryOf.Count == 0) is { } later
+            ? $"The message of task '{id}' was sent again, so a retry would repeat its calls. See: agentnet task {later.Request.Id}"
+            : null;
+    }
+
+    public async Task<TaskInfo?> FindOwnAsync(string id, CancellationToken stop) => IsOwnId(id)
+        && await Retry.WhileUnavailableAsync(() => Tasks.FindAsync(new FindTasks { Ids = { id }, Limit = 1 }, stop), stop) is [var task]
+        && task.Request.Person == Tenant.Current.Person ? task : null;
+
+    private static bool IsOwnId(string id) => !id.Contains('~') && TaskRequestRules.IsValidId(id);
+
+    /// <summary>Returns the calls that earlier runs have completed, and that remain in effect.</summary>
+    private async Task<Dictionary<string, string>> ReadCallsAsync(IReadOnlyList<TaskInfo> earlier, CancellationToken stop)
+    {
+        Dictionary<string, string> results = [];
+        foreach (var task in earlier)
+        {
+            if (task.IsUndoing) throw new AgentNetException("still-undoing", "The earlier run of this message is still being undone. Try again later.");
+
+            var calls = ExchangeCalls.Of(await MemberCalls.ReadAsync(ExchangeAddress.Of(task), hasEnded: true, services.Store, stop)).All;
+            foreach (var call in calls.Where(call => ExchangeCalls.HasEffect(call.Content.Name, call.State)))
+                ReplacedCalls.Add(results, call.Proposed, ((FunctionResultContent)call.Result!.Contents[0]).Result, file: null);
+        }
+
+        return results;
+    }
+}
