@@ -1,5 +1,7 @@
 using System.CommandLine;
 using BrowserTests;
+using BrowserTests.Adoption;
+using BrowserTests.Adoption.Applications;
 using BrowserTests.Chats;
 using BrowserTests.SupportDesk;
 
@@ -9,28 +11,34 @@ if (args is [PurchasingNode.Command, .. var settings])
     return 0;
 }
 
+if (args is [Application.Command, var application, .. var itsSettings])
+{
+    await Application.RunAsync(application, itsSettings);
+    return 0;
+}
+
 var pictures = new Option<string?>("--pictures") { Description = "Also writes a picture of each page into this folder, light and dark.", HelpName = "FOLDER" };
 var chromium = new Option<string>("--chromium") { Description = "The browser.", DefaultValueFactory = _ => "/usr/bin/chromium" };
 var names = new Option<string[]>("--story") { Description = "Runs these only.", AllowMultipleArgumentsPerToken = true };
-var command = new RootCommand("Uses the dashboard, the chat and the sample SupportDesk in a browser, while nodes die.") { pictures, chromium, names };
+var command = new RootCommand("Uses the dashboard, the chat and whole applications in a browser, while nodes die.") { pictures, chromium, names };
 command.SetAction(async (options, _) =>
 {
     await using var visitor = await Visitor.OpenAsync(options.GetValue(chromium)!);
     var chosen = options.GetValue(names) ?? [];
-    var desk = new DeskStories(visitor, options.GetValue(pictures)).All;
+    var applications = new DeskStories(visitor, options.GetValue(pictures)).All.Concat(AdoptionStory.All(visitor)).ToList();
     var chats = new ChatStories(visitor, options.GetValue(pictures));
     var failures = new FailureStories(visitor, options.GetValue(pictures)).All;
     var tally = new Tally();
     await using (chats) await RunAsync(chats.All);
     await RunAsync(failures);
-    if (chosen is [] || chosen.Except(desk.Concat(chats.All).Concat(failures).Select(story => story.Name)).Any())
+    if (chosen is [] || chosen.Except(applications.Concat(chats.All).Concat(failures).Select(story => story.Name)).Any())
     {
         await using var network = new Network();
         await network.StartAsync();
         await RunAsync(new Stories(network, visitor).All(options.GetValue(pictures)));
     }
 
-    await RunAsync(desk);
+    await RunAsync(applications);
     return tally.End();
 
     async Task RunAsync(List<(string Name, Func<Task> Story)> stories)

@@ -31,7 +31,9 @@ internal sealed class ModelServer : IAsyncDisposable
         _server.Urls.Add("http://127.0.0.1:0");
         _server.MapPost($"/v1/{path}", async http =>
         {
-            _requests.Enqueue((await JsonNode.ParseAsync(http.Request.Body))!);
+            var request = (await JsonNode.ParseAsync(http.Request.Body))!;
+            http.Features.Set(request);
+            _requests.Enqueue(request);
             var answers = _answers;
             await answers[Math.Min(Interlocked.Increment(ref _answered), answers.Length) - 1](http);
         });
@@ -61,10 +63,10 @@ internal sealed class ModelServer : IAsyncDisposable
     public static Func<HttpContext, Task> Call(string function, object arguments, string text = "") => CallWith(function, JsonSerializer.Serialize(arguments), text);
 
     /// <summary>Calls a function with any arguments, even if they are not JSON.</summary>
-    public static Func<HttpContext, Task> CallWith(string function, string arguments, string text = "") => async http =>
+    public static Func<HttpContext, Task> CallWith(string function, string arguments, string text = "", string id = "call-1") => async http =>
     {
         if (text != "") await SendAsync(http, new JsonObject { ["content"] = text });
-        var call = new { index = 0, id = "call-1", type = "function", function = new { name = function, arguments } };
+        var call = new { index = 0, id, type = "function", function = new { name = function, arguments } };
         await SendAsync(http, new JsonObject { ["tool_calls"] = new JsonArray(JsonSerializer.SerializeToNode(call)) });
         await FinishAsync(http, "tool_calls");
     };

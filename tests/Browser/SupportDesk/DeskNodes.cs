@@ -1,83 +1,16 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using Microsoft.Data.Sqlite;
 
 namespace BrowserTests.SupportDesk;
 
-/// <summary>Processes of the sample SupportDesk. They share a folder with the store, the shop's database and the keys of cookies.</summary>
-internal sealed class DeskNodes : IAsyncDisposable
+/// <summary>Processes of the sample SupportDesk.</summary>
+internal sealed class DeskNodes() : ProgramNodes(Sample("SupportDesk"))
 {
-    private const string Listening = "Now listening on: ";
-
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("agentnet-desk-");
-    private readonly Dictionary<string, Process> _processes = [];
-    private readonly int _seedPort = FindFreePort();
-
-    /// <summary>Starts a node, and returns its address when it has joined the others. It sends its name to a model as the key.</summary>
-    public async Task<Uri> StartAsync(string name, params string[] settings)
-    {
-        var program = Path.GetFullPath($"../../SupportDesk/{new DirectoryInfo(AppContext.BaseDirectory).Name}/SupportDesk.dll", AppContext.BaseDirectory);
-        string[] arguments =
-        [
-            program,
-            "--urls=http://127.0.0.1:0",
-            $"--contentRoot={RepositoryRoot.Find("src/samples/SupportDesk")}",
-            $"--AgentNet:Name={name}",
-            $"--AgentNet:DataFolder={_folder.FullName}/data",
-            $"--AgentNet:Seeds=127.0.0.1:{_seedPort}",
-            $"--AgentNet:Port={(_processes.Count == 0 ? _seedPort : 0)}",
-            .. settings,
-        ];
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            WorkingDirectory = _folder.FullName,
-            RedirectStandardOutput = true,
-
-            // ASP.NET Core keeps the keys of cookies below LOCALAPPDATA, if that is set.
-            Environment = { ["OPENAI_API_KEY"] = name, ["LOCALAPPDATA"] = _folder.FullName },
-        };
-        var process = _processes[name] = Process.Start(start)!;
-        var address = new TaskCompletionSource<Uri>();
-        var joined = new TaskCompletionSource();
-        process.OutputDataReceived += (_, output) =>
-        {
-            if (output.Data is null) joined.TrySetException(new InvalidOperationException($"The node {name} has ended."));
-            else if (output.Data.Split(Listening) is [_, var url]) address.TrySetResult(new Uri(url));
-            else if (output.Data.Contains($"{name} has joined the network", StringComparison.Ordinal)) joined.TrySetResult();
-        };
-        process.BeginOutputReadLine();
-        await joined.Task.WaitAsync(TimeSpan.FromMinutes(2));
-        return await address.Task.WaitAsync(TimeSpan.FromMinutes(1));
-    }
-
-    public void Kill(string name) => _processes[name].Kill();
-
     /// <summary>Runs SQL on the shop's database, and returns the first value.</summary>
     public object? Query(string sql)
     {
-        using var shop = new SqliteConnection($"Data Source={_folder.FullName}/shop.db;Pooling=false");
+        using var shop = new SqliteConnection($"Data Source={Folder}/shop.db;Pooling=false");
         shop.Open();
         using var command = new SqliteCommand(sql, shop);
         return command.ExecuteScalar();
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var process in _processes.Values)
-        {
-            process.Kill();
-            await process.WaitForExitAsync();
-            process.Dispose();
-        }
-
-        _folder.Delete(recursive: true);
-    }
-
-    private static int FindFreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }
