@@ -207,6 +207,20 @@ public sealed class CommitTests : Shop
     }
 
     [Fact]
+    public async Task A_task_has_the_caller_of_the_call_and_not_that_of_the_relay()
+    {
+        var carrier = new DeskCarrier { Desk = "7" };
+        var db = await StartAsync(services => services.AddDbContext<ShopDb>(Database.Use).AddSingleton<ICallerCarrier>(carrier));
+
+        var id = db.SubmitTask("ship", new Order(1));
+        carrier.Desk = "none";
+        await db.SaveChangesAsync();
+        await Network.GetTask<string>(id).ResultAsync();
+
+        carrier.Desk.ShouldBe("7");
+    }
+
+    [Fact]
     public async Task What_a_person_cannot_do_is_refused_at_the_call()
     {
         var db = await StartAsync();
@@ -259,5 +273,14 @@ public sealed class CommitTests : Shop
     private sealed class RetryingStrategy(ExecutionStrategyDependencies dependencies) : ExecutionStrategy(dependencies, maxRetryCount: 3, TimeSpan.Zero)
     {
         protected override bool ShouldRetryOn(Exception exception) => exception is TimeoutException;
+    }
+
+    private sealed class DeskCarrier : ICallerCarrier
+    {
+        public required string Desk { get; set; }
+
+        public void Capture(CarriedCaller caller) => caller.Values["desk"] = Desk;
+
+        public void Restore(CarriedCaller caller) => Desk = caller.Values["desk"];
     }
 }

@@ -36,7 +36,8 @@ internal sealed class RequestUsers(AgentNetOptions node, IConfiguration configur
     {
         try
         {
-            return Tenant.OfUser(tenant == "" ? PersonSignIn.TenantOf(user, _options) : tenant, CurrentPerson.IdOf(user), CurrentPerson.RolesOf(user));
+            var person = CurrentPerson.IdOf(user);
+            return Tenant.OfUser(tenant == "" ? PersonSignIn.TenantOf(user, _options) : tenant, person, CurrentPerson.RolesOf(user));
         }
         catch (AgentNetException unknown)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Security.Claims;
 using System.Text.Encodings.Web;
 using AgentNet.Gateway.Access;
@@ -112,6 +113,8 @@ public class CallerNode : NodeFixture
                 new(user == "nameless" ? "nickname" : "sub", user), new(ClaimTypes.Name, user), new(ClaimTypes.Role, "staff"),
                 new("shop", $"shop of {user}"), new("email", $"{user}@example.com"), new("refresh_token", $"refresh of {user}"),
             ];
+            if (Context.RequestServices.GetService<StrongBox<string>>() is { Value: [_, ..] tenant } && user != "outsider")
+                claims = [.. claims, new(ClientClaims.TenantType, tenant)];
             var ticket = new AuthenticationTicket(new ClaimsPrincipal(new ClaimsIdentity(claims, Scheme.Name)), Scheme.Name);
             ticket.Properties.StoreTokens([new AuthenticationToken { Name = "access_token", Value = $"token of {user}" }]);
             return Task.FromResult(AuthenticateResult.Success(ticket));

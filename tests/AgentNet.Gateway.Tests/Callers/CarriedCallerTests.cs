@@ -7,6 +7,7 @@ using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using static AgentNet.Gateway.Tests.Callers.WaitingRunTests;
 
 namespace AgentNet.Gateway.Tests.Callers;
@@ -83,7 +84,13 @@ public sealed class CarriedCallerTests(CallerNode node) : IClassFixture<CallerNo
     }
 
     [Fact]
-    public Task The_claims_of_the_staff_do_not_travel_with_the_task_of_a_customer() => node.InRequestAsync("sam", async _ =>
+    public Task The_health_checks_pass_whoever_has_signed_in() => node.InRequestAsync("nameless", async _ =>
+        (await node.Get<HealthCheckService>().CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy));
+
+    [Theory]
+    [InlineData("sam")]
+    [InlineData("outsider")]
+    public Task The_claims_of_the_staff_do_not_travel_with_the_task_of_a_customer(string staff) => node.InRequestAsync(staff, async _ =>
     {
         var customer = new Visit(node, "keyed");
         using (CurrentPerson.Use(customer.User)) await Tasks.CallAsync<string>("keyed", "hello");

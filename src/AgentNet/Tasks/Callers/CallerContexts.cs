@@ -115,7 +115,7 @@ internal sealed class CallerContexts(
 
         // The program itself names a user whose claims have no id.
         var user = request.ActIn(tenant);
-        return task.Person != "" && (user.Obstacle is not null || user.Person == task.Person);
+        return task.Person != "" && (user.Obstacle?.Code == "person-required" || user.Person == task.Person);
     }
 
     /// <summary>Returns null if there is no scope, or the code has outlived it.</summary>
