@@ -89,8 +89,10 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
     public async Task<string?> FindObstacleAsync(TaskInfo failed, CancellationToken cancellationToken)
     {
         var id = failed.Request.Id;
-        if (!IsIdOfRun(TenantId.RemoveFromId(TenantId.TenantOf(id), id)) || id.LastIndexOf(Try, StringComparison.Ordinal) is not (> 0 and var end)) return null;
+        if (!IsIdOfRun(TenantId.RemoveFromId(TenantId.TenantOf(id), id)) || !id.Contains(Try, StringComparison.Ordinal)) return null;
 
+        // All tries of a message have the same first hash.
+        var end = Math.Min(id.LastIndexOf(Prefix, StringComparison.Ordinal) + Prefix.Length + HashLength, id.Length);
         var tries = await Tasks.FindAsync(new FindTasks { IdPrefix = id[..end], Limit = MaxTries }, cancellationToken);
         return tries.FirstOrDefault(other => other.Number > failed.Number && other.Request.RetryOf.Count == 0) is { } later
             ? $"The message of task '{id}' was sent again, so a retry would repeat its calls. See: agentnet task {later.Request.Id}"
