@@ -88,7 +88,10 @@ internal sealed class ModelHost(TaskContext context, TeamMembers members, Conver
 
         var rules = new ToolRules(context, context.Models.Runs.BeginOwn(AIAgent.CurrentRunContext!, loop));
         return new ConfigureOptionsChatClient(client, options =>
-            options.Tools = options.Tools?.Select(rules.Guard) is not { } tools ? null : isOwnCall ? [.. tools] : FittedFunction.Fit(tools));
+            options.Tools = options.Tools?.Select(rules.Guard) is not { } tools ? null : isOwnCall ? WithAliases([.. tools]) : FittedFunction.Fit(tools));
+
+        // The tools of a call site are in no agent, so a request could not tell that its options are those of this run alone.
+        List<AITool> WithAliases(List<AITool> tools) => [.. tools, .. RenamedFunction.CreateAliases(tools, context.TaskHistory)];
     }
 
     /// <summary>Returns what an agent says instead of an answer when the budget is used up.</summary>

@@ -37,6 +37,9 @@ internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext con
     /// <summary>Warns of a member whose requests are not stored.</summary>
     public void CheckSpeaker(AgentResponseUpdate update)
     {
+        // The loop repeats an approved call with its result before it sends any request.
+        if (update.Contents.Count > 0 && update.Contents.All(content => content is FunctionCallContent or FunctionResultContent)) return;
+
         if (update is { AgentId: { } id, RawRepresentation: ChatResponseUpdate } && _speakers.Add(id) && !host.Knows(id))
         {
             context.TaskHistory.Advise(

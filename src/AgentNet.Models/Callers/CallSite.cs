@@ -42,13 +42,21 @@ internal static class CallSite
         return null;
     }
 
-    /// <summary>Returns the tools of the factory that the call site has passed.</summary>
-    public static List<AITool> Rebuild(CallerInput.OwnCall call, DurableService? service, IServiceProvider services)
+    /// <summary>Returns the tools of the factory that the call site has passed. An update may have renamed or removed some, as those of an agent.</summary>
+    /// <param name="leftOut">Gets the name of each tool that the factory lacks.</param>
+    public static List<AITool> Rebuild(CallerInput.OwnCall call, DurableService? service, IServiceProvider services, Action<string> leftOut)
     {
-        List<AITool> tools = call.Tools.Count == 0 ? [] : [.. service?.Tools?.Invoke(services) ?? []];
-        return FindLack(call, service, DescribeTools(tools)) is { } lack
-            ? throw new PermanentTaskException(Gone, $"The run has ended, and nothing was repeated. It cannot go on without its caller, since {lack}")
-            : [.. call.Tools.Keys.Select(name => tools.First(tool => tool.Name == name))];
+        List<AITool> offered = call.Tools.Count == 0 ? [] : [.. service?.Tools?.Invoke(services) ?? []];
+        var found = call.Tools.Keys.Select(name => (Name: name, Tool: Find(name))).ToList();
+        var guards = found.Where(one => one.Tool is not null || service?.Tools is not null)
+            .Select(one => KeyValuePair.Create(one.Name, one.Tool is null ? call.Tools[one.Name] : GuardsOf(one.Tool)));
+        if (FindLack(call, service, new(guards)) is { } lack)
+            throw new PermanentTaskException(Gone, $"The run has ended, and nothing was repeated. It cannot go on without its caller, since {lack}");
+
+        foreach (var (name, _) in found.Where(one => one.Tool is null)) leftOut(name);
+        return [.. found.Select(one => one.Tool).OfType<AITool>().Distinct()];
+
+        AITool? Find(string name) => offered.Find(tool => tool.Name == name) ?? offered.Find(tool => RenamedFunction.FormerNamesOf(tool).Contains(name));
     }
 
     private static string[] GuardsOf(AITool tool) =>

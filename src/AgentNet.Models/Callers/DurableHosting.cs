@@ -66,7 +66,7 @@ public static class DurableHosting
             ?? throw durable.NotRegistered(typeof(T), [.. all.Select(service => service.ServiceKey).OfType<string>()]);
         var key = (string?)own.ServiceKey;
         if (DurableService.AllIn(services).FirstOrDefault(other => other.Registration == (typeof(T), key)) is { } earlier)
-            throw new InvalidOperationException($"'{durable.Name}' names no other {typeof(T).Name} than '{earlier.Name}', which is durable already.");
+            throw new InvalidOperationException($"This {typeof(T).Name} is durable already, as '{earlier.Name}'. Remove the call for '{durable.Name}'.");
 
         durable.Registration = (typeof(T), key);
         Registrations.Wrap<T>(services, services.IndexOf(own), (provider, inner, _, isOwned) =>

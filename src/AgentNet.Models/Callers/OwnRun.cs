@@ -1,5 +1,6 @@
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
+using AgentNet.AI.Requests;
 using AgentNet.AI.Requests.Tools;
 using AgentNet.AI.Runs;
 using AgentNet.Exchanges;
@@ -54,6 +55,7 @@ internal sealed class OwnRun : CallerRun
             Untrusted = [.. FindUntrustedCalls().Union(notices.Untrusted)],
         };
         CheckRecovery(own);
+        CheckCache();
 
         var (caller, identity) = await _session.AddToAsync(input.Caller! with { Own = own }, request, stop);
         _loan?.Messages = input.Messages;
@@ -77,6 +79,20 @@ internal sealed class OwnRun : CallerRun
         if (!Call.WaitsThroughPauses && ListTools().FirstOrDefault(tool => tool.GetService<AddressedFunction>() is { To.IsPerson: false }) is { } guarded)
             throw new AgentNetException(UnrecordedCalls.Unsupported, $"The run could not go on after an approval of '{guarded.Name}', since {lack}");
         Services.WarnOnce(_service.Name, CallSite.Gone, $"a run fails after a crash or a wait, since {lack}");
+    }
+
+    /// <summary>A replay must pass each call, so a run has its loop above any cache.</summary>
+    private void CheckCache()
+    {
+        if (Call.Agent.GetService<IChatClient>() is not { } client || client.GetService<FunctionInvokingChatClient>() is null) return;
+
+        if (ClientLayers.Of(client).TakeWhile(layer => layer is not FunctionInvokingChatClient).OfType<CachingChatClient>().Any() && ListTools().Any())
+        {
+            Services.WarnOnce(
+                _service.Name,
+                UnrecordedCalls.Unsupported,
+                "its cache keeps single answers of the model, and tools run in every request. Move the cache behind UseFunctionInvocation() to say so.");
+        }
     }
 
     /// <summary>A list of messages has no place for the mark, but names the tools that it has read.</summary>

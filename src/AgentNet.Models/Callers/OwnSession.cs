@@ -67,18 +67,21 @@ internal sealed class OwnSession(CallerRunServices services, AgentCall call, AIA
 
         var tasks = await services.Tasks.FindAsync(new FindTasks { Ids = { open }, Limit = open.Length, OldestFirst = true }, stop);
         List<string> missed = [];
-        foreach (var task in tasks.Where(task => task.EndedAt > 0 || task.PausedSince > 0))
+        foreach (var run in tasks)
         {
+            var task = await services.Submitter.FollowRetriesAsync(run, stop);
+            if (task is { EndedAt: 0, PausedSince: 0 }) continue;
+
             NoteUntrusted(task.Untrusted?.Names);
             if (await services.ReadEntriesAsync(task, stop) is not [.., { Outcome: var outcome }] entries) continue;
             if (task.EndedAt == 0)
             {
                 own.Paused.AddRange(UnfinishedExchanges.MessagesOf(entries, task));
             }
-            else if (outcome is null || !await TryTakeInAsync(task.Request.Id, outcome))
+            else if (outcome is null || !await TryTakeInAsync(run.Request.Id, outcome))
             {
                 StateBags.Apply(outcome?.State, _session!.StateBag);
-                missed.Add(task.Request.Id);
+                missed.Add(run.Request.Id);
 
                 // A provider of the application has stored a completed run already.
                 if (outcome is null || _agent.GetService<ChatHistoryProvider>() is null or InMemoryChatHistoryProvider)

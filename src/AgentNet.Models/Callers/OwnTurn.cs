@@ -10,6 +10,7 @@ using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Models.Callers;
 
@@ -122,7 +123,7 @@ internal sealed class OwnTurn(AIAgent agent, ChatInput input, IServiceProvider s
         {
             var service = services.GetServices<DurableService>().FirstOrDefault(one => one.Name == context.Capability);
             var scope = _loan is null ? services : _loan.Call.Scope ?? RequestUser.Current?.Services ?? services;
-            List<AITool> tools = [.. CallSite.Rebuild(_call, service, scope), .. DeclaredTools.Of(input)];
+            List<AITool> tools = [.. CallSite.Rebuild(_call, service, scope, name => WarnOfLostTool(name, service!)), .. DeclaredTools.Of(input)];
             stored.ChatOptions!.Tools = tools.Count > 0 ? tools : null;
             stored.ChatOptions.AllowBackgroundResponses = null;
             return stored;
@@ -141,6 +142,10 @@ internal sealed class OwnTurn(AIAgent agent, ChatInput input, IServiceProvider s
             ChatClientFactory = own?.ChatClientFactory is { } wrap ? client => wrap(stored.ChatClientFactory!(client)) : stored.ChatClientFactory,
         };
     }
+
+    private void WarnOfLostTool(string name, DurableService service) => context.Models.Logger.LogWarning(
+        "A run of '{Name}' goes on without its tool '{Tool}' ({Code}). Unless you have removed that tool, create it in {Factory} too.",
+        service.Name, name, CallSite.Gone, service.FactoryCall);
 
     /// <summary>The options of a call that only continues the run count if they have the code that the first call had.</summary>
     private AgentRunOptions? FindLentOptions()

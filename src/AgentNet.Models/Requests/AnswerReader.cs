@@ -50,9 +50,10 @@ internal sealed partial class AnswerReader : DelegatingChatClient
         var split = new SplitCharacters();
         UsageContent? usage = null;
         ChatResponseUpdate? last = null;
-        await foreach (var update in base.GetStreamingResponseAsync(MarkErrors(messages), options, cancellationToken))
+        await foreach (var original in base.GetStreamingResponseAsync(MarkErrors(messages), options, cancellationToken))
         {
-            last = update;
+            // The application's telemetry or cache reads its updates again at the end of the stream.
+            var update = last = original.Clone();
             var contents = new List<AIContent>(update.Contents.Count);
             foreach (var content in update.Contents)
             {

@@ -88,6 +88,10 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
         if (error is PermanentTaskException) return error;
         if (ModelFailure.IsOfClient(error))
         {
+            // The application's own middleware has refused, for example for a quota. Its caller gets that exception, as without the node.
+            if (context.WaitingCaller is { HasLeft: false })
+                return new PermanentTaskException(Problem.AgentError, $"The chat client has thrown {error.GetType().Name} to its caller.");
+
             _logger.LogWarning(
                 "The client of a language model has thrown {Type}. Its message may contain a prompt, so it is logged only at the level Trace. "
                 + "(task {TaskId}, user {Person})\n{Stack}",

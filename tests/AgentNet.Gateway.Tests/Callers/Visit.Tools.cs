@@ -18,6 +18,9 @@ internal sealed partial class Visit
     /// <summary>Adds the approval to the tool "refund".</summary>
     public Func<AIFunction, AIFunction> Guard { get; set; } = tool => tool.ApprovedBy(Addressee.Role("staff"));
 
+    /// <summary>What an update of the application does to its tools.</summary>
+    public Func<AITool, AITool?> Update { get; set; } = tool => tool;
+
     private static AgentSessionStateBag State => AIAgent.CurrentRunContext!.Session!.StateBag;
 
     /// <summary>The last one is never given to an agent.</summary>
@@ -25,7 +28,7 @@ internal sealed partial class Visit
     {
         var accessor = scope.GetRequiredService<IHttpContextAccessor>();
         var cancel = Tool("cancel");
-        return
+        AITool[] tools =
         [
             Tool("look"),
             Tool("pay"),
@@ -46,6 +49,7 @@ internal sealed partial class Visit
             Guard(Tool("refund")),
             Tool("extra"),
         ];
+        return [.. tools.Select(Update).OfType<AITool>()];
 
         AIFunction Tool(string name, Func<object?>? work = null) => AIFunctionFactory.Create(
             async (int order) =>

@@ -34,6 +34,8 @@ internal sealed partial class Visit
 
     public Func<Visit, IChatClient, AITool[], AIAgent> Design { get; set; } = (_, model, tools) => model.AsAIAgent("Help.", "helper", tools: tools);
 
+    public Func<ChatClientBuilder, ChatClientBuilder> Layers { get; init; } = client => client.UseFunctionInvocation();
+
     /// <summary>The number of the request or tool call just before which the attempt dies; 0 for none.</summary>
     public int DiesAt { get; init; }
 
@@ -84,7 +86,7 @@ internal sealed partial class Visit
 
     public AIAgent CreateAgent(IServiceProvider scope) => Design(this, new VisitModel(this), CreateTools(scope)[..^1]);
 
-    public IChatClient CreateClient() => new VisitModel(this).AsBuilder().UseFunctionInvocation().Build();
+    public IChatClient CreateClient() => Layers(new VisitModel(this).AsBuilder()).Build();
 
     public void See(object? value) => _seen.Enqueue($"{value}".Replace(User, "USER"));
 

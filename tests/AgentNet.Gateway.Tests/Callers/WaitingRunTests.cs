@@ -118,7 +118,7 @@ public sealed class WaitingRunTests(CallerNode node) : IClassFixture<CallerNode>
             (await SendAsync()).Text.ShouldBe(answers.Select(answer => answer.Text).Distinct().ShouldHaveSingleItem());
             await v.AskAsync("thanks", session);
 
-            Task<AgentResponse> SendAsync() => v.Agent.RunAsync(new ChatMessage(ChatRole.User, "pay refuse") { MessageId = "m1" }, session);
+            Task<AgentResponse> SendAsync() => v.Agent.RunAsync(new ChatMessage(ChatRole.User, "pay refuse") { MessageId = v.User }, session);
         });
 
         v.Effects.ShouldBe(["pay"]);
@@ -144,7 +144,7 @@ public sealed class WaitingRunTests(CallerNode node) : IClassFixture<CallerNode>
         Task SendAsync(string text, string id) => v.RunAsync(async () =>
         {
             var messages = JsonSerializer.Deserialize<List<ChatMessage>>(saved, AIJsonUtilities.DefaultOptions)!;
-            messages.Add(new ChatMessage(ChatRole.User, text) { MessageId = id });
+            messages.Add(new ChatMessage(ChatRole.User, text) { MessageId = v.User + id });
             var options = new ChatOptions { Tools = v.Tools };
             messages.AddMessages(isStreamed
                 ? await v.Client.GetStreamingResponseAsync(messages, options).ToChatResponseAsync()

@@ -121,7 +121,8 @@ internal sealed partial class Cell
         Prompts.Clear();
         if (!Wiring.HasChat)
         {
-            await CallAsync(new ChatMessage(ChatRole.User, $"{body["messages"]![0]!["content"]}") { MessageId = $"{body["messages"]![0]!["id"]}" });
+            var message = body["messages"]![0]!;
+            await CallAsync(new ChatMessage(ChatRole.User, $"{message["content"]}") { MessageId = $"{message["id"],16}" });
             return;
         }
 

@@ -17,6 +17,7 @@ internal static class ExchangeFailure
         "model-failed" => "The assistant is not available at the moment. Try again later.",
         "agent-loops" => "The assistant has made no progress. Ask in other words.",
         "team-changed" => "The assistant was updated, and could not answer. Try again.",
+        Problem.MaxCrashesExceeded => "The assistant could not process this message. Do not send it again.",
         "timed-out" => "The answer took too long. Try again.",
         _ => "The answer failed. Try again later.",
     });

@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
-using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Tasks.Inputs;
-using AgentNet.Tenants;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
 
@@ -13,7 +11,7 @@ namespace AgentNet.AI.Runs;
 internal sealed record AgentCall(
     AIAgent Agent, string Capability, List<ChatMessage> Messages, AgentSession? Session, AgentRunOptions? Options, ChatOptions? Chat, bool IsStreamed)
 {
-    // Shorter ids may recur in another chat. Visitors without a sign-in share one namespace, so they need such ids.
+    // Shorter ids may recur in another chat, whose message would then get the first one's answer.
     private const int MinUniqueIdLength = 16;
 
     /// <summary>Whether the agent is the application's own, and no keyed agent of the network.</summary>
@@ -33,6 +31,9 @@ internal sealed record AgentCall(
 
     public bool WantsJson => (Options?.ResponseFormat ?? Chat?.ResponseFormat) is ChatResponseFormatJson;
 
+    /// <summary>Whether the caller will parse the answer, and does not expect a continuation token instead.</summary>
+    public bool NeedsWholeAnswer => WantsJson && !IsStreamed && AllowsBackground is null && Token is null;
+
     /// <summary>Whether the user says something beside their responses to approval requests.</summary>
     public bool HasNewText => NewMessages.Exists(message => message.Role == ChatRole.User && !message.Contents.Any(CallerApprovals.IsOwn)
         && message.GetAgentRequestMessageSourceType() != AgentRequestMessageSourceType.AIContextProvider);
@@ -40,7 +41,7 @@ internal sealed record AgentCall(
     /// <summary>Whether a repetition of this call is a retry. A response to an approval request counts once too.</summary>
     public bool HasId => NewMessages.FindLast(message => message.Role != ChatRole.System) is { } last
         && ((last.Contents.Any(content => content is ToolApprovalResponseContent) && (Session is not null || Messages.Exists(one => one.MessageId != null)))
-            || last.MessageId?.Length >= (Tenant.Current.Person == "" && RequestUser.Current is not null ? MinUniqueIdLength : 1));
+            || last.MessageId?.Length >= MinUniqueIdLength);
 
     /// <summary>What a retry has in common with this call even after an update of the call site's instructions or tools, or null.</summary>
     public object? UniqueMessage => Chat?.Tools?.Any(tool => tool is AIFunction) == true

@@ -92,6 +92,11 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
     /// <param name="outcome">Null if the run has failed or was stopped.</param>
     protected abstract Task EndAsync(string taskId, RunOutcome? outcome);
 
+    private static AgentNetException StillWaits(string taskId) => new(
+        "run-waits",
+        $"The run '{taskId}' waits, for example for an approval, and continues by itself. A typed answer cannot say so. Set AllowBackgroundResponses "
+        + "to true to get a continuation token, or to false to wait.");
+
     private async Task RunAsync(CancellationToken stop)
     {
         try
@@ -116,7 +121,7 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
         if (call.ReadToken() is { } attached)
         {
             Answer.Begin(attached);
-            return (await services.Submitter.GetAsync(attached.TaskId, call.Capability, stop)).Request;
+            return (await services.Submitter.FollowRetriesAsync(await services.Submitter.GetAsync(attached.TaskId, call.Capability, stop), stop)).Request;
         }
 
         var answers = CallerApprovals.FindAnswers(call.NewMessages);
@@ -186,6 +191,7 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
                 if (update is Ended ended) await EndAsync(task.Id, ended, stop);
                 if (pause is null) continue;
 
+                if (call.NeedsWholeAnswer && !pause.Questions.Any(open => CallerApprovals.IsForCaller(open.Question))) throw StillWaits(task.Id);
                 Answer.Pause(pause, call.WantsJson);
                 return;
             }
@@ -200,7 +206,7 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
     {
         if (ended.State != ExchangeState.Completed)
         {
-            await EndAsync(taskId, outcome: null);
+            await EndAsync(Answer.Position.TaskId, outcome: null);
             if (ended.State == ExchangeState.Failed && Lender?.Failure is { } failure) ExceptionDispatchInfo.Throw(failure);
             throw new AgentNetException((await services.Tasks.GetAsync(taskId, stop)).Problem ?? ExchangeFailure.ForPerson(null));
         }
@@ -208,7 +214,7 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
         Answer.Complete();
         await Answer.Pipe.WaitForReaderAsync();
         var outcome = ended.Outcome ?? new RunOutcome();
-        await EndAsync(taskId, outcome);
+        await EndAsync(Answer.Position.TaskId, outcome);
         foreach (var request in ApprovalsOf(outcome) ?? []) Answer.Pipe.Write(request);
         Answer.End(ended);
     }

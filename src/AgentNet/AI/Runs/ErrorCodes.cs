@@ -4,3 +4,5 @@ using AgentNet;
     "Register the agent before AddAgentNet, and call net.MakeDurable(NAME) instead of net.AddAgent. See docs/start/existing-agent.md.")]
 [assembly: ErrorCode("caller-gone", 200, "A run needs tools or options of its call site, and that call has returned or its process has ended",
     "Give MakeDurable or MakeChatClientDurable a factory for the tools, and retry the task. Finished calls are not repeated.")]
+[assembly: ErrorCode("run-waits", 409, "A call asks for a typed answer, and its run waits, for example for an approval",
+    "The run continues by itself. Set AllowBackgroundResponses to true to get a continuation token, or to false to wait.")]

@@ -63,8 +63,9 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
             announce(id);
             try
             {
-                // A caller that leaves meanwhile must find the task, to cancel it.
-                return !(await exchanges.SendAsync(exchange, CancellationToken.None)).Existing;
+                // A caller that leaves meanwhile must find the task, to cancel it. A slow coordinator gets the request twice, and calls the task existing.
+                await exchanges.SendAsync(exchange, CancellationToken.None);
+                return true;
             }
             catch (AgentNetException taken) when (taken.Code is "duplicate-id" or Problem.TaskDeleted)
             {
@@ -77,6 +78,15 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
     public async Task<TaskInfo> GetAsync(string taskId, string capability, CancellationToken stop) =>
         await FindOwnAsync(taskId, stop) is { } task && task.Request.Capability == capability ? task : throw new AgentNetException(
             "unknown-task", $"'{capability}' has no such run for this user. It may belong to another user or agent, or have expired.");
+
+    /// <summary>Returns the task in which an operator has last continued a failed run, or else the run itself.</summary>
+    public async Task<TaskInfo> FollowRetriesAsync(TaskInfo run, CancellationToken stop)
+    {
+        if (run.State <= TaskState.Completed) return run;
+
+        var later = await Tasks.FindAsync(new FindTasks { IdPrefix = run.Request.Id, Limit = MaxTries }, stop);
+        return later.Where(task => task.Request.RetryOf.Contains(run.Request.Id)).MaxBy(task => task.Number) ?? run;
+    }
 
     public async Task AnswerAsync(string questionId, ApprovalAnswer answer, CancellationToken stop)
     {

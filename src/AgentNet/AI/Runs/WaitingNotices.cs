@@ -19,14 +19,15 @@ internal sealed class WaitingNotices(CallerRunServices services)
     }
 
     /// <summary>Leaves the messages of the caller unchanged.</summary>
-    public async Task<List<ChatMessage>> ReplaceAsync(IEnumerable<ChatMessage> messages, CancellationToken stop)
+    public async Task<List<ChatMessage>> ReplaceAsync(IReadOnlyList<ChatMessage> messages, CancellationToken stop)
     {
         List<ChatMessage> replaced = [];
-        foreach (var message in messages)
+        foreach (var (index, message) in messages.Index())
         {
             replaced.Add(message);
             var notice = message.Contents.FirstOrDefault(content => content.AdditionalProperties?.ContainsKey(RunProperty) == true);
-            if (notice is null || await ReadOutcomeAsync($"{notice.AdditionalProperties![RunProperty]}", stop) is not { } outcome) continue;
+            if (notice is null) continue;
+            if (await ReadOutcomeAsync($"{notice.AdditionalProperties![RunProperty]}", messages.Skip(index + 1), stop) is not { } outcome) continue;
 
             replaced[^1] = message.Clone();
             replaced[^1].Contents = [.. message.Contents.Select(content => content == notice ? new TextContent(outcome) : content)];
@@ -36,16 +37,20 @@ internal sealed class WaitingNotices(CallerRunServices services)
     }
 
     /// <summary>Returns null while the run is open.</summary>
-    private async Task<string?> ReadOutcomeAsync(string taskId, CancellationToken stop)
+    /// <param name="later">The messages after the notice. They have the answer already if the caller has attached to the run.</param>
+    private async Task<string?> ReadOutcomeAsync(string taskId, IEnumerable<ChatMessage> later, CancellationToken stop)
     {
-        if (!RunSubmitter.IsIdOfRun(taskId) || await services.Submitter.FindOwnAsync(taskId, stop) is not { } task)
+        if (!RunSubmitter.IsIdOfRun(taskId) || await services.Submitter.FindOwnAsync(taskId, stop) is not { } run)
             return "[This request has ended meanwhile. Its outcome is no longer stored.]";
+
+        var task = await services.Submitter.FollowRetriesAsync(run, stop);
         if (task.EndedAt == 0) return null;
         if (task.State != TaskState.Completed) return "[This request has ended without an answer. Some of its calls may have run.]";
 
         Untrusted.UnionWith(task.Untrusted?.Names ?? []);
         var answer = (await services.ReadEntriesAsync(task, stop)).SelectMany(entry => entry.Messages)
             .LastOrDefault(message => message.Role == ChatRole.Assistant && message.Text != "");
-        return $"[This request has waited, and has ended meanwhile.] {answer?.Text}";
+        var isKnown = later.Any(message => message.Role == ChatRole.Assistant && message.Text == answer?.Text);
+        return isKnown ? "[This request has waited.]" : $"[This request has waited, and has ended meanwhile.] {answer?.Text}";
     }
 }

@@ -1,0 +1,77 @@
+using AgentNet.Messages;
+using AgentNet.People;
+using AgentNet.Retries;
+using Microsoft.Extensions.AI;
+using static AgentNet.Gateway.Tests.Callers.WaitingRunTests;
+
+namespace AgentNet.Gateway.Tests.Callers;
+
+/// <summary>The tools of a call site change while its run waits for the staff.</summary>
+[NotUnder(Profile.SecondTenant, "Each visit has a new user.")]
+public sealed class UpdatedCallSiteTests(CallerNode node) : IClassFixture<CallerNode>
+{
+    [Fact]
+    public async Task A_run_goes_on_with_a_renamed_tool_and_without_one_that_it_has_not_called()
+    {
+        var v = new Visit(node, "client");
+        await PauseAsync(v, "refund");
+        var renamed = AIFunctionFactory.Create((int order) => v.NoteAsync($"tool pay_back {order}"), "pay_back").ApprovedBy(Addressee.Role("staff"));
+        v.Update = tool => tool.Name switch { "refund" => renamed.FormerlyNamed("refund"), "look" => null, _ => tool };
+        await v.ApproveAsync();
+
+        var run = (await Wait.UntilAsync(v.FindTasksAsync, tasks => tasks[^1] is { EndedAt: > 0 } or { IsHeld: true }))[^1];
+        run.State.ShouldBe(TaskState.Completed, run.Problem?.Message);
+        v.Effects.ShouldBe(["pay_back"]);
+    }
+
+    [Fact]
+    public async Task A_run_is_held_while_the_tool_of_its_approved_call_is_missing()
+    {
+        var v = new Visit(node, "client");
+        await PauseAsync(v, "refund");
+        v.Update = tool => tool.Name == "refund" ? null : tool;
+        await v.ApproveAsync();
+
+        await Wait.UntilAsync(v.FindTasksAsync, tasks => tasks.Any(task => task.IsHeld));
+        v.Effects.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task The_token_and_the_model_learn_the_outcome_of_an_operators_retry()
+    {
+        var v = new Visit(node, "client");
+        var (session, token) = await PauseAsync(v, "refund");
+        var guard = v.Guard;
+        v.Guard = tool => tool;
+        await v.ApproveAsync();
+        var failed = (await v.UntilEndedAsync()).Single(task => task.State == TaskState.Failed);
+
+        v.Guard = guard;
+        await node.Get<RetryClient>().RetryAsync(failed.Request.Id);
+        await v.UntilEndedAsync();
+
+        await v.RunAsync(async () =>
+        {
+            await v.AskAsync("thanks", session);
+            (await v.Agent.RunAsync(session, new() { ContinuationToken = token })).Text.ShouldBe("Well, refund done.");
+        });
+        v.Effects.ShouldBe(["refund"]);
+        v.Events[^1].ShouldContain("Well, refund done.");
+    }
+
+    [Fact]
+    public async Task A_session_learns_the_outcome_of_an_operators_retry()
+    {
+        var v = new Visit(node, "durable");
+        var (session, _) = await PauseAsync(v, "refund refuse");
+        await v.ApproveAsync();
+        var failed = (await v.UntilEndedAsync()).Single(task => task.State == TaskState.Failed);
+
+        v.IsModelMended = true;
+        await node.Get<RetryClient>().RetryAsync(failed.Request.Id);
+        await v.UntilEndedAsync();
+
+        await v.RunAsync(() => v.AskAsync("thanks", session));
+        v.Events[^1].ShouldContain("Well, refund done.");
+    }
+}
