@@ -11,7 +11,7 @@ services:
     deploy:
       replicas: 2
     restart: unless-stopped
-    stop_grace_period: 50s
+    stop_grace_period: 70s
     depends_on: [database]
 
   database:

@@ -18,8 +18,8 @@ spec:
     spec:
       serviceAccountName: agentnet
       automountServiceAccountToken: false
-      # 10 s before SIGTERM, and 45 s in which the node stops.
-      terminationGracePeriodSeconds: 60
+      # 10 s before SIGTERM, and 65 s in which the node stops.
+      terminationGracePeriodSeconds: 80
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654

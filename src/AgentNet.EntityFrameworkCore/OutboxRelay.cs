@@ -10,6 +10,9 @@ internal sealed class OutboxRelay<TContext>(OutboxOptions options, IServiceProvi
     : IHostedLifecycleService, IDisposable
     where TContext : DbContext
 {
+    private static readonly string WriterName = $"the outbox of {typeof(TContext).Name}";
+
+    private readonly BackgroundWriters _writers = services.GetRequiredService<BackgroundWriters>();
     private readonly Channel<bool> _wakes = Channel.CreateUnbounded<bool>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _stop = new();
     private IJobObserver? _observer;
@@ -99,6 +102,7 @@ internal sealed class OutboxRelay<TContext>(OutboxOptions options, IServiceProvi
                 {
                     if (_lastError is not null) logger.LogInformation("The outbox of {Context} works again.", typeof(TContext).Name);
                     _lastError = null;
+                    _writers.Succeed(WriterName);
                     return TimeSpan.FromMilliseconds(Math.Min(wait ?? long.MaxValue, options.PollInterval.TotalMilliseconds));
                 }
 
@@ -118,6 +122,7 @@ internal sealed class OutboxRelay<TContext>(OutboxOptions options, IServiceProvi
             }
 
             _lastError = error.Message;
+            _writers.Fail(WriterName, error, options.PollInterval);
             return options.PollInterval;
         }
     }

@@ -21,6 +21,7 @@ using AgentNet.Messaging.Signals;
 using AgentNet.Messaging.Webhooks;
 using AgentNet.Node;
 using AgentNet.Node.Diagnosis;
+using AgentNet.Node.Fitness;
 using AgentNet.Node.Updates;
 using AgentNet.Node.Versions;
 using AgentNet.Orchestration.Questions;
@@ -88,6 +89,7 @@ public static class AgentNetHosting
         builder.Services
             .AddSingleton(options)
             .AddSingleton(catalog)
+            .AddFitness()
             .AddSecurity()
             .AddSealing()
             .AddStorage()

@@ -29,6 +29,23 @@ groups:
           description: "`agentnet cluster` shows which. Usually they return or are removed from the network within seconds."
           runbook: docs/operations.md#the-network-is-split
 
+      - alert: AgentNetNodeIsSick
+        expr: max by (member, reason) (agentnet_member_sick) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The node {{ $labels.member }} is sick ({{ $labels.reason }})."
+          description: "`agentnet doctor` says what it lacks, and whether other nodes do its work."
+          runbook: docs/operations.md#a-node-is-sick
+
+      - alert: AgentNetWriterFails
+        expr: max by (member, writer) (agentnet_writer_failing) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The node {{ $labels.member }} has failed to write {{ $labels.writer }} for 30 s."
+          description: "`agentnet doctor` shows the error of the database."
+          runbook: docs/operations.md#a-writer-fails
+
       - alert: AgentNetCoordinatorKeepsRestarting
         expr: max(max_over_time(agentnet_coordinator_epoch[15m])) - min(min_over_time(agentnet_coordinator_epoch[15m])) > 3
         labels: { severity: warning }

@@ -30,6 +30,8 @@ metadata:
   name: agentnet
 spec:
   maxUnavailable: 1
+  # A pod that has stepped aside is unready, and must not keep its machine from being drained.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: agentnet

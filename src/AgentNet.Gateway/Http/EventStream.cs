@@ -14,9 +14,12 @@ internal static class EventStream
     private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(15);
     private static readonly byte[] Comment = ":\n\n"u8.ToArray();
 
-    public static IResult Answer(HttpContext http, Func<CancellationToken, IAsyncEnumerable<SseItem<string>>> read)
+    /// <summary>For a feed without an end, which a stopping node closes at once.</summary>
+    public static IResult Answer(HttpContext http, Func<CancellationToken, IAsyncEnumerable<SseItem<string>>> read) =>
+        Answer(http, read, http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+
+    public static IResult Answer(HttpContext http, Func<CancellationToken, IAsyncEnumerable<SseItem<string>>> read, CancellationToken stopping)
     {
-        var stopping = http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         var stop = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping);
         http.Response.RegisterForDispose(stop);
         return new Answered(read(stop.Token), stop.Token);

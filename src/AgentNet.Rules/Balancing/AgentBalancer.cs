@@ -17,7 +17,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
     internal const string OutsideOfNodes = "outside";
 
     // Ranks come before the score of the strategy. A retry prefers another agent than the one that failed.
-    private const int OutsideOfRegion = -1;
+    private const int HandsOver = -1;
     private const int FailedLast = 0;
     private const int InTrouble = 1;
     private const int Fine = 2;
@@ -49,6 +49,9 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
     internal NodeLocations Locations { get; } = new();
 
     internal IEnumerable<string> Members => _members;
+
+    /// <summary>The nodes that are unfit or draining. Until their agents have moved, these hand their attempts over to other nodes.</summary>
+    internal IReadOnlySet<string> Resting { get; set; } = new HashSet<string>();
 
     public void SeeNodes(HashSet<string> members, HashSet<string> unreachable, long now)
     {
@@ -170,7 +173,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
             if (forecast is not null) load = forecast.AddTo(load);
             var score = strategy.Score(origin is null ? load : load with { Running = running + Locations.DistanceOf(agent, origin) });
             var value = (Rank: agent.Id == last ? FailedLast : IsInTrouble(load) ? InTrouble : Fine, Score: score);
-            if (!agent.IsWorker && !Locations.MayRunOn(task, agent.Node)) value.Rank = OutsideOfRegion;
+            if (!agent.IsWorker && !MayStayOn(task, agent.Node)) value.Rank = HandsOver;
             able++;
             if (value.Rank > highest.Rank) rivals = 0;
             if (value.Rank >= highest.Rank) rivals++;
@@ -288,7 +291,7 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
         agent.Status == AgentStatus.Active
         && running < agent.MaxConcurrency
         && !_silentUntil.ContainsKey(agent.Id)
-        && (agent.IsWorker || HasRoom(agent.Node));
+        && (agent.IsWorker || HasRoom(agent.Node) || (Resting.Contains(agent.Node) && IsReachable(agent.Node)));
 
     // The agent that has begun a task may be waiting for it, with a large input of its own.
     private bool HasMemory(RegisteredAgent agent, OpenTask task) => agent.IsWorker || task.IsBegunByAgent
@@ -296,11 +299,15 @@ public sealed class AgentBalancer(Func<IKnownAgents> agents, TaskOptions options
 
     internal bool HasRoom(string node) => AttemptsOn(node) < options.MaxAttemptsPerNode && TakesWork(node);
 
-    internal bool TakesWork(string node) => _members.Contains(node) && !_unreachable.Contains(node) && !_leavingNodes.Contains(node);
+    internal bool MayStayOn(OpenTask task, string node) => Locations.MayRunOn(task, node) && !Resting.Contains(node);
+
+    internal bool TakesWork(string node) => IsReachable(node) && !_leavingNodes.Contains(node) && !Resting.Contains(node);
 
     internal bool TakesWork(string node, OpenTask task) => TakesWork(node) && Locations.MayRunOn(task, node);
 
     internal int AttemptsOn(string node) => _attemptsByNode.GetValueOrDefault(node);
+
+    private bool IsReachable(string node) => _members.Contains(node) && !_unreachable.Contains(node);
 
     private static void Add(Dictionary<string, int> counts, string name, int change)
     {

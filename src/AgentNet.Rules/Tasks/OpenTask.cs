@@ -99,7 +99,7 @@ public sealed class OpenTask(TaskInfo info)
     /// <summary>Whether the task is a question for a person. No agent gets it.</summary>
     public bool IsQuestion { get; } = info.Request.Capability == QuestionCapability;
 
-    /// <summary>Whether processes keep crashing while they run this task. Each node runs only one such task at a time, to protect the others.</summary>
+    /// <summary>Whether processes keep crashing while they run this task. Such tasks are kept apart, to protect the others.</summary>
     public bool IsSuspect => Info.Crashes >= SuspectAfterCrashes;
 
     /// <summary>The running attempt, or null while the task waits.</summary>

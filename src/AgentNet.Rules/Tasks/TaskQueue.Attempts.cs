@@ -157,6 +157,7 @@ public sealed partial class TaskQueue
         var now = Now;
         _agents.SeeNodes(members, unreachable, now);
         Exchanges.Refresh(members);
+        if (ConfinesSuspects) Quarantine.See(members, now);
 
         foreach (var task in _running.ToList())
             if (task.Attempt is { } attempt) Check(task, attempt, now);
@@ -372,11 +373,13 @@ public sealed partial class TaskQueue
         // The node of a caller may have joined only a moment ago.
         if (task.Request.CallerNode is not "" and var node && now - task.Info.SubmittedAt < LeaseTime && !Versions.Knows(node)) return false;
 
-        // A suspect task may crash its process, so each node runs only one of them.
-        var taken = task.IsSuspect
+        // A suspect task may crash its process. Without a quarantine, each node runs only one of them.
+        var isConfined = task.IsSuspect && ConfinesSuspects;
+        var taken = task.IsSuspect && !isConfined
             ? _running.Where(other => other is { IsSuspect: true, SubTasks.Count: 0 }).Select(other => other.Attempt!.Node).ToHashSet()
             : null;
-        if (ChooseAgent(task, taken, freed) is not { } assigned || !Versions.TryRoute(task, assigned, taken)) return false;
+        if (ChooseAgent(task, taken, freed) is not { } assigned || !Versions.TryRoute(task, assigned, taken, isConfined)) return false;
+        if (isConfined && assigned.Route is { } route && !Quarantine.Admits(task, route.Node, FindNodes(route.Service).Count() == 1, now)) return false;
 
         if (task.Needs.Count > 0) ReserveForOvertaken(task, assigned.Host != "" ? assigned.Host : assigned.Node);
         var token = new Token { Epoch = _epoch, Number = _lastAttempt + 1 };

@@ -12,8 +12,23 @@ public sealed partial class TaskQueue
     /// <summary>Raises the limit for a task with open sub-tasks. On a single node, it also sees all crashes that other tasks cause.</summary>
     private const long ExcuseFactor = 4;
 
+    /// <summary>Whether tasks that keep crashing go into <see cref="Quarantine"/>.</summary>
+    internal bool ConfinesSuspects { get; init; }
+
+    /// <summary>When the process of this coordinator has started, in milliseconds since 1970.</summary>
+    internal long ProcessStartedAt { get; init; }
+
+    private Quarantine Quarantine => field ??= new(options, _running, _open.Values, (_node, ProcessStartedAt));
+
+    private string? ExplainQuarantine(OpenTask task) => ConfinesSuspects && task is { IsSuspect: true, Attempt: null, IsAsleep: false }
+        ? $"Its process has crashed {task.Info.Crashes} times. It runs only on the youngest node, after the tasks with fewer crashes. "
+            + "If only one node is left, it waits up to a minute for another."
+        : null;
+
     private void GiveBack(OpenTask task, Problem reason, bool crashed)
     {
+        crashed &= !(ConfinesSuspects && Quarantine.Clears(task));
+
         // Tasks of the network itself may run for months, and see many nodes die.
         crashed &= !task.Request.Capability.StartsWith('.') || DurableMessage.Is(task.Request);
         var (crashes, limit) = task.HasSubTasks

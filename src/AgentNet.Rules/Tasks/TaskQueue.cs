@@ -147,7 +147,7 @@ public sealed partial class TaskQueue(
 
     /// <summary>Explains the limit or resource for which a task waits. Returns null if it does not wait for one.</summary>
     public string? ExplainWait(string taskId) => _open.TryGetValue(taskId, out var task)
-        ? Explainer.ExplainOrder(task) ?? ExplainModel(task) ?? ExplainCaps(task) ?? Explainer.Explain(task, Now)
+        ? Explainer.ExplainOrder(task) ?? ExplainModel(task) ?? ExplainCaps(task) ?? Explainer.Explain(task, Now) ?? ExplainQuarantine(task)
         : null;
 
     public OpenTask? FindOpen(string taskId) => _open.GetValueOrDefault(taskId);

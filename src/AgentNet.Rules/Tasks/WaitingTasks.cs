@@ -161,7 +161,7 @@ public sealed class WaitingTasks
             request.Capability,
             request.Tags.Count == 0 ? "" : string.Join(',', request.Tags.Order(StringComparer.Ordinal)),
             request.VersionRange,
-            task.IsSuspect,
+            task.IsSuspect ? task.Info.Crashes : 0,
             task.Info.DeclinedBy.Count == 0 ? "" : task.Id,
             task.Needs.Count == 0 ? "" : KeyOfNeeds(task),
             keptBy,
@@ -175,6 +175,6 @@ public sealed class WaitingTasks
         + (_limits.Quotas.Limits(task) ? task.Tenant : "");
 
     private readonly record struct LineKey(
-        string Agent, string Capability = "", string Tags = "", string VersionRange = "", bool IsSuspect = false, string Declined = "", string Needs = "",
+        string Agent, string Capability = "", string Tags = "", string VersionRange = "", long Crashes = 0, string Declined = "", string Needs = "",
         ProgramVersion? KeptBy = null, string Region = "");
 }

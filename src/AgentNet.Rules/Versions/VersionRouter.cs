@@ -8,7 +8,7 @@ namespace AgentNet.Versions;
 
 /// <summary>
 /// Chooses the version of a program for an attempt, and a node that runs it. Agents stay where sharding has put them: an agent hands the attempt over
-/// to that node. In the same way, an agent outside of the region of a task hands it over to a node in that region.
+/// to that node. In the same way, an agent hands a task over if its own node rests, or is outside of the region of the task.
 /// </summary>
 internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer balancer, TaskOptions options)
 {
@@ -45,11 +45,12 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
 
     /// <summary>Adds the version and its node to an assignment, if they matter. Returns false if the task must wait for such a node.</summary>
     /// <param name="taken">Nodes that must not get the task.</param>
-    public bool TryRoute(OpenTask task, AttemptAssigned assigned, HashSet<string>? taken)
+    /// <param name="isConfined">Whether only the youngest node may run the task, see <see cref="Quarantine"/>.</param>
+    public bool TryRoute(OpenTask task, AttemptAssigned assigned, HashSet<string>? taken, bool isConfined)
     {
-        if (task.Request.CallerNode != "" && TryRouteToCaller(task, assigned, taken)) return true;
+        if (task.Request.CallerNode != "" && !isConfined && TryRouteToCaller(task, assigned, taken)) return true;
 
-        var mayStay = balancer.Locations.MayRunOn(task, assigned.Node);
+        var mayStay = !isConfined && balancer.MayStayOn(task, assigned.Node);
         if (mayStay && !IsUsed && task.KeptBy is null) return true;
 
         var pool = AgentId.PoolOf(assigned.AgentId);
@@ -92,17 +93,19 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
         return true;
 
         string? FindNode(RunningVersion version) => version.Nodes
-            .Where(one => balancer.Locations.MayRunOn(task, one))
+            .Where(one => balancer.TakesWork(one, task) && (task.Needs.Count == 0 || task.IsConversation || balancer.Resources.Covers(one, task)))
+            .TakeLast(isConfined ? 1 : int.MaxValue)
             .Where(one => balancer.HasRoom(one) && taken?.Contains(one) != true && (task.IsConversation || balancer.Resources.HasRoom(task, one)))
             .MinBy(one => one == assigned.Node ? -1 : balancer.AttemptsOn(one));
     }
 
-    /// <summary>Returns the versions that get new work: the newest one, or that of a rollout and its baseline. A withdrawn one is the last resort.</summary>
+    /// <summary>Returns the versions that get new work: the last deployed, or that of a rollout and its baseline. A withdrawn one is the last resort.</summary>
     /// <param name="usable">Versions of one program, the newest first.</param>
     public (RunningVersion? Newer, RunningVersion? Baseline) FindTargets(IReadOnlyList<RunningVersion> usable)
     {
         var open = usable.Where(one => !Rollouts.IsWithdrawn(one)).ToList();
         if (open.Count == 0) return (usable.Count == 0 ? null : usable[0], null);
+        if (!HasRollout(open[0].Service)) return (open.Find(one => one.IsPreferred) ?? open[0], null);
 
         var index = Rollouts.FindInProgress(open[0].Service) is { } rollout ? open.FindIndex(one => one.Version == rollout.Version) : -1;
         return index >= 0 && index + 1 < open.Count ? (open[index], open[index + 1]) : (open[0], null);

@@ -191,7 +191,7 @@ public sealed class AgentActor : ReceivePersistentActor
         _journalBytes = 0;
         try
         {
-            await _journal.CutAsync(_id, LastSequenceNr, snapshot);
+            await NodeFitness.Of(Context.System).Writers.WatchAsync("the snapshots of agents", () => _journal.CutAsync(_id, LastSequenceNr, snapshot));
         }
         catch (Exception error)
         {

@@ -2,8 +2,8 @@ using AgentNet.Common;
 using AgentNet.Messaging;
 using AgentNet.Registry;
 using AgentNet.Routing;
-using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
+using Akka.Configuration;
 using Microsoft.Agents.AI;
 
 namespace AgentNet.Agents;
@@ -15,24 +15,31 @@ internal static class AgentHosting
         .AddSingleton<AgentClient>()
         .AddSingleton<AgentAdmission>()
         .AddSingleton<NodeHealthCheck>()
-        .AddAkkaSetup((akka, provider) => akka.WithRegions(provider.GetRequiredService<AgentNetOptions>().Service))
+        .AddAkkaSetup((akka, provider) => akka.WithRegions(provider.GetRequiredService<AgentNetOptions>()))
         .AddActor<PoolKeeper>("pool-keeper")
         .AddHostedService<PoolScaler>()
         .AddActor<AgentDirectory>(AgentDirectory.Name);
 
-    private static void WithRegions(this AkkaConfigurationBuilder akka, string service) => akka
-        .WithActors(async (system, actors, resolver) =>
-        {
-            var sharding = ClusterSharding.Get(system);
-            var settings = ClusterShardingSettings.Create(system).WithRole(service).WithPassivateIdleAfter(TimeSpan.Zero);
-            var fallback = (IActorSystemDependentAllocationStrategy)sharding.DefaultShardAllocationStrategy(settings);
-            var strategy = new PoolAllocationStrategy(resolver.GetService<AgentRegistry>(), resolver.GetService<AgentCatalog>(), fallback);
-            actors.Register<AgentRegions.Pool>(await sharding.StartAsync(
-                service, id => resolver.Props<AgentActor>(id), settings, new AgentMessageExtractor(), strategy, PoisonPill.Instance));
-        })
-        .WithShardRegion<AgentRegions.Conversations>(
-            AgentRegions.ConversationsOf(service),
-            (_, _, resolver) => id => resolver.Props<AgentActor>(id),
-            new AgentMessageExtractor(),
-            new ShardOptions { Role = service });
+    private static void WithRegions(this AkkaConfigurationBuilder akka, AgentNetOptions options) => akka.WithActors(async (system, actors, resolver) =>
+    {
+        var sharding = ClusterSharding.Get(system);
+        var versions = VersionPreference.Of(options);
+        var configured = system.Settings.Config.GetConfig("akka.cluster.sharding");
+        var interval = configured.GetTimeSpan("rebalance-interval");
+        var checkInterval = (long)Math.Min(interval.TotalMilliseconds, FitAllocationStrategy.CheckInterval.TotalMilliseconds);
+        var settings = ClusterShardingSettings.Create(
+            ConfigurationFactory.ParseString($"rebalance-interval = {checkInterval}ms").WithFallback(configured),
+            system.Settings.Config.GetConfig(configured.GetString("coordinator-singleton"))).WithRole(options.Service);
+
+        var pools = new PoolAllocationStrategy(resolver.GetService<AgentRegistry>(), resolver.GetService<AgentCatalog>(), CreateEven(), versions);
+        actors.Register<AgentRegions.Pool>(
+            await StartAsync(options.Service, settings.WithPassivateIdleAfter(TimeSpan.Zero), new(pools, interval, versions: null)));
+        actors.Register<AgentRegions.Conversations>(
+            await StartAsync(AgentRegions.ConversationsOf(options.Service), settings, new(CreateEven(), interval, versions)));
+
+        IActorSystemDependentAllocationStrategy CreateEven() => (IActorSystemDependentAllocationStrategy)sharding.DefaultShardAllocationStrategy(settings);
+
+        Task<IActorRef> StartAsync(string name, ClusterShardingSettings own, FitAllocationStrategy strategy) =>
+            sharding.StartAsync(name, id => resolver.Props<AgentActor>(id), own, new AgentMessageExtractor(), strategy, PoisonPill.Instance);
+    });
 }

@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace AgentNet.Agents;
 
-/// <summary>How the health of agents is checked: those whose class implements IHealthCheck, and workers and services with a health address.</summary>
+/// <summary>How the health of nodes and agents is checked: of agents that implement IHealthCheck, and of workers and services with a health address.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HealthOptions
 {
@@ -30,4 +30,7 @@ public sealed class HealthOptions
     /// <see cref="AgentNetOptions.Service"/> of a program. All nodes of the network need the same list.
     /// </summary>
     public string[] KeepServices { get; set; } = [];
+
+    /// <summary>Whether a node that lacks the store, memory, threads or processor time leaves its work to others. See docs/deploy/sick-nodes.md.</summary>
+    public bool StepAside { get; set; }
 }

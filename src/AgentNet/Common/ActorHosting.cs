@@ -1,6 +1,4 @@
-using AgentNet.Messages;
 using Akka.Cluster.Hosting;
-using Akka.Pattern;
 
 namespace AgentNet.Common;
 
@@ -22,14 +20,15 @@ internal static class ActorHosting
         where TActor : ActorBase => services.AddAkkaSetup((akka, _) =>
         akka.WithActors((system, actors, resolver) => actors.Register<TActor>(system.ActorOf(resolver.Props<TActor>(), name))));
 
-    /// <summary>Adds an actor that runs once in the cluster. A supervisor restarts it after a failed write.</summary>
+    /// <summary>Adds an actor that runs once in the cluster, on the oldest node that is fit. Its host restarts it after a failed write.</summary>
     /// <param name="hasProxy">Whether services can send to it, by <see cref="IRequiredActor{TActor}"/>.</param>
     public static IServiceCollection AddSingletonActor<TActor>(this IServiceCollection services, string name, bool hasProxy = true)
         where TActor : ActorBase
     {
         if (hasProxy) services.AddSingleton(new Setup(Stage.Proxies, (akka, _) => akka.WithSingletonProxy<TActor>(name)));
-        return services.AddSingleton(new Setup(
-            Stage.Singletons, (akka, _) => akka.WithSingleton<TActor>(name, (_, _, resolver) => Supervise(resolver.Props<TActor>()), createProxyToo: false)));
+        return services.AddSingleton(new Setup(Stage.Singletons, (akka, _) => akka
+            .WithActors((system, _, resolver) => system.ActorOf(Host<SingletonDeputy>(resolver.Props<TActor>()), SingletonDeputy.NameOf(name)))
+            .WithSingleton<TActor>(name, (_, _, resolver) => Host<SingletonSeat>(name, resolver.Props<TActor>()), createProxyToo: false)));
     }
 
     /// <summary>Adds any other configuration of the actor system. It runs once the store is open.</summary>
@@ -51,12 +50,8 @@ internal static class ActorHosting
         return akka;
     }
 
-    private static Props Supervise(Props actor) => BackoffSupervisor.Props(Backoff
-        .OnStop(actor, childName: "state", minBackoff: TimeSpan.FromSeconds(1), maxBackoff: TimeSpan.FromSeconds(2), randomFactor: 0.2, maxNrOfRetries: -1)
-        .WithReplyWhileStopped(new Problem(
-            "coordinator-unavailable",
-            "The coordinator is not running, most likely because the database does not answer or its disk is full; the log of its node says why. "
-            + "Nothing was accepted: try again in a moment.")));
+    private static Props Host<THost>(params object[] arguments)
+        where THost : SingletonHost => Props.Create<THost>(arguments).WithDispatcher(NodeFitness.Dispatcher);
 
     private sealed record Setup(Stage Stage, Action<AkkaConfigurationBuilder, IServiceProvider> Configure);
 

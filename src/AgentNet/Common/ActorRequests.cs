@@ -33,6 +33,9 @@ internal static class ActorRequests
     public static ActorSelection ActorOn(this ActorSystem system, Member node, string name) =>
         system.ActorSelection(new RootActorPath(node.Address) / "user" / name);
 
+    /// <summary>The path of a local actor has no host.</summary>
+    public static Address AddressOf(this Cluster cluster, IActorRef actor) => actor.Path.Address.HasLocalScope ? cluster.SelfAddress : actor.Path.Address;
+
     /// <summary>
     /// Sends a command to a cluster singleton, and repeats it while the singleton moves. So the command must be safe to repeat. The answer can be a
     /// refusal: most callers use AskSingletonAsync, which throws it.

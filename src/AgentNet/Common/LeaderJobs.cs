@@ -15,14 +15,22 @@ internal static class LeaderJobs
     public static IServiceCollection AddLeaderJob<TJob>(this IServiceCollection services)
         where TJob : class, ILeaderJob => services.AddSingleton<TJob>().AddHostedService<Runner<TJob>>();
 
-    /// <summary>Whether this node is the leader. Only for actors that also have work on all other nodes: otherwise write an <see cref="ILeaderJob"/>.</summary>
-    public static bool IsLeader(this Cluster cluster) => cluster.State.Leader == cluster.SelfAddress;
+    /// <summary>
+    /// Whether this node is the leader, or stands in for one that is unfit. Only for actors that also have work on all other nodes: otherwise write an
+    /// <see cref="ILeaderJob"/>.
+    /// </summary>
+    public static bool IsLeader(this Cluster cluster) => cluster.State is var state
+        && state.Members.FirstOrDefault(member => member.Address == state.Leader) is { } leader
+        && NodeFitness.Of(cluster.System).View.FindDeputy(NodeId.Of(leader.UniqueAddress)) == NodeId.Of(cluster.SelfUniqueAddress);
 
     // The actor system is created before the job and its stores, since a program that joins a network learns from it where the store is.
     private sealed class Runner<TJob>(ActorSystem system, TJob job, TimeProvider clock, IMeterFactory meters, ILogger<TJob> logger) : BackgroundService
         where TJob : ILeaderJob
     {
         private static readonly string Name = typeof(TJob).Name;
+        private static readonly string WriterName = $"the changes of {Name}";
+
+        private readonly BackgroundWriters _writers = NodeFitness.Of(system).Writers;
 
         protected override async Task ExecuteAsync(CancellationToken stoppingToken)
         {
@@ -36,13 +44,18 @@ internal static class LeaderJobs
             {
                 var isLeader = cluster.IsLeader();
                 timer.Period = isLeader ? interval : firstDelay;
-                if (!isLeader) continue;
+                if (!isLeader)
+                {
+                    _writers.Succeed(WriterName);
+                    continue;
+                }
 
                 var started = clock.GetTimestamp();
-                var outcome = await TryRunAsync(interval, stoppingToken) ? "completed" : "failed";
+                var isDone = await TryRunAsync(firstDelay, stoppingToken);
+                if (!isDone) timer.Period = firstDelay;
 
                 // Prometheus has a label "job" of its own.
-                duration.Record(clock.GetElapsedTime(started).TotalSeconds, new("name", Name), new("outcome", outcome));
+                duration.Record(clock.GetElapsedTime(started).TotalSeconds, new("name", Name), new("outcome", isDone ? "completed" : "failed"));
             }
         }
 
@@ -51,11 +64,13 @@ internal static class LeaderJobs
             try
             {
                 await job.RunAsync(stoppingToken);
+                _writers.Succeed(WriterName);
                 return true;
             }
             catch (Exception failure) when (failure is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
             {
                 logger.LogWarning(failure, "{Service} has failed. Trying again in {Interval}.", Name, interval);
+                _writers.Fail(WriterName, failure, interval);
                 return false;
             }
         }

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Registry;
 using AgentNet.Tasks;
@@ -39,7 +40,7 @@ internal sealed class HeldTaskReleaser(
 
             try
             {
-                await ReleaseAsync(stoppingToken);
+                await NodeFitness.Of(system).Writers.WatchAsync("the release of held tasks", () => ReleaseAsync(stoppingToken));
                 released = [.. nodes.Select(node => node.UniqueAddress)];
             }
             catch (Exception failure) when (failure is not OperationCanceledException || !stoppingToken.IsCancellationRequested)

@@ -75,9 +75,10 @@ internal sealed class TaskHistories(
     /// <summary>Returns the options of the program, with the defaults with which a task has begun.</summary>
     public AgentNetOptions OptionsOf(StoredHistory stored) => options.ForTask(DefaultsOf(stored) ?? DefaultsOfEarlierTasks);
 
-    public void BeginLeaving()
+    /// <param name="timeUsed">The part of the time to finish that has passed already.</param>
+    public void BeginLeaving(TimeSpan timeUsed = default)
     {
-        if (!_leaving.IsCancellationRequested) _leavingSince = clock.GetTimestamp();
+        if (!_leaving.IsCancellationRequested) _leavingSince = clock.GetTimestamp() - (long)(timeUsed.TotalSeconds * clock.TimestampFrequency);
         _ = _leaving.CancelAsync();
     }
 

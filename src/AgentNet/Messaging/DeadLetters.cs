@@ -72,7 +72,7 @@ public sealed class DeadLetters : ReceiveActor, IWithTimers
         if (_isStoring || _letters.Where(letter => !letter.IsStored).ToList() is not { Count: > 0 } letters) return;
 
         _isStoring = true;
-        _store.SaveAsync(letters).PipeTo(Self, success: () => new Stored(letters));
+        NodeFitness.Of(Context.System).Writers.WatchAsync("dead letters", () => _store.SaveAsync(letters)).PipeTo(Self, success: () => new Stored(letters));
     }
 
     /// <summary>Readers wait until the store has what they ask for, unless the database is away.</summary>

@@ -17,11 +17,9 @@ internal sealed class PayloadGroupWriter(Database database)
     /// <summary>Returns the statements for a row, for a caller that writes on its own.</summary>
     public Statement[] Insert(Row row) => Insert(database, [row]);
 
-    private static Statement[] Insert(Database database, Row[] alike) => database.IsPostgres ? InsertInPostgres(alike) : [InsertInSqlite(alike)];
-
-    private static async Task<bool[]> TryWriteAsync(Database database, List<Row[]> group)
+    /// <summary>Writes rows in one transaction of their own.</summary>
+    public static Task WriteAsync(Database database, Row[] rows)
     {
-        Row[] rows = [.. group.SelectMany(some => some)];
         var now = database.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
         // The owners come first, for the same reason as PayloadStore.NoteWrite. They are sorted, so that two groups cannot wait for each other.
@@ -29,9 +27,15 @@ internal sealed class PayloadGroupWriter(Database database)
         List<Statement> statements = owners.Length == 0 ? [] : [database.IsPostgres ? NoteInPostgres(owners, now) : NoteInSqlite(owners, now)];
         foreach (var alike in rows.GroupBy(row => (IsFollowing: row.Follows is not null, row.MustBeNew)).OrderBy(alike => alike.Key))
             statements.AddRange(Insert(database, [.. alike]));
+        return database.WriteHereAsync(statements, CancellationToken.None);
+    }
 
+    private static Statement[] Insert(Database database, Row[] alike) => database.IsPostgres ? InsertInPostgres(alike) : [InsertInSqlite(alike)];
+
+    private static async Task<bool[]> TryWriteAsync(Database database, List<Row[]> group)
+    {
         // Each caller meets a failure again, unless it concerned another one.
-        Task write = database.WriteHereAsync(statements, CancellationToken.None);
+        var write = WriteAsync(database, [.. group.SelectMany(some => some)]);
         await write.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return [.. group.Select(_ => write.IsCompletedSuccessfully)];
     }

@@ -1,5 +1,6 @@
 using AgentNet.Balancing;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Storage;
 using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Feed;
@@ -13,7 +14,7 @@ internal static class TaskHosting
         .AddSingleton<CoordinatorJournal>()
         .AddSingleton<CoordinatorClock>()
         .AddSingleton<InputMover>()
-        .AddSingleton<CoordinatorHealthCheck>()
+        .AddSingleton(CreateHealthCheck)
         .AddWithInternalConstructor<TurnReader>()
         .AddSingleton(provider => new TaskResults(provider.GetRequiredService<TimeProvider>())
         {
@@ -31,4 +32,12 @@ internal static class TaskHosting
         .AddActor<FeedRelay>(FeedRelay.Name)
         .AddActor<RelayChooser>("relay-chooser")
         .AddSingletonActor<Coordinator>("coordinator");
+
+    private static CoordinatorHealthCheck CreateHealthCheck(IServiceProvider services) => new(
+        services.GetRequiredService<IRequiredActor<Coordinator>>(),
+        services.GetRequiredService<DatabaseHealthCheck>(),
+        services.GetRequiredService<TimeProvider>())
+    {
+        StaysReady = services.GetRequiredService<AgentNetOptions>().Has(Change.ReadinessIsOwn),
+    };
 }

@@ -35,6 +35,8 @@ public abstract class TaskQueueTest : IDisposable
 
     protected virtual Dictionary<string, CapOptions> Caps => [];
 
+    protected virtual bool ConfinesSuspects => false;
+
     protected SettableClock Clock { get; } = new();
 
     protected long Now => Clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -183,7 +185,8 @@ public abstract class TaskQueueTest : IDisposable
         Check();
     }
 
-    private TaskQueue NewQueue() => new(() => _registry, Options, _strategies, Clock, new Random(1), Tenants) { Caps = Caps };
+    private TaskQueue NewQueue() =>
+        new(() => _registry, Options, _strategies, Clock, new Random(1), Tenants) { Caps = Caps, ConfinesSuspects = ConfinesSuspects };
 
     private TaskQueue Replay()
     {

@@ -78,7 +78,7 @@ public sealed class AgentClientTests
         var (own, region) = (network.Get<IRequiredActor<AgentRegions.Pool>>(1).ActorRef, network.Get<IRequiredActor<AgentRegions.Pool>>().ActorRef);
         var other = await system.ActorSelection(region.Path.ToStringWithAddress(((ExtendedActorSystem)network.Get<ActorSystem>()).Provider.DefaultAddress)).ResolveOne(TimeSpan.FromSeconds(10));
         var even = (IActorSystemDependentAllocationStrategy)ClusterSharding.Get(system).DefaultShardAllocationStrategy(ClusterShardingSettings.Create(system));
-        var strategy = new PoolAllocationStrategy(network.Get<AgentRegistry>(), network.Get<AgentCatalog>(), even);
+        var strategy = new PoolAllocationStrategy(network.Get<AgentRegistry>(), network.Get<AgentCatalog>(), even, new(PrefersLastDeployed: false));
         strategy.Start(system);
         return await strategy.Rebalance(
             ImmutableDictionary.CreateRange<IActorRef, IImmutableList<string>>([new(own, agents), new(other, ImmutableList<string>.Empty)]), ImmutableHashSet<string>.Empty);

@@ -16,7 +16,7 @@ public sealed class PoolAllocationStrategyTests
         await using var network = await LocalCluster.StartAsync(nodes: 1, net => net.AddAgent<Painter>());
         var system = network.Get<ActorSystem>();
         var even = (IActorSystemDependentAllocationStrategy)ClusterSharding.Get(system).DefaultShardAllocationStrategy(ClusterShardingSettings.Create(system));
-        var strategy = new PoolAllocationStrategy(network.Get<AgentRegistry>(), network.Get<AgentCatalog>(), even);
+        var strategy = new PoolAllocationStrategy(network.Get<AgentRegistry>(), network.Get<AgentCatalog>(), even, new(PrefersLastDeployed: false));
         strategy.Start(system);
 
         var (painters, hosts) = (network.Get<IRequiredActor<AgentRegions.Pool>>().ActorRef, network.Get<IRequiredActor<Attempts>>().ActorRef);

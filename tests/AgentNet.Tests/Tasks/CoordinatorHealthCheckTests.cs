@@ -14,14 +14,16 @@ public sealed class CoordinatorHealthCheckTests : IDisposable
     private readonly ActorSystem _system = ActorSystem.Create("test");
     private readonly StoreFolder _folder = new();
     private readonly FakeTimeProvider _clock = new();
-    private readonly CoordinatorHealthCheck _check;
+    private readonly GivenCoordinator _coordinator;
+    private CoordinatorHealthCheck _check;
     private volatile bool _isRefusing;
 
     public CoordinatorHealthCheckTests()
     {
         var coordinator = _system.ActorOf(actor => actor.Receive<FindTasks>((_, context) =>
             context.Sender.Tell(_isRefusing ? new Problem("coordinator-unavailable", "It cannot write.") : new TasksFound())));
-        _check = new CoordinatorHealthCheck(new GivenCoordinator(coordinator), new DatabaseHealthCheck(_folder.CreateStore()), _clock);
+        _coordinator = new GivenCoordinator(coordinator);
+        _check = new CoordinatorHealthCheck(_coordinator, new DatabaseHealthCheck(_folder.CreateStore()), _clock);
     }
 
     public void Dispose()
@@ -41,6 +43,20 @@ public sealed class CoordinatorHealthCheckTests : IDisposable
 
         _isRefusing = false;
         (await CheckAfterAsync(seconds: 1)).ShouldBe(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task With_the_defaults_of_0_5_only_a_node_that_was_never_ready_is_unready_for_that()
+    {
+        _check = new CoordinatorHealthCheck(_coordinator, new DatabaseHealthCheck(_folder.CreateStore()), _clock) { StaysReady = true };
+        _isRefusing = true;
+        (await CheckAfterAsync(seconds: 0)).ShouldBe(HealthStatus.Unhealthy);
+
+        _isRefusing = false;
+        (await CheckAfterAsync(seconds: 1)).ShouldBe(HealthStatus.Healthy);
+
+        _isRefusing = true;
+        (await CheckAfterAsync(seconds: 600)).ShouldBe(HealthStatus.Degraded);
     }
 
     private async Task<HealthStatus> CheckAfterAsync(int seconds)

@@ -27,7 +27,8 @@ public sealed class ComposeTests
         var variables = ((YamlMappingNode)program["environment"]).Select(one => KeyValuePair.Create($"{one.Key}".Replace("__", ":"), (string?)$"{one.Value}"));
         var settings = new ConfigurationBuilder().AddInMemoryCollection(variables).Build();
 
-        var node = AgentNetOptions.Read<AgentNetOptions>(settings, AgentNetOptions.Section);
+        var node = AgentNetOptions.Read(
+            new ConfigurationBuilder().AddConfiguration(settings).AddInMemoryCollection([new("AgentNet:Defaults", TestDefaults.Newest)]).Build());
 
         AgentNetOptions.Read<GatewayOptions>(settings, GatewayOptions.Section).BehindProxy.ShouldBeTrue();
         settings.GetChildren().Select(section => section.Key).ShouldBe([AgentNetOptions.Section, GatewayOptions.Section]);

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using AgentNet.Common;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Access.Tenants;
 using AgentNet.Gateway.Api.Cluster;
@@ -48,7 +49,8 @@ internal static class ClusterEndpoints
     {
         var (state, agents) = (cluster.State, registry.View.Agents.Where(agent => !agent.IsWorker).CountBy(agent => agent.Node).ToDictionary());
         var members = state.Members.Order(Member.AgeOrdering).ToList();
-        var coordinator = members.FirstOrDefault(member => member.Status is MemberStatus.Up or MemberStatus.Leaving);
+        var oldest = members.FirstOrDefault(member => member.Status is MemberStatus.Up or MemberStatus.Leaving);
+        var coordinator = oldest is null ? null : NodeFitness.Of(cluster.System).View.FindDeputy(NodeId.Of(oldest.UniqueAddress));
         return new ClusterResource(
             NodeId.Of(cluster.SelfUniqueAddress),
             state.Leader?.ToString(),
@@ -60,7 +62,7 @@ internal static class ClusterEndpoints
                 member.AppVersion.Version,
                 member.Status.ToString().ToLowerInvariant(),
                 !state.Unreachable.Contains(member),
-                member.Equals(coordinator),
+                NodeId.Of(member.UniqueAddress) == coordinator,
                 agents.GetValueOrDefault(NodeId.Of(member.UniqueAddress)))
             {
                 Region = NodeId.LocationOf(member).Region.OrNull(),

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace AgentNet.Gateway.Api.Management;
 
-/// <summary>Answers probes that find the node starting, waiting or leaving. That is normal, but ASP.NET Core would log an error for each of them.</summary>
+/// <summary>Answers probes that find the node starting, waiting, resting or leaving. That is normal, but ASP.NET Core would log an error for each.</summary>
 internal sealed class ReadinessFilter(ActorSystem system, NodeHealthCheck node, CoordinatorHealthCheck coordinator, TimeProvider clock) : IEndpointFilter
 {
     private static readonly TimeSpan TimeToStart = TimeSpan.FromMinutes(1);
@@ -14,6 +14,7 @@ internal sealed class ReadinessFilter(ActorSystem system, NodeHealthCheck node, 
 
     private bool IsStartingOrLeaving =>
         clock.GetElapsedTime(_started) < TimeToStart
+        || NodeFitness.Of(system) is { IsStopping: true } or { HasSteppedAside: true }
         || CoordinatedShutdown.Get(system).ShutdownReason is not null
         || Akka.Cluster.Cluster.Get(system).SelfMember.Status is MemberStatus.Leaving or MemberStatus.Exiting;
 

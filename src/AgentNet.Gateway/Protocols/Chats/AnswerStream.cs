@@ -1,5 +1,6 @@
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
+using AgentNet.Common;
 using AgentNet.Gateway.Http;
 using Microsoft.Extensions.Logging;
 
@@ -10,12 +11,17 @@ internal sealed class AnswerStream(AnswerRun run, IAnswerEncoder encoder) : IRes
 {
     private bool _isComplete;
 
+    /// <summary>Returns a source that is cancelled when the client must read the rest of its answer at another node.</summary>
+    public static CancellationTokenSource CreateLimit(HttpContext http) => CancellationTokenSource.CreateLinkedTokenSource(
+        http.RequestServices.GetRequiredService<NodeDrain>().End, http.RequestServices.GetRequiredService<NodeFitness>().StoreLost);
+
     public async Task ExecuteAsync(HttpContext http)
     {
         var log = http.RequestServices.GetRequiredService<ILogger<AnswerStream>>();
-        await EventStream.Answer(http, stop => ReadAsync(log, stop)).ExecuteAsync(http);
+        using var limit = CreateLimit(http);
+        await EventStream.Answer(http, stop => ReadAsync(log, stop), limit.Token).ExecuteAsync(http);
 
-        // The node stops. After a clean end of the stream, clients would take half an answer for the whole.
+        // After a clean end of the stream, clients would take half an answer for the whole.
         if (!_isComplete) http.Abort();
     }
 

@@ -84,17 +84,20 @@ internal static class OpenAIEndpoints
     private static async Task<IResult> CollectAsync(ChatRequest request, AnswerRun run, OpenAIEncoder encoder)
     {
         ExchangeUpdate? last = null;
-        await Waiting.ForAsync(request.Http, Timeout.InfiniteTimeSpan, async stop =>
-        {
-            await foreach (var update in run.ReadAsync(stop)) run.View.Apply(last = update);
-        });
+        using var limit = AnswerStream.CreateLimit(request.Http);
+        await Waiting.ForAsync(Timeout.InfiniteTimeSpan, ReadAsync, limit.Token, request.Http.RequestAborted);
         return last switch
         {
             _ when run.View.Error is { Code: Problem.CapReached } reached => Refuse(request.Http, reached.ToProblem(), StatusCodes.Status429TooManyRequests),
             _ when run.View.Error is { } error => Refuse(request.Http, error.ToProblem(), StatusCodes.Status502BadGateway),
             ExchangeUpdate.Ended or ExchangeUpdate.Paused => GatewayJson.Answer(encoder.Complete(run.KnownSteps, last)),
-            _ => throw new AgentNetException("stream-interrupted", "The node stops. The answer continues on another one."),
+            _ => throw new AgentNetException("stream-interrupted", "The node stops, or has lost its store. The answer continues on another one."),
         };
+
+        async Task ReadAsync(CancellationToken stop)
+        {
+            await foreach (var update in run.ReadAsync(stop)) run.View.Apply(last = update);
+        }
     }
 
     private static ChatMessage Read(JsonElement message, string id, ChatRequest request)

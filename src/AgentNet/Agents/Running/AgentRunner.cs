@@ -162,7 +162,7 @@ public sealed partial class AgentRunner(
     }
 
     /// <summary>Hands over the attempts that wait for a person or a sleeping sub-task, since this node is stopping.</summary>
-    internal void BeginLeaving() => Histories.BeginLeaving();
+    internal void BeginLeaving(TimeSpan timeUsed) => Histories.BeginLeaving(timeUsed);
 
     private static IDisposable UseTenant(RunAttempt run, AgentNetOptions options) =>
         Tenant.UseFor(TenantId.TenantOf(run.Task.Id), new Work(run.Task, run.Origin, options.Tasks.PassOrigin));

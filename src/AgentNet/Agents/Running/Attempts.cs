@@ -4,7 +4,6 @@ using AgentNet.Messages;
 using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Wire;
-using Akka;
 using Akka.DependencyInjection;
 using Akka.Event;
 
@@ -12,7 +11,7 @@ namespace AgentNet.Agents;
 
 /// <summary>The attempts that run on this node, also when their agents have moved away. Each result is sent again until the coordinator has stored it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Attempts : ReceiveActor, IWithTimers
+public sealed partial class Attempts : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(30);
@@ -28,7 +27,6 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     private readonly int _maxExchanges = DependencyResolver.For(Context.System).Resolver.GetService<AgentNetOptions>().Tasks.ExchangeLimit;
     private readonly Gatherer<Ended> _ended;
     private readonly List<AttemptResult> _results = [];
-    private readonly List<IActorRef> _waitingForEnd = [];
     private readonly HandOvers _handOvers = new();
     private readonly LeaseClock _leases = new(TimeProvider.System);
     private readonly List<AttemptId> _unconfirmed = [];
@@ -78,15 +76,15 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         });
         Receive<Confirmation>(StartConfirmed);
         Receive<Status.Failure>(failure => _log.Debug(failure.Cause, "The coordinator or the database has not answered. The next renewal asks again."));
-        Receive<StopAttempts>(stop =>
+        Receive<StopAttempts>(stop => Sender.Tell(new AttemptsStopped
         {
-            var running = _attempts.Values.Where(attempt => attempt.Result is null && stop.AgentIds.Contains(attempt.AgentId)).Select(attempt => attempt.Id).ToList();
-            CancelAttempts(running, "its agent was stopped by force");
-            foreach (var attempt in running)
-                _coordinator.Tell(new AttemptRejected { Attempt = attempt, Problem = new Problem("agent-stopped", "An operator has stopped its agent."), IsStopped = true });
-            Sender.Tell(new AttemptsStopped { Count = running.Count });
+            Count = GiveBack(attempt => stop.AgentIds.Contains(attempt.AgentId), new Problem("agent-stopped", "An operator has stopped its agent.")),
+        }));
+        Receive<Renew>(_ =>
+        {
+            GiveBackWithoutStore();
+            RenewLeases();
         });
-        Receive<Renew>(_ => RenewLeases());
         Receive<FinishAttempts>(_ => Finish());
     }
 
@@ -95,19 +93,7 @@ public sealed class Attempts : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Timers.StartPeriodicTimer("renew", new Renew(), TimeSpan.FromSeconds(1));
-
-        // The tasks of a node that was removed from the cluster run elsewhere already. A node that ends because its replica has failed cannot store their
-        // results, and while it waits, no other node takes over its coordinator.
-        var (self, cluster, shutdown) = (Self, Cluster.Get(Context.System), CoordinatedShutdown.Get(Context.System));
-        shutdown.AddTask(
-            CoordinatedShutdown.PhaseServiceRequestsDone,
-            "finish-attempts",
-            async () =>
-            {
-                var isDown = cluster.IsTerminated || shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
-                if (!isDown) await self.Ask<AttemptsFinished>(new FinishAttempts());
-                return Done.Instance;
-            });
+        FinishAtShutdown();
     }
 
     private void StartAll(List<Start> starts)
@@ -331,20 +317,6 @@ public sealed class Attempts : ReceiveActor, IWithTimers
         _attempts.Remove(id.TaskId);
         TellWhenFinished();
         return attempt;
-    }
-
-    private void Finish()
-    {
-        _log.Info("Taking no new work. {0} attempts have not ended yet.", _attempts.Count);
-        _waitingForEnd.Add(Sender);
-        _runner.BeginLeaving();
-        RenewLeases();
-        TellWhenFinished();
-    }
-
-    private void TellWhenFinished()
-    {
-        if (_attempts.Count == 0) _waitingForEnd.ForEach(waiting => waiting.Tell(new AttemptsFinished()));
     }
 
     /// <summary>Sent by the agent when it has accepted the attempt. A conversation adds its history.</summary>

@@ -14,3 +14,5 @@ using AgentNet;
     "Nothing: the task was given to another agent.")]
 [assembly: ErrorCode("agent-moved", 200, "The agent has moved to a node where nothing is reserved for the task, or out of its region",
     "Nothing: the task starts again where its resources are.")]
+[assembly: ErrorCode("node-unfit", 200, "The node of the attempt has lost the store, while other nodes have it",
+    "Nothing: the task continues on another node. `agentnet doctor` says what is wrong with the first one.")]

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using AgentNet.Common;
 using AgentNet.Definitions;
 using AgentNet.Messages;
 using AgentNet.Resources;
@@ -20,6 +21,7 @@ public sealed class CapabilityMethod
     private readonly AIFunction _function;
     private readonly ParameterInfo? _input;
     private readonly Type? _resultType;
+    private readonly bool _isSynchronous;
 
     /// <param name="contextType">The type of context that the method may take besides its input: that of a task or of a message.</param>
     /// <param name="createAgent">Creates the agent for each call. It is disposed after the call.</param>
@@ -37,6 +39,7 @@ public sealed class CapabilityMethod
             throw new ArgumentException($"{method.DeclaringType?.Name}.{method.Name} takes {inputs.Count} inputs. Put them into one record.");
         _input = inputs.SingleOrDefault();
         _resultType = TypedCall.ResultOf(method.ReturnType);
+        _isSynchronous = method.ReturnType == typeof(void) || _resultType == method.ReturnType;
         TakesContext = method.GetParameters().Any(parameter => parameter.ParameterType == contextType);
         BuildHash = (uint)method.Module.ModuleVersionId.GetHashCode();
         InputSchema = _input is null ? PayloadSchema.Any : SchemaOf(_input.ParameterType, _input, method);
@@ -93,7 +96,10 @@ public sealed class CapabilityMethod
         IServiceProvider services, ReadOnlyMemory<byte> input, object context, CancellationToken cancellationToken)
     {
         var call = new Call(_input is null ? null : Read(input, _input), context) { Services = services };
-        var result = await _function.InvokeAsync(call, cancellationToken);
+        var mayCallOthers = TakesContext && context is TaskContext;
+        var result = await (_isSynchronous
+            ? BlockingCalls.RunAsync(() => _function.InvokeAsync(call, cancellationToken), mayQueue: !mayCallOthers, cancellationToken)
+            : _function.InvokeAsync(call, cancellationToken));
         if (result is not null && ItemTypes.GetOrAdd(result.GetType(), TypedCall.ItemOf) is { } item)
             result = await (Task<object>)Collect.MakeGenericMethod(item).Invoke(null, [result, context, cancellationToken])!;
 

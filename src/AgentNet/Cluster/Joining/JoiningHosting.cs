@@ -13,6 +13,7 @@ internal static class JoiningHosting
         .AddSingleton<ReleaseProbe>()
         .AddSingleton<NetworkJoiner>()
         .AddSingleton<StoreWaiter>()
+        .AddSingleton<StoreProbe>()
         .AddSingleton<SidecarDetector>()
         .AddSingleton<DeploymentStore>()
         .AddSingleton(CreateCertificateList)

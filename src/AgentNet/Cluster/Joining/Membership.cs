@@ -12,7 +12,7 @@ namespace AgentNet.Joining;
 /// </summary>
 internal sealed class Membership(
     ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, ProcessLock processLock, NetworkJoiner joiner,
-    StoreWaiter waiter, SidecarDetector sidecar, DiscoveryStatus discovery, ReleaseProbe releases, IHostApplicationLifetime host,
+    StoreWaiter waiter, SidecarDetector sidecar, DiscoveryStatus discovery, ReleaseProbe releases, StoreProbe probe, IHostApplicationLifetime host,
     ILogger<Membership> logger) : BackgroundService
 {
     public const int DownedExitCode = 75;
@@ -128,9 +128,10 @@ internal sealed class Membership(
             _hasSidecar = !_hasSidecar;
         }
 
-        if (await nodes.IsMemberAsync(_self, cancellationToken) || _cluster.SelfMember.Status == MemberStatus.Down || _cluster.IsTerminated) return;
+        var isMember = await probe.MeasureAsync(() => nodes.IsMemberAsync(_self, cancellationToken));
+        if (isMember || _cluster.SelfMember.Status == MemberStatus.Down || _cluster.IsTerminated) return;
 
-        logger.LogError("The other nodes could not reach this one and have removed it. It exits with code {Code}, to be restarted.", DownedExitCode);
+        logger.LogError("The other nodes could not reach this one in time, and have removed it. It exits with code {Code}, to be restarted.", DownedExitCode);
         _cluster.Down(_cluster.SelfAddress);
     }
 

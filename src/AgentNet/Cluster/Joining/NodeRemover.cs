@@ -49,6 +49,7 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Context.ActorOf(DependencyResolver.For(Context.System).Props<CrashWatcher>(), "crashes");
+        Context.ActorOf(DependencyResolver.For(Context.System).Props<LaggardRemover>(_margin), "laggards");
         Context.ActorOf(Props.Create<GossipWitness>(_cluster), GossipWitness.Name);
         Context.System.EventStream.Subscribe(Self, typeof(ClusterEvent.UnreachableMember));
         StartTimer();

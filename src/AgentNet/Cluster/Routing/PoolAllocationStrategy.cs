@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Registry;
 using AgentNet.Resources;
 using Akka.Cluster.Sharding;
@@ -10,7 +11,9 @@ namespace AgentNet.Routing;
 /// Decides which node hosts each agent of a pool. An agent stays where an operator has put it until that node leaves. The others are spread
 /// over the zones, and evenly over the nodes, or over those that have what the capabilities of the agent need.
 /// </summary>
-internal sealed class PoolAllocationStrategy(AgentRegistry registry, AgentCatalog catalog, IActorSystemDependentAllocationStrategy even) : IActorSystemDependentAllocationStrategy
+internal sealed class PoolAllocationStrategy(
+    AgentRegistry registry, AgentCatalog catalog, IActorSystemDependentAllocationStrategy even, VersionPreference versions)
+    : IActorSystemDependentAllocationStrategy
 {
     private Cluster _cluster = null!;
 
@@ -25,9 +28,9 @@ internal sealed class PoolAllocationStrategy(AgentRegistry registry, AgentCatalo
         var places = FindPlaces(regions);
         if (places.TryGetValue(agentId, out var place)) return Task.FromResult(place);
 
-        return ZoneAllocation.Find(_cluster.State, regions, AddressOf, catalog) is { } zones
+        return ZoneAllocation.Find(_cluster.State, regions, _cluster.AddressOf, catalog, versions) is { } zones
             ? Task.FromResult(zones.Choose(agentId))
-            : even.AllocateShard(requester, agentId, FindPeers(AgentId.PoolOf(agentId), Without(places.Keys, regions)));
+            : even.AllocateShard(requester, agentId, versions.Filter(_cluster, FindPeers(AgentId.PoolOf(agentId), Without(places.Keys, regions))));
     }
 
     public async Task<IImmutableSet<string>> Rebalance(IImmutableDictionary<IActorRef, IImmutableList<string>> regions, IImmutableSet<string> moving)
@@ -39,7 +42,7 @@ internal sealed class PoolAllocationStrategy(AgentRegistry registry, AgentCatalo
         if (misplaced.Count > 0) return misplaced;
 
         // A move needs an answer from every node.
-        if (ZoneAllocation.Find(_cluster.State, regions, AddressOf, catalog) is { } zones)
+        if (ZoneAllocation.Find(_cluster.State, regions, _cluster.AddressOf, catalog, versions) is { } zones)
             return moving.Count > 0 || _cluster.State.Unreachable.Count > 0 ? [] : zones.FindMoves(places.Keys);
 
         // Agents with needs are spread on their own, pool by pool. Otherwise the others would move to make up for them.
@@ -76,11 +79,9 @@ internal sealed class PoolAllocationStrategy(AgentRegistry registry, AgentCatalo
         if (catalog.Agents.FirstOrDefault(agent => agent.Name == pool) is not { Needs: { Count: > 0 } needs }) return regions;
 
         var able = _cluster.State.Members.Where(member => ResourceAmount.Cover(NodeId.ResourcesOf(member), needs)).Select(member => member.Address).ToHashSet();
-        var found = regions.Where(region => able.Contains(AddressOf(region.Key))).ToImmutableDictionary();
+        var found = regions.Where(region => able.Contains(_cluster.AddressOf(region.Key))).ToImmutableDictionary();
         return found.Count > 0 ? found : regions;
     }
-
-    private Address AddressOf(IActorRef region) => region.Path.Address.HasLocalScope ? _cluster.SelfAddress : region.Path.Address;
 
     /// <summary>The agents that operators have put on nodes which are still there.</summary>
     private Dictionary<string, IActorRef> FindPlaces(IImmutableDictionary<IActorRef, IImmutableList<string>> regions)
@@ -90,7 +91,7 @@ internal sealed class PoolAllocationStrategy(AgentRegistry registry, AgentCatalo
 
         var state = _cluster.State;
         var nodes = state.Members.Except(state.Unreachable).Where(member => member.Status == MemberStatus.Up).ToDictionary(member => member.Address, member => NodeId.Of(member.UniqueAddress));
-        var byNode = regions.Keys.ToLookup(region => nodes.GetValueOrDefault(AddressOf(region), ""));
+        var byNode = regions.Keys.ToLookup(region => nodes.GetValueOrDefault(_cluster.AddressOf(region), ""));
         return placed.Where(agent => byNode.Contains(agent.Place)).ToDictionary(agent => agent.Id, agent => byNode[agent.Place].First());
     }
 

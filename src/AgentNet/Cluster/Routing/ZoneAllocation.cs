@@ -13,11 +13,11 @@ internal sealed class ZoneAllocation
     private readonly Dictionary<PoolSpread.Node, Host> _hosts;
     private readonly PoolSpread _spread;
 
-    private ZoneAllocation(List<Host> hosts, AgentCatalog catalog)
+    private ZoneAllocation(List<Host> hosts, AgentCatalog catalog, VersionPreference versions)
     {
-        var newest = hosts.Max(host => host.Member.AppVersion);
+        var preferred = versions.Choose(hosts.Select(host => host.Member));
         var needs = catalog.Agents.Where(agent => agent.Needs.Count > 0).ToDictionary(agent => agent.Name, agent => agent.Needs);
-        _hosts = hosts.ToDictionary(host => new PoolSpread.Node(host.Location, host.Agents) { IsOutdated = !host.Member.AppVersion.Equals(newest) });
+        _hosts = hosts.ToDictionary(host => new PoolSpread.Node(host.Location, host.Agents) { IsOutdated = !host.Member.AppVersion.Equals(preferred) });
         _spread = new PoolSpread(
             [.. _hosts.Keys],
             (node, pool) => !needs.TryGetValue(pool, out var needed) || ResourceAmount.Cover(NodeId.ResourcesOf(_hosts[node].Member), needed));
@@ -26,7 +26,7 @@ internal sealed class ZoneAllocation
     /// <summary>Returns null unless the nodes that can take agents are in several zones.</summary>
     public static ZoneAllocation? Find(
         ClusterEvent.CurrentClusterState cluster, IImmutableDictionary<IActorRef, IImmutableList<string>> regions, Func<IActorRef, Address> addressOf,
-        AgentCatalog catalog)
+        AgentCatalog catalog, VersionPreference versions)
     {
         if (cluster.Members.All(member => NodeId.LocationOf(member) == Location.Unknown)) return null;
 
@@ -37,7 +37,7 @@ internal sealed class ZoneAllocation
                join region in regions on member.Address equals addressOf(region.Key)
                select new Host(member, NodeId.LocationOf(member), region.Key, region.Value),
         ];
-        return hosts.Exists(host => host.Location != hosts[0].Location) ? new ZoneAllocation(hosts, catalog) : null;
+        return hosts.Exists(host => host.Location != hosts[0].Location) ? new ZoneAllocation(hosts, catalog, versions) : null;
     }
 
     public IActorRef Choose(string agentId) => _hosts[_spread.Choose(AgentId.PoolOf(agentId))].ShardRegion;

@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Replication;
 using AgentNet.Storage;
@@ -97,7 +98,7 @@ internal sealed class StateKeeper : ReceiveActor, IWithTimers
     {
         try
         {
-            await _store.SaveMissingAsync(_changed.Values);
+            await NodeFitness.Of(Context.System).Writers.WatchAsync("the shared state", () => _store.SaveMissingAsync(_changed.Values));
             _changed.Clear();
         }
         catch (Exception away)

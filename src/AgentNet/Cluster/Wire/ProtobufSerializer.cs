@@ -18,8 +18,8 @@ public sealed class ProtobufSerializer(ExtendedActorSystem system) : SerializerW
 
     private static readonly Dictionary<string, MessageParser> Parsers =
         AgentnetReflection.Descriptor.Dependencies
-            .Concat([AdmissionReflection.Descriptor, AnswersReflection.Descriptor, CostsReflection.Descriptor, PoolsReflection.Descriptor,
-                RelaysReflection.Descriptor, UndoReflection.Descriptor, VersionsReflection.Descriptor])
+            .Concat([AdmissionReflection.Descriptor, AnswersReflection.Descriptor, CostsReflection.Descriptor, FitnessReflection.Descriptor,
+                PoolsReflection.Descriptor, RelaysReflection.Descriptor, UndoReflection.Descriptor, VersionsReflection.Descriptor])
             .SelectMany(file => file.MessageTypes).ToDictionary(type => type.Name, type => type.Parser);
 
     public override int Identifier => Id;

@@ -47,4 +47,49 @@ internal sealed partial class Change
         After = "its addressee is asked too",
         StaysWithTask = true,
     };
+
+    public static readonly Change SickNodesStepAside = new("0.5", "deploy/sick-nodes.md")
+    {
+        When = "one node lacks the store, memory, threads or processor time",
+        Before = "it keeps its work and the coordinator",
+        After = "other nodes take both, and a node that delays the cluster exits with code 75",
+        Setting = new("AgentNet:Health:StepAside"),
+        Risk = "one sick node stops all others",
+    };
+
+    public static readonly Change ReadinessIsOwn = new("0.5", "deploy/sick-nodes.md#readiness")
+    {
+        When = "no coordinator has accepted tasks for 30 s",
+        Before = "all nodes turn unready",
+        After = "nodes that were ready stay so, and report `Degraded`",
+    };
+
+    public static readonly Change NodesDrainInOrder = new("0.5", "deploy/sick-nodes.md#a-planned-stop")
+    {
+        When = "a node stops",
+        Before = "it cuts the streams of answers, and its threads get new turns until it has left",
+        After = "new work goes to other nodes at once, and answers finish with their streams",
+    };
+
+    public static readonly Change AnswersHaveTimeToFinish = new("0.5", "deploy/sick-nodes.md#a-planned-stop")
+    {
+        When = "a node stops while tasks run",
+        Before = "they have 20 s",
+        After = "they have 40 s, so the platform must wait 65 s for the node",
+        Setting = new("AgentNet:TimeToFinish", "00:00:40", "00:00:20"),
+    };
+
+    public static readonly Change LastDeployedVersionWins = new("0.5", "deploy/sick-nodes.md#a-planned-stop")
+    {
+        When = "a node stops during a rollback",
+        Before = "its agents move to the highest version",
+        After = "they move to the version that was deployed last",
+    };
+
+    public static readonly Change SuspectsAreConfined = new("0.5", "deploy/sick-nodes.md#a-task-that-ends-its-process")
+    {
+        When = "the processes of a task have crashed twice",
+        Before = "it runs on any node, and such threads continue one at a time",
+        After = "such tasks run together on the youngest node, and the last node is spared",
+    };
 }

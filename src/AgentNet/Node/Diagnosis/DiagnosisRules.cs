@@ -19,7 +19,7 @@ internal static class DiagnosisRules
     [
         DatabaseFindings.Find, CheckCoordinator, CheckOverload, CheckNodes, CheckReplicas, ZoneFindings.Find, CheckQueues, StrandedTasks.Find, CheckHeld,
         CheckModels, ModelFindings.Find, CheckFailures, CheckWarnings, CheckCaps, CheckSchedules, CheckAgents, CheckVersions, VersionFindings.Find,
-        CheckSealKeys, FailedEvents.Find, FailedEvents.FindFailing,
+        CheckSealKeys, FailedEvents.Find, FailedEvents.FindFailing, FitnessFindings.FindSick, FitnessFindings.FindWriters,
     ];
 
     /// <summary>Returns the worst findings first.</summary>

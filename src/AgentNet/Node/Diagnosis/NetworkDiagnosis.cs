@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Data.Common;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Node.Diagnosis;
 using AgentNet.Registry;
@@ -59,6 +60,7 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
             found.Failures,
             found.Crashing)
         {
+            Fitness = NodeFitness.Of(system).View,
             Held = found.Held,
             FailedEvents = found.FailedEvents,
             Pending = found.Pending,

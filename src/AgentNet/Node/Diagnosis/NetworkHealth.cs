@@ -1,4 +1,5 @@
 using AgentNet.Diagnosis;
+using AgentNet.Fitness;
 using AgentNet.Messages;
 using AgentNet.Schedules;
 using AgentNet.Storage.Replication;
@@ -23,6 +24,8 @@ internal sealed record NetworkHealth(
     IReadOnlyList<TaskInfo> Crashing)
 {
     public static readonly NetworkHealth Unknown = new(DateTimeOffset.MinValue, [], [], null, null, [], [], []);
+
+    public ClusterFitness Fitness { get; init; } = ClusterFitness.Quiet;
 
     /// <summary>Schedules that keep failing or are late.</summary>
     public IReadOnlyList<ScheduleInfo> Schedules { get; init; } = [];

@@ -1,3 +1,5 @@
+using AgentNet.Common;
+
 namespace AgentNet.Schedules;
 
 /// <summary>Runs the schedules at each full second. The cluster has one such actor; while it moves, two of them do no harm.</summary>
@@ -11,11 +13,12 @@ public sealed class ScheduleManager : ReceiveActor, IWithTimers
     public ScheduleManager(ScheduleRunner runner, ScheduleMetrics metrics, TimeProvider clock, ILogger<ScheduleManager> log)
     {
         (_metrics, _clock) = (metrics, clock);
+        var writers = NodeFitness.Of(Context.System).Writers;
         var isFailing = false;
         var runningSince = clock.GetUtcNow();
         Receive<Look>(_ => Task.Run(async () =>
         {
-            await runner.RunAsync(runningSince, _stop.Token);
+            await writers.WatchAsync("the runs of schedules", () => runner.RunAsync(runningSince, _stop.Token));
             await metrics.UpdateAsync(_stop.Token);
         }).PipeTo(Self, success: () => new Looked(null), failure: error => new Looked(error)));
         Receive<Looked>(looked =>

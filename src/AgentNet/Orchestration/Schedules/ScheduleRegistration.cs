@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Common.Settings;
 using AgentNet.Messages;
 using AgentNet.Registry;
@@ -36,7 +37,8 @@ internal sealed class ScheduleRegistration(
             timer.Period = Interval;
             try
             {
-                if (await registry.WaitUntilAsync(IsResponsible, Interval, stoppingToken)) await RegisterAsync(stoppingToken);
+                if (await registry.WaitUntilAsync(IsResponsible, Interval, stoppingToken))
+                    await NodeFitness.Of(system).Writers.WatchAsync("the schedules of its program", () => RegisterAsync(stoppingToken));
             }
             catch (Exception failure) when (failure is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
             {

@@ -12,8 +12,10 @@ internal static class AuditHosting
         .AddHostedService(provider =>
         {
             // A program that joins a network learns from it where the store is. It has joined once it has an actor system.
-            provider.GetRequiredService<ActorSystem>();
-            return provider.GetRequiredService<AuditLog>();
+            var system = provider.GetRequiredService<ActorSystem>();
+            var log = provider.GetRequiredService<AuditLog>();
+            log.Writers = NodeFitness.Of(system).Writers;
+            return log;
         })
         .AddLeaderJob<AuditKeeper>();
 }

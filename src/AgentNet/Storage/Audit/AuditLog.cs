@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading.Channels;
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Storage;
 using AgentNet.Storage.Audit;
 
@@ -24,6 +25,9 @@ public sealed class AuditLog(AuditStore store, Database database, TimeProvider c
     private readonly Lock _lock = new();
     private OrderedDictionary<AuditEntry, AuditRow> _waiting = [];
     private bool _hasFailed;
+
+    // The constructor is released, and can take no further services.
+    internal BackgroundWriters? Writers { get; set; }
 
     /// <summary>Records a change or a refusal. It returns at once, and the row is written within a moment. Equal entries of that moment share a row.</summary>
     public void Record(AuditEntry entry)
@@ -73,7 +77,7 @@ public sealed class AuditLog(AuditStore store, Database database, TimeProvider c
     {
         try
         {
-            await WriteAsync(cancellationToken);
+            await (Writers?.WatchAsync("the audit log", () => WriteAsync(cancellationToken)) ?? WriteAsync(cancellationToken));
             _hasFailed = false;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

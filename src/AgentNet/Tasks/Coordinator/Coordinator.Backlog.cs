@@ -1,3 +1,4 @@
+using System.Data.Common;
 using AgentNet.Messages;
 using Akka.DependencyInjection;
 using Akka.Event;
@@ -43,9 +44,14 @@ public sealed partial class Coordinator
         while (Loop.Tasks.HoldsTooManyInputs)
         {
             var requests = Loop.Tasks.FindInputsToMove();
-            var stored = Task.Run(() => _inputs.TryStoreAsync(requests)).GetAwaiter().GetResult()
-                ?? throw new IOException("The inputs of open tasks do not fit into memory, and the database does not store them. Check its disk.");
-            foreach (var (request, input) in stored) Loop.Tasks.ReplaceInput(request, input);
+            try
+            {
+                foreach (var (request, input) in StoreInputsAsync(requests).GetAwaiter().GetResult()) Loop.Tasks.ReplaceInput(request, input);
+            }
+            catch (DbException error)
+            {
+                throw new IOException("The inputs of open tasks do not fit into memory, and the database does not store them. Check its disk.", error);
+            }
         }
     }
 
@@ -55,8 +61,11 @@ public sealed partial class Coordinator
 
         _isMovingInputs = true;
         var requests = Loop.Tasks.FindInputsToMove();
-        Task.Run(() => _inputs.TryStoreAsync(requests)).PipeTo(Self, success: inputs => new InputsStored(inputs), failure: _ => new InputsStored(null));
+        StoreInputsAsync(requests).PipeTo(Self, success: inputs => new InputsStored(inputs), failure: _ => new InputsStored(null));
     }
+
+    private Task<List<(TaskRequest Request, StoredPayload Input)>> StoreInputsAsync(List<TaskRequest> requests) =>
+        InBackground("the inputs of open tasks", () => _inputs.StoreAsync(requests));
 
     /// <param name="Inputs">Null if the database has failed.</param>
     private sealed record InputsStored(List<(TaskRequest Request, StoredPayload Input)>? Inputs);

@@ -21,7 +21,7 @@ public sealed partial class Coordinator
             if (Loop.BeginStoringCosts() is not { } changes) return;
 
             var storedTurn = Loop.UnstoredCosts.StoredTurn;
-            Task.Run(() => _store.Costs.SaveAsync(changes, storedTurn)).PipeTo(
+            InBackground("costs", () => _store.Costs.SaveAsync(changes, storedTurn)).PipeTo(
                 Self,
                 success: turn => new CostsStored(turn),
                 failure: error =>

@@ -12,6 +12,9 @@ public sealed partial class Coordinator
     private const int TurnBytesInSnapshot = 256 << 10;
     private const int TurnTimeInSnapshotMs = 10_000;
 
+    private const string JournalWriter = "the journal of tasks";
+    private const string SnapshotWriter = "the snapshot of open tasks";
+
     private readonly TimeSpan _retention;
     private readonly int _keptEvents;
     private readonly CancellationTokenSource _stopping = new();
@@ -23,10 +26,25 @@ public sealed partial class Coordinator
     private bool _isTimeToExpire;
     private long _trimmedSnapshot;
 
+    // By default, Akka would continue and answer as if the turn had been written.
+    protected override void OnPersistRejected(Exception cause, object turn, long sequence)
+    {
+        base.OnPersistRejected(cause, turn, sequence);
+        _fitness.Writers.Fail(JournalWriter, cause);
+        Context.Stop(Self);
+    }
+
+    protected override void OnPersistFailure(Exception cause, object turn, long sequence)
+    {
+        base.OnPersistFailure(cause, turn, sequence);
+        _fitness.Writers.Fail(JournalWriter, cause);
+    }
+
     private void ReceiveJournalMessages()
     {
         Command<SaveSnapshotSuccess>(saved =>
         {
+            _fitness.Writers.Succeed(SnapshotWriter);
             _lastSnapshot = Math.Max(_lastSnapshot, saved.Metadata.SequenceNr);
             if (_unsavedSnapshots.Remove(saved.Metadata.SequenceNr, out var part) && part is not null) _unindexed.Add(part);
             _isTimeToExpire = true;
@@ -36,6 +54,7 @@ public sealed partial class Coordinator
         Command<SaveSnapshotFailure>(failed =>
         {
             _log.Warning(failed.Cause, "The snapshot of turn {0} could not be stored. Trying again later.", failed.Metadata.SequenceNr);
+            _fitness.Writers.Fail(SnapshotWriter, failed.Cause);
             _unsavedSnapshots.Remove(failed.Metadata.SequenceNr);
             Loop.Snapshots.Retry();
             ConfirmErasure();
@@ -107,7 +126,7 @@ public sealed partial class Coordinator
         _unindexed = [];
         _isTimeToExpire = false;
         _isKeepingJournal = true;
-        Task.Run(KeepAsync).PipeTo(Self, failure: error =>
+        InBackground("the cleanup of the journal", KeepAsync).PipeTo(Self, failure: error =>
         {
             if (!stop.IsCancellationRequested) _log.Warning(error, "Old turns could not be indexed or deleted. The next cleanup will do so.");
             return new JournalKept(ExpiredTurn: 0, TrimmedSnapshot: 0);

@@ -2,9 +2,12 @@ using System.Data.Common;
 using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.Balancing;
+using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Messages;
 using AgentNet.Pools;
 using AgentNet.Registry;
+using AgentNet.Routing;
 using AgentNet.Sealing;
 using AgentNet.Storage;
 using AgentNet.Telemetry;
@@ -32,6 +35,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly NodeFitness _fitness = NodeFitness.Of(Context.System);
     private readonly AttemptSender _attempts;
     private readonly CoordinatorJournal _journal;
     private readonly TaskStore _store;
@@ -70,11 +74,14 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         _cleanupInterval = TimeSpan.FromTicks(Math.Clamp(options.Tasks.Retention.Ticks / 2, ShortestCleanupInterval.Ticks, LongestCleanupInterval.Ticks));
         _retention = options.Tasks.EventRetention;
         _keptEvents = options.Tasks.EventsPerSnapshot;
+        _versions = VersionPreference.Of(options);
+        var processStartedAt = _startedAt - (long)Context.System.Uptime.TotalMilliseconds;
         var agentLimit = new AgentLimit(clock);
         _createLoop = () => new CoordinatorLoop(
             new TaskQueue(() => registry.View, options.Tasks, strategies, clock, Random.Shared, options.Tenants)
             {
                 Caps = options.Caps, KnowsAgents = () => registry.IsComplete,
+                ConfinesSuspects = options.Has(Change.SuspectsAreConfined), ProcessStartedAt = processStartedAt,
             },
             new UnstoredTasks(store.GetStoredTurn()),
             _attempts.Add,
@@ -175,9 +182,11 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
             if (!_cleanup.IsCompleted) return;
 
             var self = Self;
-            _cleanup = _store.DeleteExpiredAsync(
-                options.Tasks.Retention, clock.GetUtcNow(), _cleanupInterval, ids => self.Ask<TasksInUse>(new FindInUse(ids), LongestCleanupInterval));
-            InBackground(_cleanup, "Expired tasks");
+            _cleanup = _fitness.Writers.WatchAsync("the deletion of expired tasks", () => _store.DeleteExpiredAsync(
+                options.Tasks.Retention, clock.GetUtcNow(), _cleanupInterval, ids => self.Ask<TasksInUse>(new FindInUse(ids), LongestCleanupInterval)));
+            _cleanup.ContinueWith(
+                failed => _log.Warning(failed.Exception, "Expired tasks could not be deleted. The next cleanup will delete them."),
+                TaskContinuationOptions.OnlyOnFaulted);
         });
         Command<FindInUse>(find => Sender.Tell(Loop.FindInUse(find.Ids)));
     }
@@ -203,13 +212,6 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         _stopWithServer.Dispose();
         _stopping.Cancel();
         base.PostStop();
-    }
-
-    // By default, Akka would continue and answer as if the turn had been written.
-    protected override void OnPersistRejected(Exception cause, object turn, long sequence)
-    {
-        base.OnPersistRejected(cause, turn, sequence);
-        Context.Stop(Self);
     }
 
     private void Replay(Turn turn)
@@ -328,7 +330,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         });
     }
 
-    private void Look(SleeperQuery query) => Task.Run(() => _store.FindSleepersAsync(query)).PipeTo(
+    private void Look(SleeperQuery query) => InBackground("the waking of tasks", () => _store.FindSleepersAsync(query)).PipeTo(
         Self,
         success: found => new SleepersRead(found),
         failure: error =>
@@ -339,6 +341,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
 
     private void Publish(Turn turn)
     {
+        _fitness.Writers.Succeed(JournalWriter);
         _writtenTurn = turn.Sequence;
         _recentTurns.Add(turn);
         Index(turn);
@@ -375,7 +378,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         if (Loop.BeginStoring() is not var (turn, tasks)) return;
 
         var storedTurn = Loop.Unstored.StoredTurn;
-        Task.Run(() => _store.SaveAsync(tasks, storedTurn, turn)).PipeTo(Self, success: stored => new EndedTasksStored(stored));
+        InBackground("ended and sleeping tasks", () => _store.SaveAsync(tasks, storedTurn, turn)).PipeTo(Self, success: stored => new EndedTasksStored(stored));
     }
 
     private Statistics GetStatistics()
@@ -389,9 +392,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
         return statistics;
     }
 
-    private void InBackground(Task deletion, string what) => deletion.ContinueWith(
-        failed => _log.Warning(failed.Exception, "{0} could not be deleted. The next cleanup will delete them.", what),
-        TaskContinuationOptions.OnlyOnFaulted);
+    private Task<T> InBackground<T>(string name, Func<Task<T>> write) => Task.Run(() => _fitness.Writers.WatchAsync(name, write));
 
     private static HashSet<string> NodeIds(IEnumerable<Member> members) => [.. members.Select(member => NodeId.Of(member.UniqueAddress))];
 

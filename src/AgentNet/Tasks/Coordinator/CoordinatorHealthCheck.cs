@@ -7,7 +7,7 @@ namespace AgentNet.Tasks;
 
 /// <summary>
 /// Checks whether tasks are accepted. While they are refused, the node is degraded at first: it stays ready through a failover, so that clients get a
-/// clear error and try again. If that lasts, it is not ready.
+/// clear error and try again. If that lasts, it is not ready, unless its readiness depends only on itself.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CoordinatorHealthCheck(IRequiredActor<Coordinator> coordinator, DatabaseHealthCheck database, TimeProvider clock) : IHealthCheck
@@ -25,17 +25,21 @@ public sealed class CoordinatorHealthCheck(IRequiredActor<Coordinator> coordinat
     private long _lastSuccess = Never;
     private volatile bool _wasRefused;
 
+    /// <summary>Whether a node that has once reached a coordinator stays ready. Otherwise the fault of another node empties a load balancer.</summary>
+    internal bool StaysReady { get; init; }
+
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         Task question;
         lock (_lock) question = _question.IsCompleted ? _question = AskAsync() : _question;
 
         // A coordinator that is busy or moving must not make the probe time out.
-        var timeout = HasWorkedWithin(TimeToMove) ? ShortAnswerTimeout : Timeout.InfiniteTimeSpan;
+        var staysReady = StaysReady && Volatile.Read(ref _lastSuccess) != Never;
+        var timeout = staysReady || HasWorkedWithin(TimeToMove) ? ShortAnswerTimeout : Timeout.InfiniteTimeSpan;
         await question.WaitAsync(timeout, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (FindProblem() is not { } problem) return HealthCheckResult.Healthy();
 
-        return HasWorkedWithin(TimeToRecover) ? HealthCheckResult.Degraded(problem) : HealthCheckResult.Unhealthy(problem);
+        return staysReady || HasWorkedWithin(TimeToRecover) ? HealthCheckResult.Degraded(problem) : HealthCheckResult.Unhealthy(problem);
     }
 
     private bool HasWorkedWithin(TimeSpan time) => Volatile.Read(ref _lastSuccess) is not Never and var last && clock.GetElapsedTime(last) < time;

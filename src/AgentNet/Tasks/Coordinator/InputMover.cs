@@ -7,10 +7,8 @@ namespace AgentNet.Tasks;
 /// <summary>Stores the inputs of open tasks as if they had been too large for their requests, so that the coordinator need not keep them.</summary>
 internal sealed class InputMover(Database database, PayloadStore payloads)
 {
-    private readonly PayloadGroupWriter _writer = new(database);
-
-    /// <returns>Each request with the copy of its input, or null if the database has failed.</returns>
-    public async Task<List<(TaskRequest Request, StoredPayload Input)>?> TryStoreAsync(List<TaskRequest> requests)
+    /// <returns>Each request with the copy of its input.</returns>
+    public async Task<List<(TaskRequest Request, StoredPayload Input)>> StoreAsync(List<TaskRequest> requests)
     {
         var (rows, moved) = (new List<PayloadGroupWriter.Row>(), new List<(TaskRequest, StoredPayload)>());
         foreach (var request in requests)
@@ -24,6 +22,7 @@ internal sealed class InputMover(Database database, PayloadStore payloads)
             moved.Add((request, stored));
         }
 
-        return await _writer.TryAddAsync([.. rows], CancellationToken.None) ? moved : null;
+        await PayloadGroupWriter.WriteAsync(database, [.. rows]);
+        return moved;
     }
 }
