@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(inputs.parts || '["gate", "slow", "random", "updates", "profiles", "newest", "outside", "containers", "site", "packages", "stories-1", "stories-2", "stories-3", "stories-4", "stories-5", "aged", "upgrade"]') }}
+        part: ${{ fromJSON(inputs.parts || '["gate", "slow", "random", "updates", "profiles", "newest", "outside", "containers", "site", "packages", "stories-1", "stories-2", "stories-3", "stories-4", "stories-5", "stories-10", "aged", "upgrade"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:

@@ -21,6 +21,9 @@ internal sealed class Forwarder : IDisposable
     /// <summary>Where new connections go. Open ones stay where they are, as with a name in DNS.</summary>
     public int ServerPort { get; set; }
 
+    /// <summary>How long each answer of the server is held back.</summary>
+    public TimeSpan Delay { get; set; }
+
     public void Start()
     {
         _running = new CancellationTokenSource();
@@ -49,6 +52,16 @@ internal sealed class Forwarder : IDisposable
         using var server = new TcpClient();
         await server.ConnectAsync(IPAddress.Loopback, ServerPort, stop);
         caller.NoDelay = server.NoDelay = true;
-        await Task.WhenAny(caller.GetStream().CopyToAsync(server.GetStream(), stop), server.GetStream().CopyToAsync(caller.GetStream(), stop));
+        await Task.WhenAny(caller.GetStream().CopyToAsync(server.GetStream(), stop), ReturnAsync(server.GetStream(), caller.GetStream(), stop));
+    }
+
+    private async Task ReturnAsync(Stream server, Stream caller, CancellationToken stop)
+    {
+        var buffer = new byte[1 << 16];
+        while (await server.ReadAsync(buffer, stop) is > 0 and var count)
+        {
+            await Task.Delay(Delay, stop);
+            await caller.WriteAsync(buffer.AsMemory(0, count), stop);
+        }
     }
 }

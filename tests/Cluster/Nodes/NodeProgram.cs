@@ -52,6 +52,7 @@ internal static class NodeProgram
         Footprint.Map(app);
         if (builder.Configuration["Agents"] == SupportChat.Name) app.MapAgentChat("/chat", SupportChat.Name);
         if (builder.Configuration["Agents"] == TicketDesk.Name) TicketDesk.Map(app);
+        if (builder.Configuration["Agents"] == Clinic.Name) Clinic.Map(app);
         EndWithParent();
         app.Run();
     }
@@ -85,6 +86,7 @@ internal static class NodeProgram
         "work" => net.AddAgent(name, name, (int milliseconds, TaskContext task) => WorkAsync(milliseconds, net.Configuration, task)),
         "chat" => StandInModel.Add(net),
         SupportChat.Name => SupportChat.Add(net),
+        Clinic.Name => Clinic.Add(net),
         "writer" => net.AddConfiguredModels().AddAgent(name, services => services.GetRequiredService<IChatClient>().AsAIAgent(name: name)),
         "shop" => Shop.Add(net),
         "courier" => Courier.Add(net),

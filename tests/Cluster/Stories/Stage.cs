@@ -39,6 +39,23 @@ internal sealed class Stage(
     public Traffic StartTraffic(int? submitters = null, int? speakers = null) =>
         new(client, story.Name, submitters ?? (IsLarge ? 16 : 8), speakers ?? (IsLarge ? 4 : 2), random);
 
+    /// <summary>Starts instances of the <see cref="Clinic"/> on a database of their own.</summary>
+    public async Task<Ward> OpenWardAsync(int nodes)
+    {
+        var name = story.Name.Replace('-', '_');
+        var ward = new Ward(Path.Combine(cluster.Folder, name), await postgres!.CreateDatabaseAsync($"{name}_{Guid.NewGuid():n}"), postgres.Port);
+        try
+        {
+            await ward.AddAsync(nodes);
+            return ward;
+        }
+        catch
+        {
+            ward.Dispose();
+            throw;
+        }
+    }
+
     public void Tell(string fact) => Facts.Add(fact);
 
     public void Expect(bool holds, string otherwise)

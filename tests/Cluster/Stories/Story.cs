@@ -102,6 +102,14 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("lost-writes", LostWritesStory.RunAsync, Setup.OwnNodes),
             new("standby", StandbyStory.RunAsync, Setup.TwoRegions, IsInBackground: true),
         ],
+        ["soak-10"] =
+        [
+            new("sick-coordinator", SickNodeStory.InfectCoordinatorAsync, Setup.OwnNodes),
+            new("sick-node", SickNodeStory.InfectOtherAsync, Setup.OwnNodes),
+            new("all-sick", SickNodeStory.InfectAllAsync, Setup.OwnNodes, IsLarge: true),
+            new("drain", DrainStory.RunAsync, Setup.OwnNodes, IsLarge: true),
+            new("poison", PoisonStory.RunAsync, Setup.OwnNodes),
+        ],
         ["updates"] =
         [
             new("releases", ReleasesStory.RunAsync, Setup.OwnNodes),
