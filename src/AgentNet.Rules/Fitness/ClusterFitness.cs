@@ -26,16 +26,18 @@ internal sealed class ClusterFitness(IReadOnlyList<NodeCondition> nodes)
     /// <param name="alsoSick">A node that has not yet reported that it is sick, or null.</param>
     public bool IsOverloaded(string? alsoSick) => AreMost(node => node.Report.IsStrained && (node.Report.IsSick || node.Report.IsUnfit || node.Id == alsoSick));
 
-    public bool HasHelpFor(string node) => nodes.Any(other => other.Id != node && other.CanHelp);
+    public bool HasHelpFor(string node) => nodes.Any(one => one.Id == node && FindHelp(one) is not null);
 
     /// <summary>Returns the node that does what the oldest node or the leader would do: that node itself, unless it is unfit.</summary>
     public string FindDeputy(string node) =>
-        nodes.Any(one => one.Id == node && one.Report.IsUnfit) && nodes.FirstOrDefault(other => other.CanHelp) is { } deputy ? deputy.Id : node;
+        nodes.FirstOrDefault(one => one.Id == node && one.Report.IsUnfit) is { } unfit && FindHelp(unfit) is { } deputy ? deputy.Id : node;
 
     /// <summary>Returns the node that this one should remove from the cluster, or null. Only the oldest node without a symptom removes any.</summary>
     public NodeCondition? FindLaggard(string remover) => IsStrained || nodes.FirstOrDefault(node => node.IsWell)?.Id != remover
         ? null
         : nodes.FirstOrDefault(node => node.Report.IsLagging && (Resting.Contains(node.Id) || node == nodes[0]));
+
+    private NodeCondition? FindHelp(NodeCondition node) => nodes.Where(other => other.CanHelp(node)).OrderBy(other => other.Report.IsDraining).FirstOrDefault();
 
     private bool AreMost(Func<NodeCondition, bool> isCounted) =>
         nodes.Count(node => node.IsAvailable && isCounted(node)) * 2 > nodes.Count(node => node.IsAvailable);

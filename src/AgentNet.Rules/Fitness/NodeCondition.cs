@@ -13,11 +13,12 @@ internal sealed record NodeCondition(string Id, string Name, bool IsAvailable, F
 
     public IReadOnlyList<ResourceAmount> Resources { get; init; } = [];
 
-    /// <summary>Whether the node can take over from another one.</summary>
-    public bool CanHelp => IsAvailable && Report is { IsUnfit: false, IsDraining: false, Symptom: not Symptom.NoStore };
+    public bool IsWell => IsAvailable && Report is { IsUnfit: false, IsDraining: false, Symptom: Symptom.None };
 
-    public bool IsWell => CanHelp && Report.Symptom == Symptom.None;
+    /// <summary>Whether this node can take over from another. One that drains is still better than one that can store nothing.</summary>
+    public bool CanHelp(NodeCondition other) => IsAvailable && Id != other.Id && Report is { IsUnfit: false, Symptom: not Symptom.NoStore }
+        && (!Report.IsDraining || other.Report.Symptom == Symptom.NoStore);
 
     public bool CanReplace(NodeCondition other) =>
-        CanHelp && Service == other.Service && Region == other.Region && ResourceAmount.Cover(Resources, other.Resources);
+        CanHelp(other) && Service == other.Service && Region == other.Region && ResourceAmount.Cover(Resources, other.Resources);
 }

@@ -13,6 +13,9 @@ internal sealed partial class FitnessReport
         _ => "is well",
     };
 
+    /// <summary>A node keeps its symptom for as long as it rests.</summary>
+    public string Condition => IsSick ? Complaint : "rests after a fault";
+
     public bool IsQuiet => Symptom == Symptom.None && !IsDraining && Writers.Count == 0;
 
     /// <summary>Whether load can cause the symptom. Moving work to other nodes then spreads it.</summary>

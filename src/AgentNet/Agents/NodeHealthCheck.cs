@@ -22,7 +22,7 @@ public sealed class NodeHealthCheck(ActorSystem system, AgentCatalog catalog, Ag
             : cluster.SelfMember.Status == MemberStatus.Removed ? "The node has not joined a network yet."
             : cluster.SelfMember.Status != MemberStatus.Up ? $"The node is {cluster.SelfMember.Status}."
             : fitness.IsStopping ? "The node stops."
-            : fitness.HasSteppedAside ? $"The node {fitness.Own.Complaint}, and other nodes do its work."
+            : fitness.HasSteppedAside ? $"The node {fitness.Own.Condition}, and other nodes do its work."
             : !registry.IsComplete ? "Waiting for the registry of the other nodes."
             : isWaiting ? $"Waiting for the agents {string.Join(", ", missing)}."
             : null;

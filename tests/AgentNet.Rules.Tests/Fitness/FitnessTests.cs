@@ -10,6 +10,7 @@ public sealed class FitnessTests
     private readonly List<NodeCondition> _nodes = [.. ((string[])["a", "b", "c"]).Select(id => new NodeCondition(id, id, IsAvailable: true, new()))];
     private readonly Dictionary<string, FitnessJudge> _judges = [];
     private readonly HashSet<string> _everResting = [];
+    private readonly HashSet<string> _draining = [];
     private bool _mayStepAside = true;
 
     private ClusterFitness View => new([.. _nodes]);
@@ -119,6 +120,23 @@ public sealed class FitnessTests
         View.FindDeputy("a").ShouldBe("c");
     }
 
+    [Theory]
+    [InlineData(nameof(Symptom.NoStore), "c")]
+    [InlineData(nameof(Symptom.SlowStore), "a")]
+    public void The_last_healthy_node_drains_and_keeps_only_the_work_of_one_without_the_store(string name, string coordinator)
+    {
+        var symptom = Enum.Parse<Symptom>(name);
+        Pass(5, symptom);
+        _draining.Add("b");
+        Pass(2, symptom);
+        View.FindDeputy("a").ShouldBe("c");
+
+        _draining.Add("c");
+        Pass(2, symptom);
+        View.FindDeputy("a").ShouldBe(coordinator);
+        View.Resting.Contains("a").ShouldBe(coordinator != "a");
+    }
+
     [Fact]
     public void A_node_keeps_the_work_that_no_other_can_do_but_gives_up_the_coordinator()
     {
@@ -168,6 +186,7 @@ public sealed class FitnessTests
         var id = _nodes[index].Id;
         _judges.TryAdd(id, new FitnessJudge(id, _mayStepAside));
         _nodes[index] = _nodes[index] with { Report = _judges[id].Judge(checkup, View) };
+        _nodes[index].Report.IsDraining = _draining.Contains(id);
         _everResting.UnionWith(View.Resting);
     }
 }

@@ -11,8 +11,8 @@ internal static class FitnessFindings
         from node in network.Fitness.Nodes
         where node.Report.IsUnfit || (node.Report.IsSick && !IsKnownOutage(network, node))
         select new Finding(
-            "node-sick", "cluster", FindingLevel.Warning, node.Name, $"{node.Name} {node.Report.Complaint}",
-            $"{node.Report.Detail.TrimEnd('.')}. {DescribeWork(network.Fitness, node)} {Advise(node.Report.Symptom)}",
+            "node-sick", "cluster", FindingLevel.Warning, node.Name, $"{node.Name} {node.Report.Condition}",
+            $"{node.Report.Detail.TrimEnd('.')}. {DescribeWork(network.Fitness, node)}",
             $"agentnet logs {node.Name}");
 
     public static IEnumerable<Finding> FindWriters(NetworkHealth network) =>
@@ -27,9 +27,10 @@ internal static class FitnessFindings
         network.DatabaseProblem is not null && node.Report.Symptom == Symptom.NoStore;
 
     private static string DescribeWork(ClusterFitness cluster, NodeCondition node) =>
-        !node.Report.IsUnfit || !cluster.Resting.Contains(node.Id) ? "It still gets work."
-        : node.Report.IsSick ? "Other nodes do its work until it has recovered."
-        : "That has passed, and it gets work again once it stays well.";
+        !node.Report.IsSick ? "That has passed. It gets work again when it has been well for 30 s, or for up to eight minutes after relapses."
+        : node.Report.IsUnfit && cluster.Resting.Contains(node.Id) ? $"Other nodes do its work until it has recovered. {Advise(node.Report.Symptom)}"
+        : $"{Advise(node.Report.Symptom)} It still gets work: it steps aside only if another node can do that better, and only with "
+            + "AgentNet:Health:StepAside, which the defaults of 0.5 turn on.";
 
     private static string Advise(Symptom symptom) => symptom switch
     {

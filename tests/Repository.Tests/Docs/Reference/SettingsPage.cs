@@ -40,6 +40,7 @@ internal static partial class SettingsPage
             .Add("""
                 [Configuration](configuration.md) explains where settings come from, and how to write durations and lists. `NAME` stands for a name that
                 you choose, and `:0` for the first item of a list. `agentnet config show` prints the values that are in effect.
+                These defaults hold for a program that names no release. [Later defaults](../releases/defaults.md) change some of them.
                 """)
             .Add(string.Join(",\n", sections.Select(section => $"[{section.Path}](#{section.Path.Replace(":", "").ToLowerInvariant()})")));
         foreach (var (path, type, summary) in sections)
