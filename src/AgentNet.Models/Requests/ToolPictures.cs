@@ -43,7 +43,7 @@ internal sealed class ToolPictures(IChatClient model) : DelegatingChatClient(mod
     {
         private readonly List<ChatMessage> _messages;
         private readonly bool _takesFilesInResults;
-        private readonly bool _isOwnCall = TaskContext.Current?.Models.IsOwnCall == true;
+        private readonly bool _isOwnCall = TaskContext.Current?.Find<TaskModels>()?.IsOwnCall == true;
         private readonly List<AIContent> _following = [];
 
         // The indexes of the messages whose files are sent.
