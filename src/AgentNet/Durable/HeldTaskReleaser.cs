@@ -28,7 +28,10 @@ internal sealed class HeldTaskReleaser(
         var cluster = Cluster.Get(system);
         HashSet<UniqueAddress> released = [];
         using var timer = new PeriodicTimer(PollInterval, clock);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+
+        // The host stops the application if a service that is stopped by itself ends with an exception.
+        await using var stop = stoppingToken.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None))
         {
             // A node that is leaving counts until it is gone, because its code may hold a task until then.
             var nodes = cluster.State.Members

@@ -80,7 +80,9 @@ internal sealed class Model : TestModel
 
         cell.Quirk = Quirk.None;
         cell.MessageCount++;
-        throw new InvalidOperationException("The model fails once.");
+
+        // An application that calls its own agent gets the exceptions of its own code at once.
+        throw cell.Wiring.HasChat ? new InvalidOperationException("The model fails once.") : new IOException("The connection breaks once.");
     }
 
     private static PermanentTaskException Failure() => new("scripted-failure", "The model fails for good.");

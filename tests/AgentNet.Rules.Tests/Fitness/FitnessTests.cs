@@ -121,7 +121,7 @@ public sealed class FitnessTests
     }
 
     [Theory]
-    [InlineData(nameof(Symptom.NoStore), "c")]
+    [InlineData(nameof(Symptom.NoStore), "b")]
     [InlineData(nameof(Symptom.SlowStore), "a")]
     public void The_last_healthy_node_drains_and_keeps_only_the_work_of_one_without_the_store(string name, string coordinator)
     {

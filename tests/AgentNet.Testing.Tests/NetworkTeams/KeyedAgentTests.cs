@@ -8,18 +8,20 @@ public sealed class KeyedAgentTests
 {
     private readonly Shop _shop = new();
 
-    [Fact]
-    public async Task The_answer_of_one_agent_is_a_message_of_the_user_for_the_next_unless_there_is_one()
+    [Theory]
+    [InlineData("0.4", "")]
+    [InlineData(TestDefaults.Newest, "assistant: call cashier-1 | tool: result cashier-1 did charge | ")]
+    public async Task The_answer_of_one_agent_is_a_message_of_the_user_for_the_next_unless_there_is_one(string defaults, string calls)
     {
-        await using var network = await TestNetwork.StartAsync(Add);
+        await using var network = await TestNetwork.StartAsync(Add, new TestNetworkOptions { Settings = { ["AgentNet:Defaults"] = defaults } });
         var desk = network.Services.GetRequiredKeyedService<AIAgent>("desk");
         var answer = await network.Services.GetRequiredKeyedService<AIAgent>("cashier").RunAsync("One.");
 
         await desk.RunAsync(answer.Messages);
         await desk.RunAsync([new ChatMessage(ChatRole.User, "One."), .. answer.Messages]);
 
-        _shop.Requests.TakeLast(2).ShouldBe(["desk [ ] user: cashier(One.)", "desk [ ] user: One. | assistant: cashier(One.)"]);
-        answer.Messages.Single().Role.ShouldBe(ChatRole.Assistant);
+        _shop.Requests.TakeLast(2).ShouldBe(["desk [ ] user: cashier(One.)", $"desk [ ] user: One. | {calls}assistant: cashier(One.)"]);
+        answer.Messages[^1].Role.ShouldBe(ChatRole.Assistant);
     }
 
     [Fact]

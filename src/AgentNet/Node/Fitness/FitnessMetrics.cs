@@ -10,8 +10,12 @@ internal sealed class FitnessMetrics(NodeFitness fitness, IMeterFactory meters)
     public void Publish()
     {
         var meter = meters.Create(AgentNetMetrics.Name);
-        meter.CreateObservableGauge("agentnet.member.sick", ReadSick, "{node}", "1 for each node that has a lasting symptom, or still rests after one.");
-        meter.CreateObservableGauge("agentnet.writer.failing", ReadWriters, "{writer}", "1 for each background writer that has failed for 30 s.");
+        Add("agentnet.member.sick", ReadSick, "{node}", "1 for each node that has a lasting symptom, or still rests after one.");
+        Add("agentnet.writer.failing", ReadWriters, "{writer}", "1 for each background writer that has failed for 30 s.");
+
+        // Without a zero, a healthy cluster would look like one whose metrics are missing.
+        void Add(string name, Func<IEnumerable<Measurement<long>>> read, string unit, string description) =>
+            meter.CreateObservableGauge(name, () => read().DefaultIfEmpty(new Measurement<long>(0)), unit, description);
     }
 
     private IEnumerable<Measurement<long>> ReadSick() =>

@@ -25,7 +25,7 @@ public sealed class TenantFieldTests
         "TaskRequest.trace_parent", "TaskRequest.version_range", "TaskSlept.awaited_signals", "TaskStep.name", "TaskStep.version", "TaskStep.what",
         "FindTasks.person", "TaskInfo.inherited_labels", "TaskRequest.addressee", "TaskRequest.person", "TaskRequest.region",
         "WorkOrigin.counted", "WorkOrigin.labels", "WorkOrigin.person", "WorkOrigin.region", "WorkOrigin.tenant",
-        "TaskRequest.answer_schema", "ModelRoute.key", "ModelRoute.name", "UntrustedSources.names",
+        "TaskRequest.answer_schema", "TaskRequest.caller_node", "ModelRoute.key", "ModelRoute.name", "UntrustedSources.names",
 
         // It is empty in an event.
         "MarkTask.task_id",
