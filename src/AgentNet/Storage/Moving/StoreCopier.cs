@@ -14,6 +14,7 @@ internal sealed class StoreCopier(IRowSource source, StoreTables target, Action<
     internal const int BatchRows = 20_000;
 
     private const long BatchBytes = 32 << 20;
+    private const int LongName = 2000;
     private const string Settings = "settings";
 
     // These settings describe a place, its servers or its nodes, and stay there.
@@ -83,10 +84,23 @@ internal sealed class StoreCopier(IRowSource source, StoreTables target, Action<
         {
             throw new AgentNetException(
                 "copy-failed",
-                $"The table {table} cannot be copied to {target.Place}: {failure.Message.TrimEnd('.')}. "
+                $"The table {table} cannot be copied to {target.Place}: {failure.Message.TrimEnd('.')}. {ExplainLongName(table, failure)}"
                 + "The source is unchanged, and the same command continues the copy.",
                 failure);
         }
+    }
+
+    /// <summary>PostgreSQL limits the size of a key, and does not say which row is too large. A step's name is a part of its key.</summary>
+    private string ExplainLongName(string table, Exception failure)
+    {
+        if (table != "payloads" || failure is not DbException refusal || !refusal.IsRefusal()) return "";
+
+        var (owner, length) = ("", 0);
+        source.Read(table, ["owner", "hash"], row =>
+        {
+            if (row is [string task, string name] && name.Length > length) (owner, length) = (task, name.Length);
+        });
+        return length < LongName ? "" : $"Task '{owner}' has a step whose name has {length} characters. Let that task expire, or forget its conversation. ";
     }
 
     /// <summary>Returns the number of rows that the target had already.</summary>

@@ -141,10 +141,19 @@ internal sealed class StoreMover(Action<MoveProgress> report, CancellationToken 
             return reached.State == MoveState.Arrived;
 
         source.Mark?.ThrowIfClosed();
-        if (source.FindSetting("id") is null)
+        if (source.FindSetting("id") is not { } id)
         {
             throw new AgentNetException(
                 "store-unavailable", $"There is no store in {source.Place}. Name it with --from, or give the command the settings of a node.");
+        }
+
+        // Even --replace must not delete work that only the target has.
+        if (target.Mark is null or { State: MoveState.Arrived } && target.FindSetting("id") == id && target.ReadJournalCounter() > source.ReadJournalCounter())
+        {
+            throw new AgentNetException(
+                "store-exists",
+                $"There is a newer copy of this store in {target.Place}, on which nodes have worked since. Start the nodes on that copy. "
+                + "To give up its work, move to another database or schema.");
         }
 
         // The standby could take over with a copy that lacks the mark.

@@ -177,6 +177,22 @@ public sealed class MoveStoreTests : IDisposable
     }
 
     [Fact]
+    public void A_newer_copy_of_the_store_is_not_replaced()
+    {
+        _stores.Fill();
+        var backup = _stores.Folder("backup");
+        Directory.CreateDirectory(backup.DataFolder);
+        foreach (var file in Directory.GetFiles(First.DataFolder)) File.Copy(file, Path.Combine(backup.DataFolder, Path.GetFileName(file)));
+        Move(First, Second);
+        Run(Second, "INSERT INTO journal(created, deleted, persistence_id, sequence_number, message) SELECT created, deleted, 'later', 1, message FROM journal LIMIT 1");
+        var newer = Read(Second);
+
+        Should.Throw<AgentNetException>(() => Move(backup, Second, replaces: true)).Message.ShouldContain("a newer copy");
+
+        Read(Second).ShouldBe(newer);
+    }
+
+    [Fact]
     public void The_unfinished_copy_of_another_store_is_not_continued()
     {
         _stores.Fill();
