@@ -37,4 +37,14 @@ public sealed class SafeMarkdownTests
     [InlineData("*a ", 50_000)]
     public void A_text_that_is_too_deep_or_too_long_is_still_shown(string part, int count) =>
         SafeMarkdown.Render($"{string.Concat(Enumerable.Repeat(part, count))}<b>end").Value.ShouldContain("&lt;b&gt;end");
+
+    [Fact]
+    public void A_short_text_does_not_become_a_table_of_millions_of_cells()
+    {
+        var text = $"{Repeat("|a")}|\n{Repeat("|-")}|\n{Repeat("|\n")}";
+
+        SafeMarkdown.Render(text).Value.Length.ShouldBeLessThan(10 * text.Length);
+
+        static string Repeat(string part) => string.Concat(Enumerable.Repeat(part, 2500));
+    }
 }

@@ -14,13 +14,16 @@ internal static class SafeMarkdown
     // Some texts take the parser quadratic time.
     private const int MaxLength = 32_000;
 
+    // The parser fills each row up to the widest one, so a short text can describe millions of cells.
+    private const int MaxCells = 50_000;
+
     // UseAdvancedExtensions would let a text set any attribute, and embed frames.
     private static readonly MarkdownPipeline Pipeline = new MarkdownPipelineBuilder()
         .DisableHtml().UsePipeTables().UseAutoLinks().UseEmphasisExtras(EmphasisExtraOptions.Strikethrough).UseSoftlineBreakAsHardlineBreak().Build();
 
     public static MarkupString Render(string text)
     {
-        if (text.Length > MaxLength) return RenderPlain(text);
+        if (text.Length > MaxLength || CountCells(text) > MaxCells) return RenderPlain(text);
 
         try
         {
@@ -36,6 +39,10 @@ internal static class SafeMarkdown
             return RenderPlain(text);
         }
     }
+
+    /// <summary>Returns an upper limit. A table ends at an empty line.</summary>
+    private static long CountCells(string text) => text.ReplaceLineEndings("\n").Split("\n\n").Select(block => block.Split('\n'))
+        .Sum(lines => (long)lines.Length * lines.Max(line => line.AsSpan().Count('|')));
 
     private static MarkupString RenderPlain(string text) => new($"<p class=\"verbatim\">{WebUtility.HtmlEncode(text)}</p>");
 

@@ -7,6 +7,13 @@ import { Lexer } from "./marked.js";
 /** @type {Record<string, string>} */
 const entities = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'", nbsp: "\u00a0", ndash: "–", mdash: "—", hellip: "…", copy: "©", euro: "€" };
 
+// The parser fills each row of a table up to its header, so a short text can describe millions of cells.
+const maxCells = 50_000;
+
+/** Returns an upper limit. A table ends at an empty line. @type {(text: string) => number} */
+const countCells = text => text.split(/\r?\n\r?\n/).map(block => block.split(/[\r\n]/))
+  .reduce((sum, lines) => sum + lines.length * lines.reduce((most, line) => Math.max(most, line.split("|").length - 1), 0), 0);
+
 /** @type {(text: string) => string} */
 const decode = text => text.replace(/&(?:#(\d{1,5})|([a-z]+));/g, (whole, number, name) =>
   number ? String.fromCodePoint(Number(number)) : Object.hasOwn(entities, name) ? entities[name] : whole);
@@ -54,6 +61,9 @@ function render(token) {
  * @param {string} text
  */
 export function showMarkdown(parent, text) {
+  const showPlain = () => patch(parent, [[text, () => create("p", { class: "plain" }, text)]]);
+  if (countCells(text) > maxCells) return showPlain();
+
   try {
     const blocks = Lexer.lex(text, { gfm: true, breaks: true });
     const shown = blocks.filter(block => block.type !== "space" && block.type !== "def");
@@ -63,6 +73,6 @@ export function showMarkdown(parent, text) {
     patch(parent, shown.map((block, index) => [[index, definitions, block.raw], () => create("div", {}, ...renderAll([block]))]));
   } catch {
     // Thousands of nested quotes exhaust the stack.
-    patch(parent, [[text, () => create("p", { class: "plain" }, text)]]);
+    showPlain();
   }
 }
