@@ -97,6 +97,25 @@ public sealed class QuestionEventTests
     }
 
     [Fact]
+    public async Task Undelivered_events_do_not_use_up_the_open_tasks_of_a_tenant()
+    {
+        _isMailDown = true;
+        await using var network = await TestNetwork.StartAsync(AddDesk, new() { Settings = { ["AgentNet:Tenants:acme:MaxOpen"] = "4" } });
+        using var acme = Tenant.Use("acme");
+
+        for (var approval = 0; approval < 6; approval++)
+        {
+            var task = await network.SubmitAsync<bool>("decide");
+            await network.AnswerAsync("yes");
+            (await task.ResultAsync()).ShouldBeTrue();
+        }
+
+        _isMailDown = false;
+        await network.AdvanceAsync(Day);
+        _events.Count.ShouldBe(12);
+    }
+
+    [Fact]
     public async Task A_program_without_a_handler_gets_no_further_task()
     {
         await using var network = await TestNetwork.StartAsync(net => net.AddAgent("desk", "decide", (TaskContext context) => context.ApproveAsync("Pay?")));

@@ -21,6 +21,9 @@ internal sealed class TaskLimits(TaskOptions options, IReadOnlyDictionary<string
 
     public long StoredSleeperCount { get; private set; }
 
+    /// <summary>The undelivered events of questions. They have a limit of their own, so that a failing handler closes no chat.</summary>
+    public int OpenEvents { get; private set; }
+
     public ResourceCaps Quotas { get; set; } = new(new Dictionary<string, CapOptions>());
 
     public int WeightOf(string tenant) => _tenants.Find(tenant)?.Weight ?? 1;
@@ -31,7 +34,8 @@ internal sealed class TaskLimits(TaskOptions options, IReadOnlyDictionary<string
 
     public void CountOpen(OpenTask task, int change)
     {
-        if (_tenants.Find(task.Tenant)?.MaxOpen is not null) _openByTenant[task.Tenant] = _openByTenant.GetValueOrDefault(task.Tenant) + change;
+        if (QuestionEvents.Is(task.Request)) OpenEvents += change;
+        else if (_tenants.Find(task.Tenant)?.MaxOpen is not null) _openByTenant[task.Tenant] = _openByTenant.GetValueOrDefault(task.Tenant) + change;
     }
 
     public void CountStoredSleepers(string tenant, long change)

@@ -6,6 +6,8 @@ namespace AgentNet.Tasks;
 /// <summary>Submission of tasks.</summary>
 public sealed partial class TaskQueue
 {
+    private const int MinEventLimit = 1000;
+
     /// <summary>Accepts all tasks or none. A repeated request gets the state of the first one.</summary>
     public Problem? Submit(SubmitTasks submission, out TasksSubmitted answer)
     {
@@ -103,10 +105,16 @@ public sealed partial class TaskQueue
 
         var isForOthers = added.Values.All(request => request.ParentId != "" || IsMessageOfAgent(request));
         var factor = isForOthers && !canWait ? 2L : 1;
-        var max = factor * options.MaxOpen;
-        return _open.Count + added.Count - later <= max || added.Count == later
+        var (open, max) = (_open.Count - _limits.OpenEvents, factor * options.MaxOpen);
+        if (_limits.OpenEvents >= Math.Max(options.MaxOpen, MinEventLimit) && added.Values.Any(request => request.IsQuestion))
+        {
+            return new Problem(
+                Problem.QueueFull, $"{_limits.OpenEvents} events of questions are not delivered, so new questions wait. See `agentnet doctor`.");
+        }
+
+        return open + added.Count - later <= max || added.Count == later
             ? (added.Count == later ? null : CheckBytes(factor)) ?? _limits.CheckOpen(added.Values, factor)
-            : new Problem(Problem.QueueFull, $"{_open.Count} tasks are open, and the limit is {max}. {TaskLimits.Advise(added.Count - later, max)}");
+            : new Problem(Problem.QueueFull, $"{open} tasks are open, and the limit is {max}. {TaskLimits.Advise(added.Count - later, max)}");
     }
 
     /// <summary>Sorts the tasks so that each one comes after its dependencies.</summary>
