@@ -97,7 +97,7 @@ internal static class CommandLine
             ChatCommand.Create(),
             ConversationsCommand.Create(),
             ForgetCommand.Create(),
-            InboxCommand.Create(),
+            InboxCommand.Create(), DecisionsCommand.Create(),
             SubmitCommand.Create(),
             TaskCommand.Create(),
             TasksCommand.Create(),

@@ -142,7 +142,8 @@ public static class GatewayHosting
         var limit = app.Services.GetRequiredService<RequestLimit>();
         app.Use(limit.InvokeAsync);
         var all = routes.MapGroup("").AfterApplicationPolicy().WithGroupName(ApiDescription.Name).CheckPermissions().WithProblemsForErrors();
-        var limited = all.MapGroup("").WithMetadata(limit).RefuseWhileWaiting().WithDecodedPathValues().WithPerson().WithTenant().WithThreatMonitor();
+        var limited = all.MapGroup("").WithMetadata(limit).RefuseWhileWaiting().WithDecodedPathValues()
+            .WithKeyLimits().WithPerson().WithTenant().WithThreatMonitor();
         app.Services.GetRequiredService<BodyLimit>().Apply(limited);
         if (parts.HasFlag(AgentNetRoutes.Api))
         {

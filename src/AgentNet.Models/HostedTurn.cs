@@ -65,6 +65,14 @@ internal sealed class HostedTurn(
             shapes.NoteRefusedSession();
             return await RunAsync(shapes, chat, notes, savesSession);
         }
+        catch (Exception error) when (Own is null && context.Session is not null && !shapes.IsSessionRefused && SessionState.IsUnreadable(error))
+        {
+            // Requests and calls may have come before, which the next attempt finds in the history.
+            foreach (var team in _members.Workflows) team.NoteRunOf(context);
+            shapes.NoteRefusedSession();
+            context.Turn.Update.IsRebuilt = true;
+            throw new TaskPostponedException(TimeSpan.Zero, "The stored session no longer fits the agent, and is rebuilt from its messages.");
+        }
     }
 
     private async Task<string> RunAsync(AnswerShapes shapes, ChatOptions chat, PersonMemory? notes, bool savesSession)
@@ -80,6 +88,7 @@ internal sealed class HostedTurn(
 
         var session = await StoredSession.OpenAsync(agent, _members, unfinished.Paused, shapes.IsSessionRefused, context);
         context.Turn.Update.IsRebuilt |= session.IsReplaced;
+        if (context.TaskHistory.DryRun is { IsOfThread: true } dry) await SessionState.ExamineAsync(agent, _members, session.Session, dry, context);
         await DryAnswer.HaltAsync(_members, context);
 
         // A turn that is only taken back has no exchange, and asks no model.

@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Agents.Contexts.CallRules;
+using AgentNet.Common;
 using AgentNet.Definitions;
 using AgentNet.Models;
 using AgentNet.Models.Callers;
@@ -106,7 +107,8 @@ public static class ModelAgentHosting
         if (options is not ModelAgentOptions) NamedCallRule.CheckNone(name, net.Configuration);
         HiddenAgents.CheckKey(net.Services, name);
         net.Services.TryAddSingleton<TeamWarnings>();
-        net.Services.AddHostedService<RetiredMemberFinder>();
+        net.Services.AddHostedService<RetiredMemberFinder>().AddHostedService<BuildCheck>();
+        if (net.Services.All(service => service.ServiceType != typeof(ReplayableAgent))) net.Services.AddStartCheck(BuildCheck.CheckFramework);
         net.Services.AddSingleton(new AddedTools(
             name, options.Tools, services => ToolNames.ListAsync(create(services), options, services.GetRequiredService<AgentCatalog>())));
         ReplayableAgent.Add(net, name, create, options.Tools);

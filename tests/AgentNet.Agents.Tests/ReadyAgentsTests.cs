@@ -35,7 +35,7 @@ public sealed class ReadyAgentsTests(TestNode node) : IClassFixture<TestNode>
         using (Tenant.Use("b")) await node.AskAsync("search.retain", new { collection = folder, files = Array.Empty<object>() });
 
         foreach (var (tenant, hits) in new[] { ("a", 1), ("B", 1), ("", 1), ("b", 0) })
-            using (Tenant.Use(tenant)) (await node.AskAsync("search.query", new { folder, text = "zebras" }))["hits"]!.AsArray().Count.ShouldBe(hits, tenant);
+            using (Tenant.UseOrAll(tenant)) (await node.AskAsync("search.query", new { folder, text = "zebras" }))["hits"]!.AsArray().Count.ShouldBe(hits, tenant);
     }
 
     [Fact]

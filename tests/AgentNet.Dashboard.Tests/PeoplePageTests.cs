@@ -97,7 +97,7 @@ public sealed class PeoplePageTests(GuardedNode node) : IClassFixture<GuardedNod
 
     private async Task TalkAsync(string tenant, string person, string thread)
     {
-        using var scope = Tenant.Use(tenant);
+        using var scope = tenant == "" ? Tenant.UseAll() : Tenant.Use(tenant);
         await Tasks.RunAsync(new TaskRequest { Capability = "greet", Agent = $"greeter@{thread}", Person = person, Input = Payload.FromObject("Ada") });
         await Tasks.SubmitAsync(
             new TaskRequest { Capability = Question.Capability, Person = person, Input = Payload.FromObject(new Question($"Go {thread}?")) });

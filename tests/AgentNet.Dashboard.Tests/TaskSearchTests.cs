@@ -30,7 +30,7 @@ public sealed class TaskSearchTests(GuardedNode node) : IClassFixture<GuardedNod
         (await FindAsync($"{first}.a")).ShouldBe([$"{first}.ask"]);
         (await FindAsync($"{tenant}~{kind}")).ShouldBe([$"{tenant}~{kind}-3"]);
         (await FindAsync($"{kind}_")).ShouldBeEmpty();
-        using (Tenant.Use(tenant)) (await FindAsync(kind)).ShouldBe([$"{kind}-3"]);
+        using (tenant == "" ? Tenant.UseAll() : Tenant.Use(tenant)) (await FindAsync(kind)).ShouldBe([$"{kind}-3"]);
         using (Tenant.Use("other")) (await FindAsync($"{tenant}~")).ShouldBeEmpty();
     }
 

@@ -187,7 +187,7 @@ public sealed class CommitTests : Shop
     {
         var db = await StartAsync();
         var options = new TaskCallOptions { Id = "order", Agent = "shipper@chat" };
-        using var scope = Tenant.Use(tenant);
+        using var scope = tenant == "" ? Tenant.UseAll() : Tenant.Use(tenant);
 
         using (CurrentPerson.Use("ada")) db.SubmitTask("ship", new Order(1), options).ShouldBe("order");
         using (CurrentPerson.Use("bob")) db.SubmitTask("ship", new Order(2), options);

@@ -26,7 +26,7 @@ internal static class TestHost
     /// <summary>Starts a node outside of the test's tenant, which its background work would inherit.</summary>
     public static async Task StartNodeAsync(this IHost host)
     {
-        using (Tenant.Use("")) await host.StartAsync();
+        using (Tenant.UseAll()) await host.StartAsync();
     }
 
     /// <summary>Waits until the node accepts tasks, and all its agents are in the registry.</summary>
@@ -42,7 +42,7 @@ internal static class TestHost
 
         async Task<List<string>> FindProblemsAsync()
         {
-            using var network = Tenant.Use("");
+            using var network = Tenant.UseAll();
             var report = await health.CheckHealthAsync(check => check.Tags.Contains("ready"));
             return [.. report.Entries.Where(check => check.Value.Status == HealthStatus.Unhealthy).Select(check => $"{check.Key}: {check.Value.Description}")];
         }

@@ -94,7 +94,7 @@ internal sealed class ProfileFramework(IMessageSink diagnostics) : XunitTestFram
             foreach (var tenant in tenants)
             {
                 Collection.Value!.Value = tenant;
-                using (Tenant.Use(tenant)) summary.Aggregate(await base.RunTestMethodAsync(testMethod, method, testCases, constructorArguments));
+                using (tenant == "" ? Tenant.UseAll() : Tenant.Use(tenant)) summary.Aggregate(await base.RunTestMethodAsync(testMethod, method, testCases, constructorArguments));
                 if (summary.Failed > 0) break;
             }
 

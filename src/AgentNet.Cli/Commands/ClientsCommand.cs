@@ -46,11 +46,15 @@ internal static partial class ClientsCommand
         role.AcceptOnlyFromAmong(Roles.ReadOnly, Roles.User, Roles.Worker, Roles.Operator, Roles.Full);
         var tenant = new Option<string?>("--tenant") { HelpName = "NAME", Description = "The tenant whose data the program may see. Without it, the program sees all data" };
         var may = new Option<string[]>("--may") { HelpName = "CAPABILITIES", Description = "The only capabilities that the program may use or offer, separated by commas" };
+        var answersFor = new Option<string[]>("--answers-for")
+        {
+            HelpName = "ROLES", Description = "The roles of your application whose questions the program may answer, separated by commas",
+        };
         var folder = new Option<string?>("--new-cert") { HelpName = "DIR", Description = "Create a certificate for one year in this folder, instead of a key" };
         var command = new CliCommand(
             "create",
             "Creates a key or a certificate for a program, and prints the settings with which nodes accept it",
-            "agentnet clients create shop --role user --may greet,calculate") { name, role, tenant, may, folder };
+            "agentnet clients create shop --role user --may greet,calculate") { name, role, tenant, may, answersFor, folder };
         command.SetAction(context =>
         {
             var client = context.Get(name);
@@ -59,7 +63,12 @@ internal static partial class ClientsCommand
             var key = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes));
             var settings = new Dictionary<string, string> { ["KeyHash"] = ClientOptions.HashOf(key), ["Role"] = context.Get(role)! };
             if (context.Get(tenant) is { } customer) settings["Tenant"] = customer;
-            foreach (var (index, capability) in (context.Get(may) ?? []).SelectMany(names => names.Split(',', StringSplitOptions.TrimEntries)).Index()) settings[$"May__{index}"] = capability;
+            foreach (var (list, option) in ((string, Option<string[]>)[])[("May", may), ("AnswersFor", answersFor)])
+            {
+                var items = (context.Get(option) ?? []).SelectMany(names => names.Split(',', StringSplitOptions.TrimEntries));
+                foreach (var (index, item) in items.Index()) settings[$"{list}__{index}"] = item;
+            }
+
             settings = settings.ToDictionary(setting => $"Gateway__Clients__{client}__{setting.Key}", setting => setting.Value);
 
             // Refuses what the nodes would refuse.

@@ -133,7 +133,8 @@ internal static class InboxCommand
 
     private static void Show(OpenQuestion question, CommandContext context)
     {
-        context.Out.WriteLine(question.Text);
+        context.Out.WriteLine(InvisibleText.Mark(question.Text));
+        if (question.Call is { } call) context.Out.WriteLine(InvisibleText.Mark($"The call that waits: {call.Tool} {call.Arguments.GetRawText()}"));
         if (question.Edit is { } edit)
         {
             var edits = string.Join(' ', edit.Fields.Select(field => $"{field.Name}=VALUE"));
@@ -173,6 +174,6 @@ internal static class InboxCommand
         question.Id,
         question.Addressee == Addressee.Person ? $"person:{question.Person}" : question.Addressee?.ToString(),
         DescribeAnswers(question),
-        question.Text,
+        InvisibleText.Mark(question.Text),
     ];
 }

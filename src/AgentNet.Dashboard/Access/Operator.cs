@@ -35,6 +35,7 @@ internal sealed class Operator(
     AgentNetOptions node,
     DashboardOptions options,
     AuditLog audit,
+    NarrowKeys keys,
     ILogger<Operator> logger)
 {
     /// <summary>As in the API, only its refusals are recorded, since ended tasks are in the audit log anyway.</summary>
@@ -64,6 +65,12 @@ internal sealed class Operator(
     private Akka.Cluster.Cluster Cluster => Akka.Cluster.Cluster.Get(system);
 
     public async Task InitializeAsync() => _user = (await access.GetAuthenticationStateAsync()).User;
+
+    /// <summary>Applies the limits of the user's key to results and questions, as the API does, until the returned object is disposed.</summary>
+    public IDisposable UseKey() => Tenants.Tenant.Current.UseKey(keys.Of(_user));
+
+    /// <summary>As in the API, a user with a list of capabilities gets no list of decisions.</summary>
+    public bool MayListDecisions => MayUse && !keys.Of(_user).HidesResults;
 
     public void Require(Permission permission)
     {
@@ -120,7 +127,7 @@ internal sealed class Operator(
         try
         {
             Require(permission);
-            await change();
+            using (UseKey()) await change();
             Record(action, target, AuditEntry.Done);
             return null;
         }

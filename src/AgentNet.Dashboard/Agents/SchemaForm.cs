@@ -22,14 +22,11 @@ internal sealed class SchemaForm
 
     /// <summary>Returns the input as JSON. Optional fields that are empty or unchanged are left out, so that the agent's defaults apply.</summary>
     /// <exception cref="AgentNetException">A field has no valid value.</exception>
-    public JsonNode? ToJson()
-    {
-        if (!_isObject) return Fields.Count == 0 ? null : ToJson(Fields[0]);
+    public JsonNode? ToJson() => _isObject ? ToJson(field => field.IsRequired || (field.Text != "" && field.Text != field.Default))
+        : Fields.Count == 0 ? null : ToJson(Fields[0]);
 
-        var input = new JsonObject();
-        foreach (var field in Fields.Where(field => field.IsRequired || (field.Text != "" && field.Text != field.Default))) input[field.Name] = ToJson(field);
-        return input;
-    }
+    /// <summary>Returns an object with some of the fields.</summary>
+    public JsonObject ToJson(Func<SchemaField, bool> isChosen) => new(Fields.Where(isChosen).Select(field => KeyValuePair.Create(field.Name, ToJson(field))));
 
     private static JsonNode? ToJson(SchemaField field)
     {

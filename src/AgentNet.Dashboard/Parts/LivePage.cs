@@ -58,7 +58,7 @@ public abstract class LivePage : ComponentBase, IDisposable
         try
         {
             (_lastTurn, _lastWork, _skippedUpdates) = (Network.Statistics?.LastTurn, ShownWork, 0);
-            Problem = await TryAsync(ReadAsync);
+            using (Operator.UseKey()) Problem = await TryAsync(ReadAsync);
         }
         finally
         {

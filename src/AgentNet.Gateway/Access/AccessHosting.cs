@@ -19,7 +19,7 @@ internal static class AccessHosting
     public static void AddAccess(this WebApplicationBuilder builder, GatewayOptions options)
     {
         builder.Services.AddHostedService<PermissionCheck>().AddSingleton<ClientKeys>().AddSingleton<ClientCertificates>()
-            .AddSingleton<ShortTokenKeys>().AddSingleton<ShortTokens>().AddSingleton<KeylessAccess>()
+            .AddSingleton<ShortTokenKeys>().AddSingleton<ShortTokens>().AddSingleton<KeylessAccess>().AddSingleton<NarrowKeys>()
             .AddSingleton<ClientBlocks>().AddHostedService(services => services.GetRequiredService<ClientBlocks>())
             .AddSingleton<ClientRefusals>().AddHostedService(services => services.GetRequiredService<ClientRefusals>());
 
@@ -60,6 +60,23 @@ internal static class AccessHosting
     public static RouteGroupBuilder CheckPermissions(this RouteGroupBuilder endpoints)
     {
         ((IEndpointConventionBuilder)endpoints).Finally(PermissionCheck.Check);
+        return endpoints;
+    }
+
+    /// <summary>Applies the <see cref="NarrowKeys"/>. The routes of workers check their list themselves, and read tasks beyond it.</summary>
+    public static TBuilder WithKeyLimits<TBuilder>(this TBuilder endpoints)
+        where TBuilder : IEndpointConventionBuilder
+    {
+        endpoints.Finally(endpoint =>
+        {
+            if (endpoint.Metadata.OfType<RequiredPermission>().LastOrDefault() is { Permission: Permission.Work }) return;
+
+            var (next, keys) = (endpoint.RequestDelegate!, endpoint.ApplicationServices.GetRequiredService<NarrowKeys>());
+            endpoint.RequestDelegate = async http =>
+            {
+                using (Tenant.Current.UseKey(keys.Of(http.User))) await next(http);
+            };
+        });
         return endpoints;
     }
 

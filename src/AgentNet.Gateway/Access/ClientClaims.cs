@@ -10,6 +10,9 @@ internal static class ClientClaims
     /// <summary>A capability that the client may use or offer. A client without this claim may use and offer all.</summary>
     public const string CapabilityType = "agentnet:capability";
 
+    /// <summary>A role of the application whose questions the client may answer.</summary>
+    public const string AnswersForType = "agentnet:answers-for";
+
     /// <summary>Returns the tenant whose data the client sees; "" for a client that sees everything.</summary>
     public static string Tenant(this ClaimsPrincipal? client) => client?.FindFirst(TenantType)?.Value ?? "";
 

@@ -36,6 +36,9 @@ public sealed class ClientOptions
     /// <summary>The capabilities that the client may use and, as a worker, offer. If the list is empty, these are all.</summary>
     public string[] May { get; set; } = [];
 
+    /// <summary>The roles of your application whose questions the client may answer, such as manager. The role full answers for all.</summary>
+    public string[] AnswersFor { get; set; } = [];
+
     /// <summary>Whether the client may create short tokens, and act as a person by the header X-AgentNet-Person or X-OpenWebUI-User-Id.</summary>
     public bool SpeaksForPeople { get; set; }
 

@@ -12,6 +12,7 @@ internal sealed record KnownClient(string? Name, ClientOptions Options)
         .. Name is null ? Array.Empty<Claim>() : [new(ClaimTypes.Name, Name)],
         .. Options.Tenant == "" ? Array.Empty<Claim>() : [new(ClientClaims.TenantType, Options.Tenant)],
         .. Options.May.Select(capability => new Claim(ClientClaims.CapabilityType, capability)),
+        .. Options.AnswersFor.Select(role => new Claim(ClientClaims.AnswersForType, role)),
     ];
 
     public string KeyHash => Options.KeyHash == "" ? ClientOptions.HashOf(Options.Key) : Options.KeyHash.ToLowerInvariant();

@@ -38,10 +38,11 @@ internal sealed class RetiredMember(TaskInfo member, Successors successors, Task
             return open.ConvertAll(call => End(call, Uncertain));
         }
 
-        var approvals = await ReadApprovalsAsync();
-        if (approvals.Values.Select(StoredVerdict.FindDenial).FirstOrDefault(denial => denial is not null) is { } denied) return [End(waiting, denied)];
+        var (record, approvals) = await ReadApprovalsAsync();
+        var answers = approvals.ConvertAll(given => given.Answer);
+        if (answers.Select(StoredVerdict.FindDenial).FirstOrDefault(denial => denial is not null) is { } denied) return [End(waiting, denied)];
 
-        var edits = approvals.Values.Select(answer => answer.Arguments).FirstOrDefault(arguments => arguments is not null);
+        var edits = answers.Select(answer => answer.Arguments).FirstOrDefault(arguments => arguments is not null);
         if (edits is not null) waiting.Edit(edits.Value);
         var made = new FunctionCallContent(waiting.Content.CallId, waiting.Content.Name, waiting.Content.Arguments ?? new Dictionary<string, object?>());
         await context.Steps.FindOrRunAsync(
@@ -50,7 +51,9 @@ internal sealed class RetiredMember(TaskInfo member, Successors successors, Task
 
         var run = new ResumedRun(prefix, member.Request.Capability)
         {
-            Approvals = approvals.ToDictionary(given => given.Key, given => given.Value with { Arguments = null }),
+            Approvals = approvals.GroupBy(given => given.Addressee, given => given.Answer with { Arguments = null })
+                .ToDictionary(given => given.Key, given => new Queue<Answer>(given)),
+            Approval = record?.WithEdits(edits),
         };
         await successors.ResumeAsync(run, capabilities: []);
         var end = End(waiting, run.Results.Select(ended => ended.Result).DefaultIfEmpty(ResumedRun.NotBegun).First());
@@ -67,21 +70,21 @@ internal sealed class RetiredMember(TaskInfo member, Successors successors, Task
         if (!History.HoldUntilDecided(warning)) await History.HaltIfEndedAsync();
     }
 
-    /// <summary>Returns the answers that the open function of the member has got, by their addressees.</summary>
-    private async Task<Dictionary<string, Answer>> ReadApprovalsAsync()
+    /// <summary>Returns the record of the member's open function, and the answers that it has got.</summary>
+    private async Task<(ApprovalRecord? Record, List<(string Addressee, Answer Answer)> Answers)> ReadApprovalsAsync()
     {
         using var awake = History.KeepAwake(endsByItself: true);
         var (services, stop, id) = (History.Services, context.CancellationToken, Tenant.Current.Enter(member.Request.Id));
         var stored = await Retry.WhileUnavailableAsync(() => services.Store.ReadAsync(id, stop), stop);
         var steps = stored.Operations.Where(record => record is { IsDropped: false, Parent.IsCompleted: false }).GroupBy(record => record.Parent);
 
-        Dictionary<string, Answer> answers = [];
+        List<(string, Answer)> answers = [];
         foreach (var question in steps.SelectMany(step => EarlierApprovals.ListAmong([.. step])))
         {
             if (await services.FindAsync(TaskIds.OfCall(id, question.Begun.Slot, 1), stop) is { State: TaskState.Completed } asked)
-                answers[asked.Request.Addressee] = (await services.Payloads.ReadAsync<Answer>(asked.Result, stop))!;
+                answers.Add((asked.Request.Addressee, (await services.Payloads.ReadAsync<Answer>(asked.Result, stop))!));
         }
 
-        return answers;
+        return (ApprovalRecord.Read(steps.SelectMany(step => step).LastOrDefault(value => value.Begun.Approval is not null)?.Begun), answers);
     }
 }

@@ -36,6 +36,13 @@ internal static class FrameworkMembers
 
     public static MethodInfo PreviousAgent => field ??= FindMethod("Specialized.HandoffSharedState", "set_PreviousAgentId");
 
+    /// <exception cref="PermanentTaskException">One is missing.</exception>
+    public static void FindAll()
+    {
+        foreach (var member in typeof(FrameworkMembers).GetProperties())
+            member.GetValue(obj: null, BindingFlags.DoNotWrapExceptions, binder: null, index: null, culture: null);
+    }
+
     public static T Call<T>(this MethodInfo method, object target, params object?[] arguments) =>
         (T)method.Invoke(target, BindingFlags.DoNotWrapExceptions, binder: null, arguments, culture: null)!;
 

@@ -12,6 +12,7 @@ namespace AgentNet.Messages;
 [EditorBrowsable(EditorBrowsableState.Never)] public static partial class AgentnetReflection;
 [EditorBrowsable(EditorBrowsableState.Never)] public static partial class AgentsReflection;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class AllGroups;
+[EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class AnswerAuthor;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class AnswerQuestion;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class Attempt;
 [EditorBrowsable(EditorBrowsableState.Never)] public sealed partial class AttemptAssigned;

@@ -22,6 +22,8 @@ internal sealed class AgentState
 
     public bool IsEmpty => _history.Count == 0 && _values.Count == 0;
 
+    public IEnumerable<string> Keys => _values.Keys;
+
     public Payload? Find(string key) => _values.GetValueOrDefault(key);
 
     public RunAttempt AddMarkTo(RunAttempt run) => Untrusted is null ? run : new RunAttempt(run) { UntrustedInConversation = Untrusted };

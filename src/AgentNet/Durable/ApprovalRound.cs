@@ -1,56 +1,67 @@
+using AgentNet.Common.Compatibility;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks;
+using AgentNet.Tasks.People;
 
 namespace AgentNet.Durable;
 
 /// <summary>The questions that a verdict puts before a sub-task, one after the other. Each attempt finds the same ones.</summary>
-internal sealed class ApprovalRound(StoredVerdict verdict, TaskRequest task, string subTaskId, JsonElement input)
+internal sealed class ApprovalRound
 {
-    private readonly Addressee?[] _approvers = verdict.Approvers;
-    private readonly List<string> _approvedBy = [];
+    private readonly Demands _demands = new();
+    private readonly StoredVerdict _first;
+    private readonly TaskRequest _task;
+    private readonly string _subTaskId;
+    private readonly JsonElement _input;
+    private StoredVerdict _latest;
     private Addressee? _fallback;
-    private int _index;
     private int _expired;
 
+    public ApprovalRound(StoredVerdict verdict, TaskRequest task, string subTaskId, JsonElement input)
+    {
+        _first = _latest = verdict;
+        _task = task;
+        _subTaskId = subTaskId;
+        _input = input;
+        _demands.Require(verdict.Approvers);
+    }
+
+    /// <summary>Returns the stored verdict after the last yes, or null if no rule applies.</summary>
+    public delegate Task<StoredVerdict?> Judge(Recheck recheck, string tool, JsonElement input);
+
+    /// <summary>Null unless the task has <see cref="Change.RulesAreAskedAgain"/>.</summary>
+    public Judge? JudgeAgain { get; init; }
+
     /// <summary>Whether another question must be asked.</summary>
-    public bool IsOpen => Denial is null && _index < _approvers.Length;
+    public bool IsOpen => Denial is null && _demands.IsOpen;
 
     /// <summary>The message for the caller, if the call may not run.</summary>
     public string? Denial { get; private set; }
 
-    private Addressee? Asked => _fallback ?? _approvers[_index];
-
-    /// <summary>Returns the ids of all questions that a round may ask, in their order.</summary>
-    public static IEnumerable<string> ListIds(StoredVerdict verdict, string subTaskId)
-    {
-        foreach (var (index, approver) in verdict.Approvers.Index())
-        {
-            var expired = 0;
-            yield return IdOf(subTaskId, index, expired);
-            for (var next = approver?.Fallback; next is not null; next = next.Fallback) yield return IdOf(subTaskId, index, ++expired);
-        }
-    }
+    private Addressee? Asked => _fallback ?? _demands.Next;
 
     public TaskRequest CreateQuestion(DateTimeOffset now)
     {
-        var to = Asked;
+        var (to, index) = (Asked, _demands.YesCount);
+        var prefix = _expired > 0 ? $"{index + 1}-{_expired + 1}-" : index > 0 ? $"{index + 1}-" : "";
         var question = new TaskRequest
         {
-            Id = IdOf(subTaskId, _index, _expired),
+            Id = TaskIds.OfCall(_subTaskId, prefix + StoredVerdict.ApprovalName, 1),
             Capability = Question.Capability,
-            Input = Payload.FromObject(new Question(verdict.WriteQuestion(input), [Question.Yes, Question.No])),
-            ParentId = task.Id,
-            Person = task.Person,
-            Addressee = to is null || (to.IsPerson && task.Person == "") ? "" : to.ToString(),
-            TraceParent = task.TraceParent,
+            Input = Payload.FromObject(new Question(_latest.WriteQuestion(_input), [Question.Yes, Question.No])),
+            ParentId = _task.Id,
+            Person = _task.Person,
+            Addressee = to is null || (to.IsPerson && _task.Person == "") ? "" : to.ToString(),
+            TraceParent = _task.TraceParent,
+            ApprovalCall = _demands.Describe(_first.Tool, _input).ToJson(),
         };
-        to?.ApplyTo(question, now, _approvedBy);
+        to?.ApplyTo(question, now, _demands.ApprovedBy);
         return question;
     }
 
-    /// <summary>Notes how the current question has ended.</summary>
+    /// <summary>Notes how the current question has ended. After the last yes, the rules may refuse the call or ask further.</summary>
     public async Task NoteEndAsync(TaskEnded question, PayloadStore payloads, CancellationToken cancellationToken)
     {
         if (question.State == TaskState.TimedOut && Asked?.Fallback is { } fallback)
@@ -64,15 +75,15 @@ internal sealed class ApprovalRound(StoredVerdict verdict, TaskRequest task, str
             : question.State == TaskState.TimedOut ? Answer.Expired
             : null;
         Denial = StoredVerdict.FindDenial(answer);
-        if (answer?.By is { } by) _approvedBy.Add(by);
+        if (Denial is not null) return;
+
+        _demands.NoteYes(answer!);
         _fallback = null;
         _expired = 0;
-        _index++;
-    }
+        if (_demands.IsOpen || JudgeAgain is null || await JudgeAgain(new Recheck(_first.Key, _first, _demands), _first.Tool, _input) is not { } verdict) return;
 
-    private static string IdOf(string subTaskId, int index, int expired)
-    {
-        var prefix = expired > 0 ? $"{index + 1}-{expired + 1}-" : index > 0 ? $"{index + 1}-" : "";
-        return TaskIds.OfCall(subTaskId, prefix + StoredVerdict.ApprovalName, 1);
+        _latest = verdict;
+        Denial = verdict.Refusal;
+        _demands.RequireAgain(verdict.Approvers);
     }
 }

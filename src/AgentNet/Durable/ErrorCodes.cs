@@ -25,3 +25,5 @@ using AgentNet;
     + "After an update that replaces or renames a step or call, the warning is expected.")]
 [assembly: ErrorCode("history-long", 200, "The task has made so many calls, steps and waits that it wakes slowly",
     "Call context.StartOverAsync(input) from time to time, or move parts of the work into sub-tasks.")]
+[assembly: ErrorCode("agent-broken", 200, "The factory or constructor of an agent has thrown, so a task that has begun its work is held",
+    "The log of the node has the exception. Correct the build or its settings, or roll it back. The task tries again by itself.")]

@@ -69,6 +69,8 @@ internal sealed partial class TaskHistory
 
     private void Fail(Exception error)
     {
+        if (Finder is null && TryHoldForBuild(error)) return;
+
         var isFinal = error is PermanentTaskException || Failures.HasFinalCause(error);
         if (!isFinal && Finder is null) CheckCleanup(error);
         if (End.IsRunning) End.Fail(error, isFinal);

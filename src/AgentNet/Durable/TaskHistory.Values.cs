@@ -1,4 +1,5 @@
 using AgentNet.Durable.Recording;
+using AgentNet.Durable.Replay;
 using AgentNet.Messages;
 
 namespace AgentNet.Durable;
@@ -7,7 +8,8 @@ namespace AgentNet.Durable;
 internal sealed partial class TaskHistory
 {
     /// <summary>Returns the value that an earlier attempt got at this point. A new one is stored before anything begins that can depend on it.</summary>
-    public string GetValue(string name, string fresh)
+    /// <param name="approval">Is stored with a new value.</param>
+    public string GetValue(string name, string fresh, StoredApproval? approval = null)
     {
         var scope = CurrentScope;
         lock (Lock) return scope.Tries is { } tries ? tries.GetValue(name, FindOrRecord) : FindOrRecord();
@@ -15,6 +17,7 @@ internal sealed partial class TaskHistory
         string FindOrRecord()
         {
             var begun = new OperationBegun { Kind = OperationKind.Value, Name = name, Parent = scope.StepNumber, Value = fresh, IsUnordered = true };
+            begun.Approval = approval;
             if ((Undoer?.TakeValue(name, scope.Step) ?? Replay.TakeValue(begun)) is { } known) return known;
 
             if (!End.Admits(scope) || scope.IsWithdrawn) return fresh;
@@ -23,6 +26,18 @@ internal sealed partial class TaskHistory
             Recorder.MarkAllDecisive();
             return fresh;
         }
+    }
+
+    /// <summary>Whether <see cref="GetValue"/> would return the value of an earlier attempt.</summary>
+    public bool HasValueHere(string name)
+    {
+        lock (Lock) return Replay.FindUnmatched(new OperationKey(OperationKind.Value, name, "", CurrentScope.StepNumber)).Any();
+    }
+
+    /// <summary>Returns the value that has the approval of a function call, or null.</summary>
+    public OperationBegun? FindApproval(string step)
+    {
+        lock (Lock) return _stored.Operations.FindLast(record => record.Begun.Approval?.Step == step && !record.IsDropped)?.Begun;
     }
 
     /// <summary>Returns a name for the step on this thread that is the same in each of its runs, until its work is undone or dropped.</summary>

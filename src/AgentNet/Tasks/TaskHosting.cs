@@ -4,6 +4,7 @@ using AgentNet.Common.Compatibility;
 using AgentNet.Storage;
 using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Feed;
+using AgentNet.Tasks.Store;
 
 namespace AgentNet.Tasks;
 
@@ -21,6 +22,7 @@ internal static class TaskHosting
             Retention = provider.GetRequiredService<AgentNetOptions>().Tasks.EventRetention,
         }.Watch(provider.GetRequiredService<Database>()))
         .AddLeaderJob<UploadStore>()
+        .AddLeaderJob<DecisionCleaner>()
         .AddSingleton<UploadQuota>()
         .AddWithInternalConstructor<TaskAdmission>()
         .AddSingleton<TaskClient>()

@@ -128,7 +128,7 @@ public sealed class FolderAccessTests : IDisposable
         }
 
         foreach (var tenant in new[] { ".", ".." })
-            using (Tenant.Use(tenant)) ShouldRefuse(() => access.ToRead(_folder["open/of/b/b.txt"]));
+            using (Tenant.UseOrAll(tenant)) ShouldRefuse(() => access.ToRead(_folder["open/of/b/b.txt"]));
     }
 
     [Fact]

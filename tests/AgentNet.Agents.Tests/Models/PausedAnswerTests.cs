@@ -70,7 +70,7 @@ public sealed class PausedAnswerTests(MakersNode node) : IClassFixture<MakersNod
 
         async Task SendAndPauseAsync(HttpContext http)
         {
-            using var ofTest = Tenant.Use(tenant);
+            using var ofTest = Tenant.UseOrAll(tenant);
             second = await node.SubmitAsync("steered@ada");
             await Pause(http);
         }

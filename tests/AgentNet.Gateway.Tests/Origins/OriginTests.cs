@@ -202,7 +202,7 @@ public sealed partial class OriginTests
         var person = isFar ? "factory|ann" : "ann";
         TenantId.TenantOf(task.Id).ShouldBe(isFar ? $"factory.{tenant}" : tenant, row.Name);
 
-        using var inTenant = Tenant.Use(TenantId.TenantOf(task.Id));
+        using var inTenant = Tenant.UseOrAll(TenantId.TenantOf(task.Id));
         using var asPerson = CurrentPerson.Use(person);
         var tasks = (isFar ? network.Far : network.Home).Services.GetRequiredService<TaskClient>();
         (string Name, bool HasArrived)[] fields =

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using System.Text.Json;
 using AgentNet.People;
 using Microsoft.Agents.AI;
@@ -21,6 +22,9 @@ internal sealed partial class Assistant(Design first)
 
     /// <summary>The number of each job that a tool has done, and whether that tool had a guard.</summary>
     public ConcurrentQueue<(int Job, bool IsGuarded)> Effects { get; } = [];
+
+    /// <summary>The order and currency with which each job was done.</summary>
+    public ConcurrentDictionary<int, JsonElement> Received { get; } = [];
 
     /// <summary>Gets the number of each job too, for a record that outlives the process.</summary>
     public Action<int>? OnEffect { get; init; }
@@ -105,8 +109,9 @@ internal sealed partial class Assistant(Design first)
 
     private AITool CreateTool(Design.Tool tool)
     {
-        AIFunction function = new JobFunction(tool, job =>
+        AIFunction function = new JobFunction(tool, (job, values) =>
         {
+            Received[job] = values;
             Effects.Enqueue((job, tool.Guard != Guard.None));
             OnEffect?.Invoke(job);
         });
@@ -119,23 +124,35 @@ internal sealed partial class Assistant(Design first)
         };
     }
 
-    private sealed class JobFunction(Design.Tool tool, Action<int> work) : AIFunction
+    private sealed class JobFunction(Design.Tool tool, Action<int, JsonElement> work) : AIFunction
     {
         public override string Name => tool.Name;
 
         public override string Description => tool.Id;
 
+        /// <summary>Only the order has a type of its own, so the other parameters are known only from the schema.</summary>
+        public override MethodInfo UnderlyingMethod { get; } =
+            typeof(JobFunction).GetMethod(nameof(Declare), BindingFlags.NonPublic | BindingFlags.Static)!.MakeGenericMethod(tool.Order);
+
         public override JsonElement JsonSchema { get; } = JsonSerializer.SerializeToElement(new
         {
             type = "object",
-            properties = tool.Parameters.ToDictionary(name => name.TrimEnd('?'), name => new { type = name.StartsWith("job") ? "integer" : "string" }),
-            required = tool.Parameters.Where(name => !name.EndsWith('?')),
+            properties = tool.Parameters
+                .Select(name => (name.TrimEnd('?'), (object)new { type = name.StartsWith("job") ? "integer" : "string" }))
+                .Append(("order", AIJsonUtilities.CreateJsonSchema(tool.Order)))
+                .Append(("currency", new { type = "string", @default = tool.Currency }))
+                .ToDictionary(),
+            required = tool.Parameters.Where(name => !name.EndsWith('?')).Append("order"),
         });
 
         protected override ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)
         {
-            work(int.Parse($"{arguments[tool.Parameters.Single(name => name.StartsWith("job"))]}"));
+            var order = JsonSerializer.SerializeToElement(arguments["order"]).Deserialize(tool.Order, JsonSerializerOptions);
+            var values = new Dictionary<string, object?> { ["order"] = order, ["currency"] = arguments.GetValueOrDefault("currency", tool.Currency) };
+            work(int.Parse($"{arguments[tool.Parameters.Single(name => name.StartsWith("job"))]}"), JsonSerializer.SerializeToElement(values, JsonSerializerOptions));
             return new("done");
         }
+
+        private static T Declare<T>(T order) => order;
     }
 }

@@ -67,6 +67,12 @@ internal sealed record Design(Pattern Pattern, ImmutableList<Design.Member> Memb
 
         /// <summary>Each has a question mark if it is optional. The one that begins with "job" has the number of the job.</summary>
         public ImmutableList<string> Parameters { get; init; } = ["job", "note?"];
+
+        /// <summary>The type of the further parameter "order": one of <see cref="Orders"/>.</summary>
+        public Type Order { get; init; } = typeof(Orders.First);
+
+        /// <summary>The default of the further parameter "currency", which models leave out.</summary>
+        public string Currency { get; init; } = "JPY";
     }
 }
 

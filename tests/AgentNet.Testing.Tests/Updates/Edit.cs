@@ -28,6 +28,12 @@ internal sealed record Edit(string Name, Func<Design, Random, Design> Apply, boo
         OfTool("add a required parameter", (tool, _) => tool with { Parameters = tool.Parameters.Add($"must{tool.Parameters.Count}") }, mayHold: true),
         OfTool("rename a parameter", (tool, _) => tool with { Parameters = tool.Parameters.ConvertAll(name => name.Replace("job", "jobs")) }, mayHold: true),
 
+        OfTool("change a default value", (tool, _) => tool with { Order = typeof(Orders.WithOtherDefaults), Currency = "EUR" }),
+        OfTool("add an optional field to a record", (tool, _) => tool with { Order = typeof(Orders.WithOptionalField) }),
+        OfTool("rename a field of a record", (tool, _) => tool with { Order = typeof(Orders.WithRenamedField) }, mayHold: true),
+        OfTool("rename a field in a list", (tool, _) => tool with { Order = typeof(Orders.WithRenamedLine) }, mayHold: true),
+        OfTool("rename a value of an enum", (tool, _) => tool with { Order = typeof(Orders.WithRenamedKind) }, mayHold: true),
+
         new("add a member", AddMember),
         new("reorder members", (design, random) => design with { Members = [.. design.Members.OrderBy(_ => random.Next())] }),
         OfMember("rename a member", (member, random) => member with { Name = $"{member.Name}z", FormerNames = random.Next(2) == 0 ? [member.Name] : [] }),

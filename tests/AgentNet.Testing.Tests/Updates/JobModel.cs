@@ -30,8 +30,17 @@ internal sealed class JobModel(bool isForgetful) : IChatClient
     private static FunctionCallContent Call(AITool tool, int job) => new(
         $"{Guid.NewGuid():n}",
         tool.Name,
-        ((AIFunctionDeclaration)tool).JsonSchema.GetProperty("properties").EnumerateObject()
-            .ToDictionary(parameter => parameter.Name, object? (parameter) => parameter.Name.StartsWith("job") ? job : "text"));
+        ((AIFunctionDeclaration)tool).JsonSchema.GetProperty("properties").EnumerateObject().Where(HasNoDefault)
+            .ToDictionary(parameter => parameter.Name, object? (parameter) => parameter.Name.StartsWith("job") ? job : Invent(parameter.Value)));
+
+    private static bool HasNoDefault(JsonProperty field) => !field.Value.TryGetProperty("default", out _);
+
+    /// <summary>Returns a value that fits a schema, and is not the one that a missing field gets.</summary>
+    private static JsonElement Invent(JsonElement schema) => JsonSerializer.SerializeToElement<object>(
+        schema.TryGetProperty("enum", out var choices) ? choices[choices.GetArrayLength() - 1]
+        : schema.TryGetProperty("items", out var item) ? new[] { Invent(item), Invent(item) }
+        : schema.TryGetProperty("properties", out var fields) ? fields.EnumerateObject().Where(HasNoDefault).ToDictionary(one => one.Name, one => Invent(one.Value))
+        : $"{schema.GetProperty("type")}" switch { "boolean" => true, "string" => "text", _ => 250 });
 
     private AIContent Answer(List<ChatMessage> messages, List<AITool> tools)
     {

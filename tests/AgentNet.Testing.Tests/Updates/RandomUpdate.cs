@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
@@ -17,6 +18,7 @@ internal sealed class RandomUpdate(int seed)
     private readonly List<string> _story = [];
     private readonly List<(string Person, string Word, TestTask<string> Task)> _sent = [];
     private readonly Dictionary<int, bool> _decisions = [];
+    private readonly Dictionary<int, JsonElement> _shown = [];
     private readonly HashSet<string> _held = [];
     private Assistant _assistant = null!;
     private TestNetwork _network = null!;
@@ -82,7 +84,8 @@ internal sealed class RandomUpdate(int seed)
     private Task RollBackAsync(Design first)
     {
         // The first release knows no later parameter.
-        _mayHold |= _assistant.Design.Tools.Any(tool => !first.Tools.Any(old => old.Id == tool.Id && old.Parameters.SequenceEqual(tool.Parameters)));
+        _mayHold |= _assistant.Design.Tools
+            .Any(tool => !first.Tools.Any(old => old.Id == tool.Id && old.Order == tool.Order && old.Parameters.SequenceEqual(tool.Parameters)));
         _story.Add("roll back");
         return DeployAsync(first);
     }
@@ -116,6 +119,7 @@ internal sealed class RandomUpdate(int seed)
         {
             var job = int.Parse(Regex.Match(question.Text, @"\b1\d{3}\b").Value);
             (_decisions.TryAdd(job, _random.Next(4) > 0) || _dropped > 0).ShouldBeTrue($"A person has to decide about job {job} twice.");
+            _shown[job] = question.Call!.Arguments;
             _story.Add($"{question.Text} {_decisions[job]}");
             _forecast.NoteAnswer(question, _decisions[job]);
             await inbox.AnswerAsync(question.Id, _decisions[job] ? "yes" : "no");
@@ -156,8 +160,24 @@ internal sealed class RandomUpdate(int seed)
         effects.Where(job => job.Count() > 1).Select(job => job.Key).ShouldBeEmpty("These jobs were done twice.");
         effects.Where(job => !_decisions.GetValueOrDefault(job.Key, !job.First())).Select(job => job.Key).ShouldBeEmpty("These jobs were not approved.");
         _decisions.Count(job => job.Value && !effects.Contains(job.Key)).ShouldBeLessThanOrEqualTo(_dropped, "An approval is lost.");
+
+        // A dropped call is made anew, and may need no approval by then.
+        foreach (var (job, shown) in _shown.Where(job => effects[job.Key].Any(isGuarded => isGuarded || _dropped == 0)))
+        {
+            var approved = Flatten(shown).Where(value => value.StartsWith(".order") || value.StartsWith(".currency")).ToList();
+            approved.Count.ShouldBeGreaterThanOrEqualTo(8, $"The approver of job {job} has not seen all values.");
+            approved.Except(Flatten(_assistant.Received[job])).ShouldBeEmpty($"Job {job} has run without these approved values.");
+        }
+
         await CheckTranscriptsAsync();
     }
+
+    private static IEnumerable<string> Flatten(JsonElement value, string path = "") => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().SelectMany(field => Flatten(field.Value, $"{path}.{field.Name}")),
+        JsonValueKind.Array => value.EnumerateArray().SelectMany((item, index) => Flatten(item, $"{path}[{index}]")),
+        _ => [$"{path}={value}"],
+    };
 
     private async Task CheckTranscriptsAsync()
     {

@@ -31,7 +31,7 @@ public sealed class ConversationCleanerTests
         await Wait.UntilAsync(async () => (await tasks.GetAsync("turn")).AsleepSince > 0 && (await tasks.GetAsync("edit")).AsleepSince > 0);
         await tasks.RunAsync(Write("writer@idle", days: 0));
         await Wait.UntilAsync(() => conversations.FindAsync(), found => found.Count == 3);
-        using (Tenant.Use("")) await Wait.UntilAsync(() => tasks.GetStatisticsAsync(), statistics => statistics.Unstored == 0);
+        using (Tenant.UseAll()) await Wait.UntilAsync(() => tasks.GetStatisticsAsync(), statistics => statistics.Unstored == 0);
 
         // The cleaner goes by the time at which tasks expire.
         await network.Get<TaskStore>().DeleteExpiredAsync(TimeSpan.FromDays(30), DateTimeOffset.UtcNow.AddHours(1), TimeSpan.FromHours(1));

@@ -51,7 +51,7 @@ public sealed class GrowingPoolTests
 
         async Task SubmitAsync(string tenant, string need, Func<TaskInfo, bool> until)
         {
-            using var scope = Tenant.Use(tenant);
+            using var scope = Tenant.UseOrAll(tenant);
             var submitted = await tasks.SubmitAsync(new TaskRequest { Capability = "count", Needs = { need } });
             await Wait.UntilAsync(() => tasks.GetAsync(submitted.Id), until);
         }

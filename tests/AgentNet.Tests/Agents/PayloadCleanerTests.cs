@@ -16,7 +16,7 @@ public sealed class PayloadCleanerTests
         await using var network = new LocalCluster(net => net.AddAgent("writer", "write", (string text) => text));
         await network.StartNodeAsync();
         var (tasks, payloads) = (network.Get<TaskClient>(), network.Get<PayloadStore>());
-        using var everyone = Tenant.Use("");
+        using var everyone = Tenant.UseAll();
         await tasks.RunAsync(new TaskRequest { Id = "letter", Capability = "write", Agent = "writer@ada", Input = Payload.FromObject("hello") });
         await Wait.UntilAsync(() => network.Get<ConversationClient>().FindAsync(), found => found.Count == 1);
         string[] owners = ["letter", "refused", "writer@ada", "writer@forgotten", "agent writer-1"];

@@ -16,7 +16,7 @@ public sealed class ReplayTests(HistoryNode node, WarningNode warningNode) : ICl
     [InlineData("acme")]
     public async Task Calls_steps_times_and_ids_are_the_same_after_a_sleep(string tenant)
     {
-        using var scope = Tenant.Use(tenant);
+        using var scope = Tenant.UseOrAll(tenant);
         var seen = new List<string>();
         var task = await node.StartAsync(async (context, task) =>
         {

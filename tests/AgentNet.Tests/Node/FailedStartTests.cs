@@ -17,7 +17,7 @@ public sealed class FailedStartTests
     public async Task An_attempt_finishes_with_its_services_if_the_host_fails_to_start()
     {
         using var folder = new TemporaryFolder();
-        using var noTenant = Tenant.Use("");
+        using var noTenant = Tenant.UseAll();
         var builder = TestHost.CreateBuilder(folder["data"], ("AgentNet:TimeToFinish", "00:01:00"));
         builder.AddAgentNet(net => net.AddAgent("worker", "work", WorkAsync));
         builder.Services.AddHostedService(services => new FailingService(services.GetRequiredService<IHost>(), _begun.Task));

@@ -61,7 +61,7 @@ public sealed class JournalRetentionTests : IAsyncLifetime
         const string Tail = "SELECT COALESCE(SUM(length(message)), 0) FROM journal WHERE sequence_number > (SELECT MAX(sequence_number) FROM snapshot)";
         (await ReadAsync(Tail)).ShouldBeLessThan(1_500_000);
         (await ReadUntilEndAsync(Tasks.FollowAsync(first.Id), "large-99")).Count(happened => happened.Ended is not null).ShouldBe(101);
-        using (Tenant.Use("")) (await Tasks.GetStatisticsAsync()).Totals.Completed.ShouldBe(101);
+        using (Tenant.UseAll()) (await Tasks.GetStatisticsAsync()).Totals.Completed.ShouldBe(101);
     }
 
     private static TaskRequest Echo(string id, string text) => new() { Id = id, Capability = "echo", Input = Payload.FromObject(text) };

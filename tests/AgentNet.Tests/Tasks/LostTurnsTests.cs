@@ -36,7 +36,7 @@ public sealed class LostTurnsTests : IDisposable
             await RunAsync(async (tasks, _) =>
             {
                 (await tasks.RunAsync(Echo($"after-{start}"))).State.ShouldBe(TaskState.Completed);
-                using (Tenant.Use("")) await Wait.UntilAsync(() => tasks.GetStatisticsAsync(), statistics => statistics.Unstored == 0);
+                using (Tenant.UseAll()) await Wait.UntilAsync(() => tasks.GetStatisticsAsync(), statistics => statistics.Unstored == 0);
                 (await tasks.GetAsync($"after-{start}")).State.ShouldBe(TaskState.Completed);
             });
         }

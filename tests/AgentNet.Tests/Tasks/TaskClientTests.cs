@@ -148,7 +148,7 @@ public sealed class TaskClientTests : IAsyncLifetime
     [InlineData("acme")]
     public async Task An_agent_wakes_a_task_with_a_signal(string tenant)
     {
-        using var scope = Tenant.Use(tenant);
+        using var scope = Tenant.UseOrAll(tenant);
         var task = await Tasks.SubmitAsync(new TaskRequest { Capability = "listen", Input = Payload.FromObject(1) });
         await Wait.UntilAsync(() => Tasks.GetAsync(task.Id), info => info.AsleepSince > 0);
 
@@ -179,7 +179,7 @@ public sealed class TaskClientTests : IAsyncLifetime
         (await Tasks.CancelAsync(new CancelTasks { BatchId = "batch" })).ShouldBe(1);
 
         // The task whose priority has changed sleeps in the coordinator's memory, where a tenant counts it as pending.
-        using (Tenant.Use("")) (await Tasks.GetStatisticsAsync()).Sleeping.ShouldBe(1);
+        using (Tenant.UseAll()) (await Tasks.GetStatisticsAsync()).Sleeping.ShouldBe(1);
     }
 
     private static TaskRequest Add(params int[] numbers) => new() { Capability = "add", Input = Payload.FromObject(numbers) };

@@ -91,6 +91,8 @@ internal sealed class ChatApplication : IAsyncDisposable
 
     public List<string> Orders { get; } = [];
 
+    public List<Letter> Letters { get; } = [];
+
     public Uri Url => new(_app.Urls.Single());
 
     public Uri OtherSite => new(_otherSite.Urls.Single());
@@ -150,6 +152,7 @@ internal sealed class ChatApplication : IAsyncDisposable
             AIFunctionFactory.Create(string () => throw new InvalidOperationException("no such column"), "find_parcel"),
             AIFunctionFactory.Create(Refund, "refund").ApprovedBy(Addressee.Person, "Shall I refund this amount?", editable: "amount"),
             AIFunctionFactory.Create(Order, "order").ApprovedBy(Addressee.Role("manager"), "Order {item} for {amount} EUR?", "amount", "costCenter"),
+            AIFunctionFactory.Create(Post, "post").ApprovedBy(Addressee.Role("postmaster"), "Send it?", "body", "account", "fee", "enclosures", "copies"),
             AIFunctionFactory.Create(async () => $"{await task.ApproveAsync(Addressee.Role("staff"), "Replace the lamp?")}", "replace"),
             AIFunctionFactory.Create(async () => $"{(await task.AskPersonAsync(Addressee.Person, "Which color?", "Teal", "Sand")).Text}", "ask_color"),
             AIFunctionFactory.Create(async () => $"{(await task.AskPersonAsync<Return>(Addressee.Person, "What do you send back?")).Value}", "ask_return"),
@@ -168,6 +171,12 @@ internal sealed class ChatApplication : IAsyncDisposable
         Orders.Add($"{item} {amount} {costCenter}");
         return "Ordered.";
     }
+
+    private void Post(string body, long account, decimal fee, Enclosure[] enclosures, int copies) => Letters.Add(new(body, account, fee, enclosures, copies));
+
+    public sealed record Letter(string Body, long Account, decimal Fee, Enclosure[] Enclosures, int Copies);
+
+    public sealed record Enclosure(long Id, string Title);
 
     private sealed record Return([Range(1, 5)] int ItemCount, Way Way, string? Note = null);
 }

@@ -29,6 +29,7 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         ("a chat asks to connect an account", ConnectAccountAsync),
         ("an approval in a chat has an edit or a reason", ApproveAsync),
         ("a manager decides about the requests of two people", DecideAsync),
+        ("a form changes only what its approver has touched", KeepValuesAsync),
         ("an order is approved and paid once while its node is killed, and another expires", PurchaseAsync),
         ("an inbox has pages, and a link opens a question of a later one", TurnPagesAsync),
         ("another site uses a chat with a token, its colors and its texts", UseTokenAsync),

@@ -23,18 +23,25 @@ internal static class MessageEndpoints
                 ApiParameter.Text("pageToken", "The nextPageToken of the previous page."))
             .WithSummary("Lists dead letters: messages that no agent took, and events of webhooks that were not sent as signals, the newest first.");
         api.MapPost("/deadletters/resend", async (DeadLetterClient letters, CancellationToken stop) => (await letters.ResendAllAsync(stop)).Select(MessageResource.Of))
-            .Requires(Permission.Operate).ForNetwork().WithSummary("Sends all dead letters again, those with the highest priority first, and answers with the replies. Those that agents take are no longer listed.");
+            .ForOperators().WithSummary("Sends all dead letters again, those with the highest priority first, and answers with the replies. Those that agents take are no longer listed.");
         api.MapPost("/deadletters/{id}/resend", async (string id, DeadLetterClient letters, CancellationToken stop) => MessageResource.Of(await letters.ResendAsync(id, stop)))
-            .Requires(Permission.Operate).ForNetwork().WithSummary("Sends a dead letter again and answers with the reply. If an agent takes it, it is no longer listed.").ProducesProblem(StatusCodes.Status404NotFound);
+            .ForOperators().WithSummary("Sends a dead letter again and answers with the reply. If an agent takes it, it is no longer listed.").ProducesProblem(StatusCodes.Status404NotFound);
         api.MapDelete("/deadletters", async (DeadLetterClient letters, CancellationToken stop) => new DeletedResource(await letters.DeleteAllAsync(stop)))
-            .Requires(Permission.Operate).ForNetwork().WithSummary("Deletes all dead letters.");
+            .ForOperators().WithSummary("Deletes all dead letters.");
         api.MapDelete("/deadletters/{id}", async (string id, DeadLetterClient letters, CancellationToken stop) =>
             {
                 await letters.DeleteAsync(id, stop);
                 return new DeletedResource(1);
             })
-            .Requires(Permission.Operate).ForNetwork().WithSummary("Deletes a dead letter.").ProducesProblem(StatusCodes.Status404NotFound);
+            .ForOperators().WithSummary("Deletes a dead letter.").ProducesProblem(StatusCodes.Status404NotFound);
     }
+
+    private static RouteHandlerBuilder ForOperators(this RouteHandlerBuilder route) => route.Requires(Permission.Operate).ForNetwork()
+        .AddEndpointFilter((call, next) =>
+        {
+            Tenant.Current.Key?.RequireAllCapabilities("resend or delete dead letters");
+            return next(call);
+        });
 
     private static async Task<IResult> SendAsync(HttpContext http, MessageClient messages)
     {
@@ -60,7 +67,8 @@ internal static class MessageEndpoints
     {
         var query = Query.Of(http);
         var (found, next) = await letters.ListAsync(query.Number("pageToken", 0), query.PageSize(DeadLetterClient.MaxPageSize), http.RequestAborted);
-        return new DeadLettersResource([.. found.Letters.Select(DeadLetterResource.Of)], found.SilentNodes) { NextPageToken = next?.ToString() };
+        var seen = found.Letters.Where(letter => Tenant.Current.Key?.MaySeeDeadLetter(letter.Message) != false);
+        return new DeadLettersResource([.. seen.Select(DeadLetterResource.Of)], found.SilentNodes) { NextPageToken = next?.ToString() };
     }
 }
 

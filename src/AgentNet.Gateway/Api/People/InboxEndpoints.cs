@@ -1,3 +1,4 @@
+using AgentNet.Common.Compatibility;
 using AgentNet.Gateway.Access;
 using AgentNet.Gateway.Access.Tenants;
 using AgentNet.Gateway.Api.People;
@@ -10,6 +11,9 @@ namespace AgentNet.Gateway.People;
 /// <summary>The questions that agents ask people, and their answers.</summary>
 internal static class InboxEndpoints
 {
+    // JSON may write a character as six bytes.
+    private const int MaxBodyBytes = 6 * ApprovalForm.MaxAnswerLength;
+
     public static void MapInbox(this IEndpointRouteBuilder routes)
     {
         var api = routes.MapTopic("inbox", Permission.Use).ForTenants().ForPeople();
@@ -19,6 +23,11 @@ internal static class InboxEndpoints
                 ApiParameter.Number("after", "The number of the last question of the previous page."),
                 ApiParameter.Text("id", "Only the question with this id."))
             .WithSummary("Lists the questions that wait for a person, oldest first.");
+        api.MapGet("/decisions", ListDecisionsAsync).Requires(Permission.Use)
+            .WithQuery(
+                ApiParameter.Number("pageSize", "The number of decisions to return, from 1 to 1000."),
+                ApiParameter.Number("before", "The number of the last decision of the previous page."))
+            .WithSummary("Lists the decisions about approvals, newest first.");
         api.MapPost("/inbox/{id}", AnswerAsync)
             .WithQuery(ApiParameter.Text("wait", "The number of seconds to wait for the task that has asked. If that is held, the response has isHeld."))
             .WithSummary("Answers a question. Only the first answer counts.").Accepts<AnswerBody>("application/json").ProducesProblem(StatusCodes.Status409Conflict);
@@ -27,13 +36,28 @@ internal static class InboxEndpoints
     private static async Task<IReadOnlyList<OpenQuestion>> ListAsync(HttpContext http, InboxClient inbox)
     {
         var query = Query.OfAny(http);
-        if (query.Text("id") is not "" and var id) return await inbox.FindAsync(id, http.RequestAborted) is { } question ? [question] : [];
-        return await inbox.ListAsync(query.Number("after", 0), query.PageSize(int.MaxValue), http.RequestAborted);
+        IReadOnlyList<OpenQuestion> found = query.Text("id") is not "" and var id
+            ? await inbox.FindAsync(id, http.RequestAborted) is { } question ? [question] : []
+            : await inbox.ListAsync(query.Number("after", 0), query.PageSize(int.MaxValue), http.RequestAborted);
+        return SeesArguments(http) ? found : [.. found.Select(open => open with { Call = null })];
     }
+
+    private static async Task<IReadOnlyList<Decision>> ListDecisionsAsync(HttpContext http, InboxClient inbox)
+    {
+        var query = Query.Of(http);
+        var found = await inbox.ListDecisionsAsync(query.Number("before", long.MaxValue), query.PageSize(), http.RequestAborted);
+        return SeesArguments(http) ? found : [.. found.Select(decision => decision with { Arguments = null })];
+    }
+
+    /// <summary>The options of a chat or an inbox decide what people see of a call, and a client that only reads sees no steps.</summary>
+    private static bool SeesArguments(HttpContext http) => http.User.May(Permission.Use);
 
     internal static async Task<Answer> AnswerAsync(string id, HttpContext http, InboxClient inbox, GatewayOptions options)
     {
         var wait = Query.OfAny(http).Wait(options);
+        if (http.Request.ContentLength > MaxBodyBytes && http.RequestServices.GetRequiredService<AgentNetOptions>().Has(Change.AnswersHaveLimit))
+            throw ApprovalForm.TooLarge();
+
         var body = await GatewayJson.ReadAsync<AnswerBody>(http);
         var text = body switch
         {

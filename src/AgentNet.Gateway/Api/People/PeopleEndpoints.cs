@@ -54,7 +54,7 @@ internal static class PeopleEndpoints
         client.Identity is { AuthenticationType: AccessHandler.SchemeName, Name: { } name } && options.Clients.GetValueOrDefault(name)?.SpeaksForPeople == true;
 
     private static IDisposable UseTenant(string? named) => Tenant.Current.Name is var own && (own == "" || named is null || named == own)
-        ? Tenant.Use(named ?? own)
+        ? Tenant.UseOrAll(named ?? own)
         : throw new AgentNetException("not-allowed", $"This client belongs to the tenant '{own}'. Leave out the tenant.");
 }
 

@@ -22,7 +22,7 @@ internal static class PeopleRoutes
         var group = new ApiRoutes(app).MapGroup(prefix).DisableCookieRedirect().WithMetadata(new SkipStatusCodePagesAttribute()).ForTenants().ForPeople();
 
         // Each of these wraps the ones before it.
-        group.AddEndpointFilter<ProblemFilter>().RefuseWhileWaiting().WithDecodedPathValues().WithPerson().WithTenant().WithThreatMonitor();
+        group.AddEndpointFilter<ProblemFilter>().RefuseWhileWaiting().WithDecodedPathValues().WithKeyLimits().WithPerson().WithTenant().WithThreatMonitor();
         ((IEndpointConventionBuilder)group).Finally(endpoint =>
         {
             var next = endpoint.RequestDelegate!;

@@ -155,6 +155,7 @@ internal static class TaskEndpoints
     internal static async Task<IResult> GetResultAsync(string id, TaskClient tasks, PayloadStore payloads, CancellationToken stop)
     {
         var task = await tasks.GetAsync(id, stop);
+        Tenant.Current.Key?.RequireResult(task.Request);
         return task.Result is { } result
             ? Results.Bytes(await payloads.ReadAsync(result, stop), result.ContentType == "" ? "application/json" : result.ContentType)
             : throw new AgentNetException("no-result", $"Task '{id}' is {task.State} and has no result.");

@@ -77,6 +77,7 @@ public sealed partial class ConversationClient
         // Before the tasks, by which a repeated request finds the signals.
         if (Signals is not null) await Signals.ForgetAsync(caller.Name, person, ended, cancellationToken);
         var turns = await DeleteAsync(conversations, ended, cancellationToken);
+        await tasks.Decisions.ForgetPersonAsync(caller.Name, person, cancellationToken);
         await store.DeleteNotesAsync(caller.Name, person, cancellationToken);
         await store.DeleteDeadLettersAsync(caller.Name, person, cancellationToken);
         await tasks.ForgetCostsAsync(caller.Name, person, cancellationToken);

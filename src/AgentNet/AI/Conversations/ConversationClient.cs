@@ -32,14 +32,18 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
     private volatile bool _isTableCurrent;
 
     internal ConversationClient(
-        TaskClient tasks, AgentRegions regions, ConversationStore store, SignalStore signals, AgentNetOptions options, ILogger<ConversationClient> logger)
+        TaskClient tasks, AgentRegions regions, ConversationStore store, SignalStore signals, AgentNetOptions options, ILogger<ConversationClient> logger,
+        IEnumerable<ITaskEraser> erasers)
         : this(tasks, regions, store)
     {
         Logger = logger;
+        Erasers = erasers;
         Signals = options.Has(Change.ForgettingDeletesSignals) ? signals : null;
     }
 
     private ILogger Logger { get; } = NullLogger.Instance;
+
+    private IEnumerable<ITaskEraser> Erasers { get; } = [];
 
     /// <summary>Null with earlier defaults, whose programs may count on a signal after its sender was forgotten.</summary>
     private SignalStore? Signals { get; }
@@ -161,7 +165,10 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
         if (members.Count > 0) ended.UnionWith(await EndAllTasksAsync(members, cancellationToken));
         var callers = (await store.FindCallsAsync(id, cancellationToken)).Select(calls => calls.Key).Except(ended).Select(tenant.Leave).ToList();
         var called = (await store.FindConversationsAsync(ended, cancellationToken)).Except([id, .. members]).Select(tenant.LeaveAgent).ToList();
-        var turns = await DeleteAsync([id], ended, cancellationToken);
+
+        // A user must not be able to erase what the staff have decided about their requests.
+        var keepsDecisions = tenant.IsRestricted && tasks.Options.Has(Change.DecisionsOutliveThreads);
+        var turns = await DeleteAsync([id], ended, cancellationToken, keepsDecisions);
         foreach (var member in members) await ForgetMemoryAsync(member, cancellationToken);
 
         List<string> remains = [];
@@ -171,6 +178,8 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
             remains.Add($"Conversations of tenants with this name, which were not deleted: {NamesOf(namesakes)}. Forget the one that you mean.");
         if (called.Count > 0) remains.Add($"The memory of conversations that it called: {NamesOf(called)}. Forget these too.");
         if (callers.Count > 0) remains.Add($"The tasks that called it and their retries, with its name and what they kept, until they expire: {NamesOf(callers)}.");
+        if (keepsDecisions && await tasks.Decisions.HasAnyAsync(ended))
+            remains.Add("The decisions about its approvals, with their questions and calls. Forget the person to erase those.");
         remains.AddRange(await store.WipeAsync(cancellationToken));
         return new ForgetResult(turns, ended.Count, [.. remains, .. AlwaysRemains]);
     }
@@ -199,13 +208,16 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
     }
 
     /// <summary>Deletes tasks and memory, and returns the number of turns.</summary>
-    private async Task<int> DeleteAsync(IReadOnlyCollection<string> conversations, HashSet<string> ended, CancellationToken cancellationToken)
+    private async Task<int> DeleteAsync(
+        IReadOnlyCollection<string> conversations, HashSet<string> ended, CancellationToken cancellationToken, bool keepsDecisions = false)
     {
         if (ended.Count > 0)
         {
             // The rows of the tasks are deleted last, because a repeated call needs them to find the rest.
             foreach (var some in ended.Chunk(TasksAtOnce)) await tasks.EraseAsync(some, cancellationToken);
             await store.CleanJournalAsync(ended, cancellationToken);
+            if (!keepsDecisions) await tasks.Decisions.ForgetAsync(ended, cancellationToken);
+            foreach (var eraser in Erasers) await eraser.EraseAsync(ended, cancellationToken);
             await store.DeleteTasksAsync(ended, cancellationToken);
         }
 

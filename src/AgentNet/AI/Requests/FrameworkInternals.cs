@@ -12,6 +12,9 @@ internal static class FrameworkInternals
 
     private static FieldInfo StateValues => field ??= Find(typeof(AgentSessionStateBag), typeof(IDictionary));
 
+    /// <exception cref="PermanentTaskException">One is missing.</exception>
+    public static void FindAll() => _ = (InnerClient, StateValues);
+
     public static IChatClient InnerOf(DelegatingChatClient layer) => (IChatClient)InnerClient.GetValue(layer)!;
 
     public static void SetInner(DelegatingChatClient layer, IChatClient inner) => InnerClient.SetValue(layer, inner);

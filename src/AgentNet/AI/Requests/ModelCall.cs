@@ -52,8 +52,10 @@ internal sealed class ModelCall(ModelRun run, int answer, int index, FunctionCal
     /// <summary>The approval, if it has edits or a reason.</summary>
     public Answer? Amendment { get; set; }
 
-    /// <summary>The people who have approved it so far.</summary>
-    public List<string> ApprovedBy => field ??= [];
+    public CallApproval Approval => field ??= new CallApproval(run.Context, this);
+
+    /// <summary>Whether its edits have passed the rules, and these have been asked again after the last yes.</summary>
+    public bool IsConfirmed { get; set; }
 
     /// <summary>Whether an agent inside its function has ended the attempt.</summary>
     public bool HasFailedInside { get; set; }

@@ -15,6 +15,8 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     private readonly HashSet<int> _answersWithFailure = [];
     private Exception? _failure;
 
+    public TaskContext Context => models.Context;
+
     public string Prefix => prefix;
 
     /// <summary>Null without an agent.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using AgentNet.AI.Requests.Tools;
 using AgentNet.People;
 using Microsoft.Agents.AI;
 using Microsoft.Extensions.AI;
@@ -32,7 +33,10 @@ internal sealed class ResumedRun(string prefix, string member)
     /// Set if its only call comes from a keyed member that no longer exists, and so begins anew here: the approvals that
     /// it has got there, by their addressees.
     /// </summary>
-    public IReadOnlyDictionary<string, Answer>? Approvals { get; init; }
+    public IReadOnlyDictionary<string, Queue<Answer>>? Approvals { get; init; }
+
+    /// <summary>What those approvals were about.</summary>
+    public ApprovalRecord? Approval { get; init; }
 
     public ConcurrentQueue<(ModelCall Call, object? Result)> Results { get; } = [];
 

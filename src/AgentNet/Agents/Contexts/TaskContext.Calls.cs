@@ -74,7 +74,8 @@ public sealed partial class TaskContext
             using var judgedByCall = WorkGuard.Use(null);
             await TaskHistory.RunAsync(follower.Call = new CallOperation(request, hash, hasKey: false, hasOwnId: false, typeof(JsonElement), follower)
             {
-                Input = identity, Arguments = arguments, Rules = JudgeOf(request, member: null), SharesUndos = follower.SharesUndos,
+                Input = identity, Arguments = arguments, SharesUndos = follower.SharesUndos,
+                Rules = JudgeOf(request, member: null), RulesAfterYes = Gate?.FindJudgeOfApproved(member: null),
             });
             return;
         }
@@ -133,7 +134,7 @@ public sealed partial class TaskContext
         var hasOwnId = request.Id != id && request.Id != "";
         var call = new CallOperation(request, hash, hasKey: key is not null, hasOwnId, typeof(TResult))
         {
-            Input = content, IsTyped = inputType is not null, Rules = JudgeOf(request, member),
+            Input = content, IsTyped = inputType is not null, Rules = JudgeOf(request, member), RulesAfterYes = Gate?.FindJudgeOfApproved(member),
         };
         created?.Invoke(call);
 

@@ -79,13 +79,14 @@ public sealed partial class TaskContext
 
     /// <summary>Asks for the approval of a call. The edit is no part of the question's identity, so an update may change what is editable.</summary>
     /// <param name="approvedBy">The people who have approved the same call.</param>
-    internal Task<Answer> AskForApprovalAsync(Addressee? to, string what, ApprovalEdit? edit, IEnumerable<string> approvedBy)
+    internal Task<Answer> AskForApprovalAsync(Addressee? to, string what, ApprovalCall call, ApprovalEdit? edit, IEnumerable<string> approvedBy)
     {
         var isEditable = edit is not null && _tasks.Format.TryUse(Feature.EditedApprovals);
-        return AskAsync<Answer, Answer>(to, new Question(what, YesOrNo), key: null, isEditable || to?.Terms is not null ? Configure : null, OrExpiredAsync);
+        return AskAsync<Answer, Answer>(to, new Question(what, YesOrNo), key: null, Configure, OrExpiredAsync);
 
         void Configure(TaskRequest request)
         {
+            request.ApprovalCall = call.ToJson();
             if (isEditable) request.Input = new EditableQuestion(what, YesOrNo, edit).ToPayload();
             to?.ApplyTo(request, Clock.GetUtcNow(), approvedBy);
         }

@@ -6,6 +6,8 @@ namespace AgentNet.Agents.Running;
 
 internal static class RunningHosting
 {
+    private const string MissingTask = "agentnet.missing-task";
+
     public static IServiceCollection AddRunning(this IServiceCollection services) => services
         .AddSingleton<AgentRunner>()
         .AddSingleton<MessageReceiver>()
@@ -16,10 +18,13 @@ internal static class RunningHosting
         .AddScoped(_ => GetContext())
         .AddActor<Attempts>("attempts");
 
+    /// <summary>Whether code has asked for the context outside of a task.</summary>
+    public static bool IsMissingTask(Exception error) => error.Data.Contains(MissingTask);
+
     /// <summary>Gives the context to the functions of a model, and to other services of a task.</summary>
     private static TaskContext GetContext() => TaskContext.Current switch
     {
-        null => throw new InvalidOperationException("TaskContext is a service only while an agent works on a task."),
+        null => throw new InvalidOperationException("TaskContext is a service only while an agent works on a task.") { Data = { [MissingTask] = true } },
         { TaskHistory: null } => throw new InvalidOperationException("TaskContext is a service only if the method of the capability takes it too."),
         var context => context,
     };

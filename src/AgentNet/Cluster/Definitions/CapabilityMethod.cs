@@ -61,7 +61,7 @@ public sealed class CapabilityMethod
         };
         _function = method.IsStatic || createAgent is null
             ? AIFunctionFactory.Create(method, target, options)
-            : AIFunctionFactory.Create(method, arguments => createAgent(arguments.Services!), options);
+            : AIFunctionFactory.Create(method, arguments => Create(createAgent, (Call)arguments), options);
     }
 
     public string Name { get; }
@@ -119,6 +119,19 @@ public sealed class CapabilityMethod
         catch (PermanentTaskException wrong)
         {
             return wrong.InnerException?.Message ?? InputSchema.FindViolation(input);
+        }
+    }
+
+    private static object Create(Func<IServiceProvider, object> createAgent, Call call)
+    {
+        try
+        {
+            return createAgent(call.Services!);
+        }
+        catch (Exception error)
+        {
+            (call.Context as TaskContext)?.TaskHistory?.CreationFailure = error;
+            throw;
         }
     }
 

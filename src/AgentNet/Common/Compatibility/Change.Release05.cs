@@ -92,4 +92,65 @@ internal sealed partial class Change
         Before = "it runs on any node, and such threads continue one at a time",
         After = "such tasks run together on the youngest node, and the last node is spared",
     };
+
+    public static readonly Change RulesAreAskedAgain = new("0.5", "durable/approvals.md#what-was-approved-runs-exactly-so")
+    {
+        When = "a call has got its last approval",
+        Before = "it runs",
+        After = "the present rules judge it again, and may refuse it or ask further",
+        StaysWithTask = true,
+        Risk = "an approved call runs although a rule would now refuse it",
+    };
+
+    public static readonly Change AllDemandsAreAsked = new("0.5", "reference/semantics/call-rules.md#when-several-approvers-are-asked")
+    {
+        When = "a rule asks for an approval, and so does another rule or `ApprovedBy`",
+        Before = "a role stands in for the user and a key for both, and each role is asked once",
+        After = "each addressee is asked, and a rule with four eyes needs another person than `ApprovedBy`",
+    };
+
+    public static readonly Change RemovedParametersHold = new("0.5", "ai/updates.md#what-each-change-does")
+    {
+        When = "an update removes a parameter whose value an approver has seen",
+        Before = "the call runs without it",
+        After = "the task is held",
+        Risk = "an approved call can run without one of its values",
+    };
+
+    public static readonly Change DecisionsOutliveThreads = new("0.5", "ai/inbox.md#past-decisions")
+    {
+        When = "a user deletes a thread that had approvals",
+        Before = "their decisions lose question, arguments and reason",
+        After = "they keep these until the user is forgotten, or tasks expire",
+    };
+
+    public static readonly Change AnswersHaveLimit = new("0.5", "reference/semantics/questions.md#approvals-of-tool-calls")
+    {
+        When = "an answer to a question has over 1 MiB",
+        Before = "it is rejected only if it edits a call",
+        After = "it is rejected with `payload-too-large`",
+    };
+
+    public static readonly Change KeysAreNarrow = new("0.5", "security.md#narrow-keys")
+    {
+        When = "a client has a list `May`, or lacks the role `full`",
+        Before = "it reads all results, questions and dead letters, and answers for every role. The log warns",
+        After = "`May` limits these too, and it answers only for the roles in `AnswersFor`",
+        Risk = "a narrow key can approve for any role",
+    };
+
+    public static readonly Change EmptyTenantIsRefused = new("0.5", "secure/tenants.md")
+    {
+        When = "code calls `Tenant.Use` with an empty name",
+        Before = "it sees all tenants, and the log warns",
+        After = "the call fails with `invalid-id`. `Tenant.UseAll()` sees all tenants",
+        Risk = "a missing claim opens all tenants",
+    };
+
+    public static readonly Change StartChecksAgents = new("0.5", "ai/updates.md#a-build-that-cannot-work")
+    {
+        When = "a node starts with agents of Agent Framework",
+        Before = "the log has an error if the framework's version is not supported",
+        After = "that stops the start. Each factory is called once, and the log warns if it throws",
+    };
 }

@@ -107,6 +107,7 @@ public sealed partial class Tenant
 
     internal TaskInfo Leave(TaskInfo task)
     {
+        task = HideResult(task);
         if (ChangesNothing) return task;
 
         var own = task.Clone();

@@ -44,5 +44,5 @@ public sealed partial class Tenant
             { _usesStoredNames = IsAtWork, IsDetached = IsAtWork, Obstacle = Obstacle }.Resume();
 
     private Tenant With(string name, string person, IReadOnlyList<string>? roles, Work? work, bool usesStoredNames) =>
-        new(name, person, roles) { _work = work, _usesStoredNames = usesStoredNames, IsDetached = IsDetached };
+        new(name, person, roles) { _work = work, _usesStoredNames = usesStoredNames, IsDetached = IsDetached, Key = Key };
 }

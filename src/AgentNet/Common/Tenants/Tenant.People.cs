@@ -27,7 +27,7 @@ public sealed partial class Tenant
         With(Name, person, roles, _work is null ? null : _work with { Person = "", IsRequest = true }, usesStoredNames: false).Resume();
 
     internal IDisposable WithoutPerson() => Person == "" && _work is null
-        ? (IsUndecided ? new Tenant(Name, "", roles: null) : this).Resume()
+        ? (IsUndecided ? new Tenant(Name, "", roles: null) { Key = Key } : this).Resume()
         : With(Name, "", roles: null, _work is null ? null : _work with { Person = "" }, usesStoredNames: !IsRestricted).Resume();
 
     /// <summary>Whether a task exists for the current code.</summary>

@@ -29,13 +29,24 @@ public sealed partial class Tenant
     public string Name { get; }
 
     /// <summary>Works for a tenant until the returned object is disposed: <c>using (Tenant.Use("acme")) await tasks.SubmitAsync(task);</c></summary>
+    /// <exception cref="AgentNetException">The name is not valid. With the defaults of 0.5, that includes an empty one.</exception>
     public static IDisposable Use(string name)
+    {
+        if (name == "") EmptyTenantRule.Check();
+        return UseOrAll(name);
+    }
+
+    /// <summary>Works without a tenant until the returned object is disposed. Such code sees the data of all tenants.</summary>
+    public static IDisposable UseAll() => UseOrAll("");
+
+    /// <param name="name">Empty for no tenant.</param>
+    internal static IDisposable UseOrAll(string name)
     {
         if (name != "" && !TenantId.IsValid(name))
             throw new AgentNetException("invalid-id", $"'{name}' is not the name of a tenant. Use 1 to {TenantId.MaxLength} letters, digits, '.', '_' and '-'.");
 
         var current = Chosen;
-        if (current.IsUndecided) return new Tenant(name, "", roles: null) { IsUndecided = true }.Resume();
+        if (current.IsUndecided) return new Tenant(name, "", roles: null) { IsUndecided = true, Key = current.Key }.Resume();
         if (name == current.Name && !current.IsConfined) return current.Resume();
 
         // An agent that leaves its tenant on purpose is an operator.

@@ -12,6 +12,9 @@ internal sealed partial class CallOperation
 
     public Judge? Rules { get; init; }
 
+    /// <inheritdoc cref="ApprovalRound.JudgeAgain"/>
+    public ApprovalRound.Judge? RulesAfterYes { get; init; }
+
     /// <summary>What the rules see, if that is not the input of the request.</summary>
     public JsonElement? Arguments { get; init; }
 
@@ -31,7 +34,7 @@ internal sealed partial class CallOperation
             if (Arguments is null && verdict.RestoreInput(input) is var asked && !JsonElement.DeepEquals(asked, input))
                 _request.Input = Payload.FromObject(input = asked);
 
-            var round = new ApprovalRound(verdict, History.Run.Task, _request.Id, input);
+            var round = new ApprovalRound(verdict, History.Run.Task, _request.Id, input) { JudgeAgain = RulesAfterYes };
             while (round.IsOpen)
                 await round.NoteEndAsync(await AskAsync(round.CreateQuestion(Services.Clock.GetUtcNow())), Services.Payloads, token);
 

@@ -33,6 +33,9 @@ internal sealed class DryRun : WaitObserver, IHistoryObserver
     /// <summary>An unfinished step whose operations the replay has left out, since its code must not run.</summary>
     public string? Hidden { get; private set; }
 
+    /// <summary>What the check of a thread could not look at, although nothing speaks against it.</summary>
+    public string? Unexamined { get; set; }
+
     /// <summary>What the code has tried outside of its history, and was refused. Nothing that it does afterwards counts.</summary>
     public string? Refusal { get; private set; }
 

@@ -70,6 +70,12 @@ internal static class CodeWarnings
     public static CodeWarning CallObsolete(string function, string place, string problem) =>
         new(MismatchCode, $"{function} ({place})", $"{FunctionChanged(function, problem).Message} {DropAdvice}") { MayDrop = true };
 
+    public static CodeWarning AgentBroken(string capability, Exception error) => new(
+        "agent-broken",
+        capability,
+        $"The agent of '{capability}' cannot be created ({error.GetType().Name}), and the log of its node says why. "
+        + "Correct the build or roll it back, and the task goes on by itself.");
+
     public static CodeWarning NotDurable(string part, string reason) => new("not-durable", part, $"'{part}' runs again after a crash or a sleep: {reason}");
 
     public static CodeWarning SleepSwallowed(string capability) => new(

@@ -36,14 +36,15 @@ internal sealed class WarningReporter(TaskHistory history)
     }
 
     /// <summary>Reports a warning and holds the task, unless the attempt has ended for another reason than a sleep.</summary>
-    public void Hold(CodeWarning warning)
+    /// <param name="retryDelay">Null if only an update or an operator wakes the task.</param>
+    public void Hold(CodeWarning warning, TimeSpan? retryDelay = null)
     {
         if (!history.End.CanHold) return;
 
         Report(warning);
         history.Recorder.Append(new HistoryEntry { Held = $"{warning.Code} {warning.Subject}" });
 
-        var until = Services.Clock.GetUtcNow() + SignalRules.LongestWait;
+        var until = Services.Clock.GetUtcNow() + (retryDelay ?? SignalRules.LongestWait);
         var problem = CodeWarnings.ExplainHold(history.AddDoubt(warning));
         history.End.PauseAfterSteps(new AttemptPause(until, new AttemptResult { Sleeps = true, Problem = problem }));
     }

@@ -42,7 +42,7 @@ internal sealed class WebhookReceiver(
 
     private async Task<WebhookOutcome> HandleAsync(WebhookEvent received, WebhookOptions webhook, string tenant, bool senderRepeats)
     {
-        using var scope = Tenant.Use(tenant);
+        using var scope = Tenant.UseOrAll(tenant);
         if (IsIgnored(received, webhook)) return new WebhookOutcome();
 
         // The same event has the same dead letter, however often it is delivered.

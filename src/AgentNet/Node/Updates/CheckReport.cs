@@ -16,10 +16,19 @@ internal sealed record CheckReport(
     /// <summary>The exit codes are those of the command line.</summary>
     public const int Safe = 0, Harmful = 1, NotRun = 2, Incomplete = 6;
 
-    public int ExitCode => Tasks.Keys.Concat(Threads.Keys).DefaultIfEmpty().Max() switch
+    /// <summary>The number of schedules, triggers and memories of agents for each forecast that has any.</summary>
+    public IReadOnlyDictionary<Forecast, int> Others { get; init; } = new Dictionary<Forecast, int>();
+
+    /// <summary>What has no forecast, and does not change the exit code.</summary>
+    public IReadOnlyList<Gap> Unexamined { get; init; } = [];
+
+    public int ExitCode => Tasks.Keys.Concat(Threads.Keys).Concat(Others.Keys).DefaultIfEmpty().Max() switch
     {
         < Forecast.Unknown => Safe,
         Forecast.Unknown => Incomplete,
         _ => Harmful,
     };
+
+    /// <param name="Example">The id of one of them.</param>
+    internal sealed record Gap(string Kind, string Name, string Reason, int Count, string Example);
 }

@@ -101,6 +101,7 @@ internal sealed class DryRunner(
     private Verdict Judge(Verdict verdict, TaskInfo task, DryRun dry, AttemptResult? result, bool isInTime)
     {
         var update = watcher.TakeEffectsOf(dry);
+        if (dry.Unexamined is { } unexamined && update is not { IsRebuilt: true }) return verdict.AsUnexamined(unexamined);
         if (dry.Refusal is { } refusal) return verdict.As(Forecast.Unknown, refusal, Refusals.Code);
         if (dry.Hold is { } hold)
         {

@@ -20,11 +20,13 @@ internal sealed class Forecaster(
     HistoryStore histories,
     PayloadStore payloads,
     DryRunner runner,
+    MemoryCheck memory,
     AgentNetOptions options)
 {
     // Above the numbers of all real tasks, which are the positions in a transcript.
     private long _lastNumber = long.MaxValue / 2;
     private List<RegisteredAgent> _earlier = [];
+    private List<string> _poolIds = [];
 
     /// <summary>Fills the registry as it will be: with the agents of this build, and those that other programs have today.</summary>
     public async Task LoadAsync()
@@ -39,6 +41,7 @@ internal sealed class Forecaster(
                 $"The store knows no program '{options.Service}'. Its programs: {services}. Check AgentNet:Service, and the settings of the store.");
         }
 
+        _poolIds = [.. stored.Where(agent => agent.Service == options.Service && !agent.IsWorker).Select(agent => agent.Id).Distinct()];
         registry.StandAlone();
         foreach (var other in stored.Where(agent => agent.Service != options.Service || agent.IsWorker)) registry.Publish(other);
         foreach (var agent in catalog.Agents)
@@ -90,15 +93,48 @@ internal sealed class Forecaster(
         var verdict = new Verdict(id, IsThread: true, AgentId.PoolOf(id), Forecast.GoesOn);
         if (catalog.Find(id) is not { } agent) return verdict.As(Forecast.Stranded, $"This build has no agent '{verdict.Name}'.", "unknown-agent");
 
+        var state = await network.ReadAgentAsync(id);
+        var ofMemory = await memory.CheckAsync(verdict, agent, state, cancellationToken);
+
         // The method of a class would take the message for a real one.
-        if (agent.Descriptor.Capabilities.FirstOrDefault(capability => capability.TakesMessages) is not { } chat) return verdict;
+        if (agent.Descriptor.Capabilities.FirstOrDefault(capability => capability.TakesMessages) is not { } chat)
+        {
+            return state.History is [.., { Session: not null }]
+                ? ofMemory.OrWorse(verdict.AsUnexamined("Its class reads context.Session as it likes, and does not run in a check."))
+                : ofMemory;
+        }
 
         var number = Interlocked.Increment(ref _lastNumber);
         var request = new TaskRequest
         {
             Id = TenantId.Add(TenantId.TenantOf(id), $"check-{number}"), Capability = chat.Name, Agent = id, Input = ChatInput.Of("Hello").ToPayload(),
         };
-        return await runner.RunAsync(verdict, new TaskInfo { Request = request, Number = number, State = TaskState.InProgress }, id, idle, cancellationToken);
+        var next = new TaskInfo { Request = request, Number = number, State = TaskState.InProgress };
+        return ofMemory.OrWorse(await runner.RunAsync(verdict, next, id, idle, cancellationToken));
+    }
+
+    /// <summary>Checks the agents of pools that remember anything.</summary>
+    public async Task<List<Verdict>> CheckMemoriesAsync(CancellationToken cancellationToken)
+    {
+        List<Verdict> verdicts = [];
+        foreach (var id in _poolIds)
+        {
+            if (catalog.Find(id) is not { } agent || await network.ReadAgentAsync(id) is var state && !MemoryCheck.HasValues(state)) continue;
+
+            var verdict = new Verdict(id, IsThread: false, agent.Name, Forecast.GoesOn) { Kind = Verdict.Memory };
+            verdicts.Add(await memory.CheckAsync(verdict, agent, state, cancellationToken));
+        }
+
+        return verdicts;
+    }
+
+    public bool HasLost(string capability) => HasLost(agent => agent.Capabilities.Contains(capability));
+
+    public async Task<bool> HasInputChangedAsync(string capability, string schema, CancellationToken cancellationToken)
+    {
+        foreach (var agent in _earlier.Where(agent => agent.Capabilities.Contains(capability)))
+            if ((await descriptors.GetInputSchemaAsync(agent, capability, cancellationToken)).Text != schema) return true;
+        return false;
     }
 
     private static bool IsAddressed(TaskRequest request, string pool) =>
@@ -140,7 +176,7 @@ internal sealed class Forecaster(
     {
         var run = await payloads.ReadAsync<RunWorkflow>(request.Input, cancellationToken);
         var needed = WorkflowFile.Parse(run!.Workflow.ToJsonString(AgentJson.Options), "workflow").Capabilities;
-        return needed.FirstOrDefault(name => HasLost(agent => agent.Capabilities.Contains(name))) is { } lost
+        return needed.FirstOrDefault(HasLost) is { } lost
             ? verdict.As(Forecast.Stranded, $"A stage of the workflow needs '{lost}', which this build does not offer.", "unknown-capability")
             : verdict;
     }

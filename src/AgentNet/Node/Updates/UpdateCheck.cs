@@ -28,6 +28,7 @@ internal sealed class UpdateCheck(
     private readonly SemaphoreSlim _open = new(MaxOpenReplays);
     private readonly ConcurrentDictionary<(bool IsThread, Forecast Forecast), int> _counts = [];
     private readonly ConcurrentQueue<Verdict> _verdicts = [];
+    private readonly ConcurrentDictionary<(string Kind, string Name, string Reason), CheckReport.Gap> _gaps = [];
     private int _done;
     private int _others;
 
@@ -58,7 +59,7 @@ internal sealed class UpdateCheck(
     public async Task<CheckReport> RunAsync(bool listsAll, CancellationToken cancellationToken)
     {
         var started = TimeProvider.System.GetTimestamp();
-        using var allTenants = Tenant.Use("");
+        using var allTenants = Tenant.UseAll();
         var forecaster = await OpenAsync(cancellationToken);
         var threads = (await network.ListConversationsAsync(cancellationToken)).FindAll(forecaster.IsOwnThread);
         var inMemory = coordinator.Tasks.Values.Where(task => task.EndedAt == 0).ToList();
@@ -79,10 +80,19 @@ internal sealed class UpdateCheck(
         }
 
         for (var place = 0; place < MaxOpenReplays; place++) await _open.WaitAsync(cancellationToken);
+        List<Verdict> others =
+        [
+            .. await forecaster.CheckMemoriesAsync(cancellationToken), .. await services.GetRequiredService<FutureWorkCheck>().CheckAsync(cancellationToken),
+        ];
+        others.ForEach(verdict => List(verdict, listsAll));
         var verdicts = await RemoveEndedAsync(cancellationToken);
         var seconds = Math.Round(TimeProvider.System.GetElapsedTime(started).TotalSeconds, 1);
         Total = _done;
-        return new CheckReport(options.Service, options.Version, Count(ofThreads: false), Count(ofThreads: true), _others, seconds, verdicts);
+        return new CheckReport(options.Service, options.Version, Count(ofThreads: false), Count(ofThreads: true), _others, seconds, verdicts)
+        {
+            Others = others.Where(verdict => !verdict.IsUnexamined).CountBy(verdict => verdict.Forecast).ToDictionary(),
+            Unexamined = [.. _gaps.Values.OrderByDescending(gap => gap.Count)],
+        };
 
         async Task StartAsync(Verdict unread, Func<Action, Task<Verdict?>> check)
         {
@@ -139,8 +149,8 @@ internal sealed class UpdateCheck(
         }
 
         if (verdict is null) Interlocked.Increment(ref _others);
-        else _counts.AddOrUpdate((verdict.IsThread, verdict.Forecast), 1, (_, count) => count + 1);
-        if (verdict is not null && (listsAll || verdict.Forecast != Forecast.GoesOn)) _verdicts.Enqueue(verdict);
+        else List(verdict, listsAll);
+        if (verdict is { IsUnexamined: false }) _counts.AddOrUpdate((verdict.IsThread, verdict.Forecast), 1, (_, count) => count + 1);
         Interlocked.Increment(ref _done);
         Idle();
         _open.Release();
@@ -151,11 +161,24 @@ internal sealed class UpdateCheck(
         }
     }
 
+    private void List(Verdict verdict, bool listsAll)
+    {
+        if (verdict is { IsUnexamined: true, Reason: { } reason })
+        {
+            var first = new CheckReport.Gap(verdict.Kind, verdict.Name, reason, Count: 1, verdict.Id);
+            _gaps.AddOrUpdate((verdict.Kind, verdict.Name, reason), first, (_, gap) => gap with { Count = gap.Count + 1 });
+        }
+        else if (listsAll || verdict.Forecast != Forecast.GoesOn)
+        {
+            _verdicts.Enqueue(verdict);
+        }
+    }
+
     /// <summary>The network has gone on meanwhile. A task that has ended needs no update, and its payloads may have been deleted during the replay.</summary>
     private async Task<List<Verdict>> RemoveEndedAsync(CancellationToken cancellationToken)
     {
         var verdicts = _verdicts.OrderByDescending(verdict => verdict.Forecast).ThenBy(verdict => verdict.Id, StringComparer.Ordinal).ToList();
-        var doubted = verdicts.Where(verdict => verdict is { IsThread: false, Forecast: >= Forecast.Unknown }).Select(verdict => verdict.Id).ToList();
+        var doubted = verdicts.Where(verdict => verdict is { IsTask: true, Forecast: >= Forecast.Unknown }).Select(verdict => verdict.Id).ToList();
         if (doubted.Count == 0) return verdicts;
 
         coordinator.Tasks = await network.ReadTasksAsync(cancellationToken);
@@ -170,7 +193,7 @@ internal sealed class UpdateCheck(
         verdicts.RemoveAll(HasEnded);
         return verdicts;
 
-        bool HasEnded(Verdict verdict) => !verdict.IsThread && ended.Contains(verdict.Id);
+        bool HasEnded(Verdict verdict) => verdict.IsTask && ended.Contains(verdict.Id);
     }
 
     private Dictionary<Forecast, int> Count(bool ofThreads) => _counts.Where(count => count.Key.IsThread == ofThreads && count.Value > 0)

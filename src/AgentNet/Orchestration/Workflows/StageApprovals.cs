@@ -30,10 +30,13 @@ internal sealed class StageApprovals(TaskContext context, PayloadStore payloads,
         {
             if (objections.GetValueOrDefault(task.Id) is not var (_, input, verdict)) next.Add(task);
             else if (verdict.Refusal is { } refusal) Refuse(stage, task, refusal);
-            else next.Add(await TakeNextAsync(new(stage, task, verdict, new(verdict, context.Request, task.Id, input))));
+            else next.Add(await TakeNextAsync(new(stage, task, verdict, Begin(verdict, task, input))));
         }
 
         return next;
+
+        ApprovalRound Begin(StoredVerdict verdict, TaskRequest task, JsonElement input) =>
+            new(verdict, context.Request, task.Id, input) { JudgeAgain = context.Gate?.FindJudgeOfApproved(member: null) };
     }
 
     /// <summary>Returns false if the task is no question about an approval.</summary>

@@ -33,6 +33,9 @@ internal sealed class AuditRow
     /// <summary>The tasks that the row is about, as <see cref="AuditedTasks"/>. They are in a table of their own, as long as the tasks themselves.</summary>
     public byte[]? Tasks { get; set; }
 
+    /// <summary>Returns the statement that stores what belongs to this row in another table. It gets the number of the row.</summary>
+    public Func<long, Statement>? InsertDetails { get; set; }
+
     /// <summary>The hash of <see cref="Tasks"/>; empty if the row is not about tasks.</summary>
     [Column("tasks_hash")] public byte[] TasksHash { get; init; } = [];
 

@@ -68,7 +68,13 @@ public sealed class AuditStore
             last = row;
         }
 
-        return rows.Select(Insert).Concat(rows.Where(row => row.Tasks is not null).Select(row => (Statement)$"INSERT INTO audit_tasks(number, content) VALUES ({row.Number}, {row.Tasks!})"));
+        return
+        [
+            .. rows.Select(Insert),
+            .. rows.Where(row => row.Tasks is not null)
+                .Select(row => (Statement)$"INSERT INTO audit_tasks(number, content) VALUES ({row.Number}, {row.Tasks!})"),
+            .. rows.Select(row => row.InsertDetails?.Invoke(row.Number)).OfType<Statement>(),
+        ];
     }
 
     public async Task<List<AuditRecord>> FindAsync(FindAudit query, CancellationToken cancellationToken = default)

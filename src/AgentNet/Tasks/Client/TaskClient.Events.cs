@@ -13,7 +13,7 @@ public sealed partial class TaskClient
     public async Task<IAsyncEnumerable<TaskEvent>> FollowAsync(EventId? after = null, CancellationToken cancellationToken = default)
     {
         var events = turns.ReadEventsAsync(await GetPositionAsync(after, cancellationToken), only: null, cancellationToken);
-        return Tenant.Current.Leave(events, await FindOwnIdsAsync(cancellationToken));
+        return Tenant.Current.Leave(HideResults(events), await FindOwnIdsAsync(cancellationToken));
     }
 
     /// <summary>Submits a task and returns its events. To continue on any node, repeat the request with the last known event.</summary>
@@ -42,7 +42,7 @@ public sealed partial class TaskClient
 
         // Another client may still submit it for this person.
         if (tenant.IsRestricted) ids = ids.Append(TenantId.Add(tenant.Name, taskId));
-        return tenant.Leave(turns.ReadEventsAsync(after, new TaskTree(ids), cancellationToken), await FindOwnIdsAsync(cancellationToken));
+        return tenant.Leave(HideResults(turns.ReadEventsAsync(after, new TaskTree(ids), cancellationToken)), await FindOwnIdsAsync(cancellationToken));
     }
 
     /// <summary>Returns the events of a task and its sub-tasks as they are stored, so they must not be passed on to a tenant or a person.</summary>

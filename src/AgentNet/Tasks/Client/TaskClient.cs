@@ -6,6 +6,7 @@ using AgentNet.Common.Compatibility;
 using AgentNet.Common.Schemas;
 using AgentNet.Common.Tenants;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Store;
@@ -41,6 +42,8 @@ public sealed partial class TaskClient(
     internal InputResolver Inputs => field ??= new(this, payloads.Patient);
 
     internal AgentNetOptions Options => admission.Options;
+
+    internal DecisionStore Decisions => store.Decisions;
 
     /// <summary>Programs for 0.2 may repeat an id at each start, and expect its task to exist even after it has expired.</summary>
     private bool RefusesDeletedIds => admission.Options.Has(Change.DeletedIdsAreRefused);
@@ -103,6 +106,8 @@ public sealed partial class TaskClient(
         foreach (var task in requests) admission.Callers?.AddTo(task);
         var upload = await CountUploadAsync(requests, cancellationToken);
         foreach (var task in requests) await StoreInputAsync(task, cancellationToken);
+        foreach (var question in tasks)
+            if (question.ApprovalCall is { } call) await payloads.AddAsync(tenant.EnterNew(question.Id), ApprovalCall.PayloadName, call, cancellationToken);
         try
         {
             var submission = new SubmitTasks
@@ -180,7 +185,9 @@ public sealed partial class TaskClient(
         var id = await ResolveAsync(taskId, cancellationToken);
         for (var time = isOpen ? PollInterval : FeedTimeout; ; time = PollInterval)
         {
-            if (await results.WaitAsync(id, time, cancellationToken) is { } ended) return tenant.Leave(ended);
+            // An outcome does not name its capability.
+            var mayBeHidden = !isOpen && tenant.Key is { HidesResults: true };
+            if (await results.WaitAsync(id, time, cancellationToken) is { } ended && !mayBeHidden) return tenant.Leave(ended);
             if (await FindEndAsync(taskId, cancellationToken) is { } missed) return missed;
         }
     }

@@ -2,7 +2,10 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Encodings.Web;
+using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Schemas;
+using AgentNet.Common.Tenants;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using Json.Pointer;
@@ -24,7 +27,7 @@ internal sealed class InputResolver(TaskClient tasks, PayloadStore payloads)
         using var json = JsonDocument.Parse(input);
         var results = new Dictionary<string, JsonElement?>();
         foreach (var id in InputReference.FindAll(json.RootElement).Select(reference => reference.TaskId).Distinct())
-            results.Add(id, await ReadResultAsync(task.FindStoredId(id), task.Id, cancellationToken));
+            results.Add(id, await ReadResultAsync(task.FindStoredId(id), task, cancellationToken));
 
         var filled = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(filled, AsIs)) Fill(json.RootElement, results, writer);
@@ -80,7 +83,7 @@ internal sealed class InputResolver(TaskClient tasks, PayloadStore payloads)
                 "template-unresolved", $"The result of task '{reference.TaskId}' has no '{reference.Path}'. See it with: agentnet task {reference.TaskId}");
     }
 
-    private async Task<JsonElement?> ReadResultAsync(string taskId, string readerId, CancellationToken cancellationToken)
+    private async Task<JsonElement?> ReadResultAsync(string taskId, TaskRequest reader, CancellationToken cancellationToken)
     {
         var ended = await FindOutcomeAsync(taskId, cancellationToken);
         if (ended is { State: not TaskState.Completed }) return null;
@@ -89,11 +92,21 @@ internal sealed class InputResolver(TaskClient tasks, PayloadStore payloads)
         if (ended?.Result is not { } result)
             throw new PermanentTaskException("payload-missing", $"The result of task '{taskId}' was deleted.");
 
+        if (reader.May is { } may && tasks.Options.Has(Change.KeysAreNarrow)) await RequireReadableAsync(taskId, reader.Client, may, cancellationToken);
+
         // The input of a worker is read outside of any attempt.
-        if (ended.Untrusted is { } read) await tasks.MarkAsync(new MarkTask { TaskId = readerId, Sources = read }, cancellationToken);
+        if (ended.Untrusted is { } read) await tasks.MarkAsync(new MarkTask { TaskId = reader.Id, Sources = read }, cancellationToken);
 
         var content = await payloads.ReadAsync(result, cancellationToken);
         return result.ContentType == "" ? JsonElement.Parse(content.Span) : JsonSerializer.SerializeToElement(Encoding.UTF8.GetString(content.Span));
+    }
+
+    /// <summary>A narrow key must not get a result by passing it through a capability of its own.</summary>
+    private async Task RequireReadableAsync(string taskId, string client, CapabilityList may, CancellationToken cancellationToken)
+    {
+        var source = (await Retry.WhileUnavailableAsync(() => tasks.GetAsync(taskId, cancellationToken), cancellationToken)).Request;
+        if ((client == "" || source.Client != client) && !KeyLimits.Covers(may.Names, source))
+            throw new PermanentTaskException(Problem.NotAllowed, $"The input refers to a result of '{source.Capability}', which its client may not read.");
     }
 
     private async Task<TaskEnded?> FindOutcomeAsync(string taskId, CancellationToken cancellationToken)

@@ -6,6 +6,8 @@ namespace AgentNet.People;
 /// <summary>Approvals that expire, or need four eyes. See docs/durable/approvals.md.</summary>
 public sealed partial record Addressee
 {
+    private const int MaxQuorum = 10;
+
     private static readonly TimeSpan LongestLimit = TimeSpan.FromDays(3650);
 
     internal ApprovalTerms? Terms { get; init; }
@@ -31,7 +33,9 @@ public sealed partial record Addressee
         if (Terms?.Limit is not null)
             throw new InvalidOperationException($"{this} has a limit already. Nest further ones, as in a.Within(time, then: b.Within(time, then: c)).");
 
-        var limited = this with { Terms = new ApprovalTerms(limit, then?._text, then?.Terms) };
+        if (QuorumOf(then) > 1) throw new InvalidOperationException("Each question that expires is passed on to one person. Give the first addressee the quorum.");
+
+        var limited = this with { Terms = new ApprovalTerms(limit, then?._text, then?.Terms) { FurtherApprovers = QuorumOf(this) - 1 } };
         return NeedsFourEyes || then is { NeedsFourEyes: true } ? limited.WithFourEyes() : limited;
     }
 
@@ -49,6 +53,31 @@ public sealed partial record Addressee
             : this with { Terms = WithFourEyes(Terms) };
     }
 
+    /// <summary>Demands the approvals of several different people with this role, one after the other. This includes <see cref="WithFourEyes()"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The number is not from 2 to 10.</exception>
+    /// <exception cref="InvalidOperationException">The question goes to <see cref="Person"/>, at once or when it has expired.</exception>
+    public Addressee WithQuorum(int people)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(people, 2);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(people, MaxQuorum);
+        return WithFourEyes().WithPeople(people);
+    }
+
+    /// <summary>Returns a demand that only its own addressee can meet. Without terms, a role stands in for the person, and a key for both.</summary>
+    internal Addressee Insist() => Terms is null ? this with { Terms = new ApprovalTerms() } : this;
+
+    internal Addressee WithoutLimit() => Terms is null ? this : this with { Terms = Terms with { Limit = null, Then = null, TermsOfThen = null } };
+
+    internal bool IsSameAs(Addressee? other) => _text == other?._text;
+
+    /// <summary>Returns this demand so that it needs another person than earlier ones for the same role, if it is for four eyes.</summary>
+    internal Addressee After(IEnumerable<Addressee?> earlier) => NeedsFourEyes && earlier.Where(IsSameAs).Select(QuorumOf).DefaultIfEmpty().Max() is > 0 and var people
+        ? WithPeople(Math.Max(QuorumOf(this), people + 1))
+        : this;
+
+    /// <summary>Returns a demand for each person of a quorum.</summary>
+    internal static IEnumerable<Addressee?> Split(Addressee? demand) => Enumerable.Repeat(demand?.WithPeople(1), QuorumOf(demand));
+
     /// <summary>Returns the approvers of a call, in order and without those whose approval another one makes needless.</summary>
     /// <param name="wanted">Null stands for clients with keys, who can answer all questions.</param>
     /// <param name="approved">Those who have approved the call already.</param>
@@ -57,7 +86,13 @@ public sealed partial record Addressee
         var needsFourEyes = wanted.Concat(approved).Any(one => one is { NeedsFourEyes: true });
         var merged = wanted.GroupBy(one => one?._text).Select(same => same.Aggregate(Merge))
             .Select(one => needsFourEyes && one is not null && one != Person ? one with { Terms = WithFourEyes(one.Terms) } : one).ToList();
-        return [.. merged.Where(one => !approved.Concat(merged.Where(other => other != one)).Any(other => Covers(other, one)))];
+        return
+        [
+            .. from one in merged
+               let missing = QuorumOf(one) - approved.Where(other => Covers(other, one)).Sum(QuorumOf)
+               where missing > 0 && !merged.Exists(other => other != one && Covers(other, one))
+               select one?.WithPeople(missing),
+        ];
     }
 
     /// <summary>Gives a question its deadline, and excludes those who have approved its call.</summary>
@@ -66,6 +101,10 @@ public sealed partial record Addressee
         if (Terms?.Limit is { } limit) question.Deadline = (now + limit).ToUnixTimeMilliseconds();
         if (NeedsFourEyes && !IsPerson) FourEyes.Demand(question, approvedBy);
     }
+
+    private static int QuorumOf(Addressee? demand) => 1 + (demand?.Terms?.FurtherApprovers ?? 0);
+
+    private Addressee WithPeople(int people) => Terms is null ? this : this with { Terms = Terms with { FurtherApprovers = people - 1 } };
 
     private static ApprovalTerms WithFourEyes(ApprovalTerms? terms) => (terms ?? new ApprovalTerms()) with { NeedsFourEyes = true };
 
@@ -76,7 +115,8 @@ public sealed partial record Addressee
 
         var kept = HasFallbackOf(one, other) ? one.Terms : null;
         var limit = ((TimeSpan?[])[one.Terms?.Limit, other.Terms?.Limit]).Min();
-        return one with { Terms = new ApprovalTerms(limit, kept?.Then, kept?.TermsOfThen, one.NeedsFourEyes || other.NeedsFourEyes) };
+        var merged = one with { Terms = new ApprovalTerms(limit, kept?.Then, kept?.TermsOfThen, one.NeedsFourEyes || other.NeedsFourEyes) };
+        return merged.WithPeople(Math.Max(QuorumOf(one), QuorumOf(other)));
     }
 
     private static bool HasFallbackOf(Addressee one, Addressee other) =>

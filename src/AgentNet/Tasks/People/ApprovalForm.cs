@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using AgentNet.Agents;
 using AgentNet.People;
@@ -7,6 +8,8 @@ namespace AgentNet.Tasks.People;
 /// <summary>Reads and checks the answers to approvals. Every way of answering ends here as a text, so none can lose an edit.</summary>
 internal static partial class ApprovalForm
 {
+    public const int MaxAnswerLength = 1 << 20;
+
     private const int MaxReasonLength = 2000;
 
     // "No problem" is not a denial.
@@ -26,6 +29,10 @@ internal static partial class ApprovalForm
         if (arguments is null or { ValueKind: JsonValueKind.Null or JsonValueKind.Undefined } && string.IsNullOrWhiteSpace(reason)) return answer;
         if (answer.ToLowerInvariant() is not ((Question.Yes or Question.No or "true" or "false") and var word))
             throw new AgentNetException("invalid-request", "Arguments and a reason belong to an approval. Answer with yes or no, or leave them out.");
+
+        // Both are checked before they are copied.
+        if (reason?.Length > MaxReasonLength) throw Invalid($"its reason has more than {MaxReasonLength} characters");
+        if (arguments is { ValueKind: not JsonValueKind.Undefined } all && JsonMarshal.GetRawUtf8Value(all).Length > MaxAnswerLength) throw TooLarge();
 
         // The raw text passes a broken string on, which the check then names.
         var edits = arguments is { ValueKind: not JsonValueKind.Undefined } given ? given.GetRawText() : "null";
@@ -52,6 +59,8 @@ internal static partial class ApprovalForm
     /// <exception cref="AgentNetException">The edit is not allowed, or does not fit.</exception>
     public static Answer Read(string text, ApprovalEdit? edit)
     {
+        if (text.Length > MaxAnswerLength) throw TooLarge();
+
         try
         {
             if (Parse(text.Trim(), edit) is not { } given) return new Answer(text);
@@ -68,6 +77,8 @@ internal static partial class ApprovalForm
             throw Invalid("""an approval takes yes or no in valid Unicode, with an optional "reason", and an edit as "arguments": { "amount": 50 }""");
         }
     }
+
+    public static AgentNetException TooLarge() => new("payload-too-large", "The answer has more than 1 MiB. The question stays open: send a shorter one.");
 
     private static ApprovalAnswer? Parse(string text, ApprovalEdit? edit)
     {

@@ -12,7 +12,7 @@ using AgentNet.Tenants;
 namespace AgentNet.People;
 
 /// <summary>Lists and answers the questions that agents ask people, on any node. A <see cref="CurrentPerson"/> gets those addressed to them.</summary>
-public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> coordinator)
+public sealed partial class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> coordinator)
 {
     private const int BatchSize = 100;
     private const int SkippedAtOnce = 1000;
@@ -54,6 +54,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
     {
         var caller = Tenant.Current;
         using var scope = caller.WithoutPerson();
+        using var unlimited = Tenant.Current.UseKey(null);
         (query.Capability, query.OldestFirst, query.Limit) = (Question.Capability, true, limit);
         query.States.Add(TaskState.Pending);
         query.WithoutTenant |= caller is { IsRestricted: true, Name: "" };
@@ -62,7 +63,8 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         while (found.Count < limit)
         {
             var page = await tasks.FindAsync(query, cancellationToken);
-            var addressed = page.Where(task => MayAnswer(caller, task) && !FourEyes.Excludes(task.Request, caller.Person));
+            var addressed = await SelectForKeyAsync(
+                caller.Key, [.. page.Where(task => MayAnswer(caller, task) && !FourEyes.Excludes(task.Request, caller.Person))], cancellationToken);
             foreach (var some in addressed.Take(limit - found.Count).Chunk(BatchSize))
                 found.AddRange(await DescribeAsync(some, cancellationToken));
             if (page.Count < query.Limit) break;
@@ -84,6 +86,23 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         ? !question.IsHiddenFromPerson
         : caller.Roles.Any(role => question.Request.Addressee == TaskRequest.ToRole + role));
 
+    /// <summary>A client with a list of capabilities gets the questions of the tasks whose results it may read.</summary>
+    private async Task<List<TaskInfo>> SelectForKeyAsync(KeyLimits? key, List<TaskInfo> questions, CancellationToken cancellationToken)
+    {
+        if (key is not { HasCapabilities: true }) return questions;
+
+        var asking = await FindAskingAsync(questions, cancellationToken);
+        return questions.FindAll(question => key.MaySeeQuestion(question.Request, asking.GetValueOrDefault(question.Request.ParentId)?.Request));
+    }
+
+    private async Task<Dictionary<string, TaskInfo>> FindAskingAsync(IEnumerable<TaskInfo> questions, CancellationToken cancellationToken)
+    {
+        Dictionary<string, TaskInfo> asking = [];
+        foreach (var ids in questions.Select(question => question.Request.ParentId).Where(id => id != "").Distinct().Chunk(BatchSize))
+            foreach (var task in await tasks.FindAsync(new FindTasks { Ids = { ids }, Limit = ids.Length }, cancellationToken)) asking[task.Request.Id] = task;
+        return asking;
+    }
+
     /// <summary>A key proves no name, but the same rule holds for the name that its client gives.</summary>
     private static bool IsOwnApproval(TaskInfo question, Answer answer) => answer is { Text: Question.Yes, By: { Length: > 0 } by }
         && by == question.Owner && question.EndedAt == 0 && question.Request.Addressee.StartsWith(TaskRequest.ToRole, StringComparison.Ordinal);
@@ -94,13 +113,13 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
 
     internal async Task<OpenQuestion[]> DescribeAsync(TaskInfo[] questions, CancellationToken cancellationToken)
     {
-        var parents = questions.Select(question => question.Request.ParentId).Where(id => id != "").Distinct().ToList();
-        var asking = parents.Count == 0
-            ? []
-            : (await tasks.FindAsync(new FindTasks { Ids = { parents }, Limit = parents.Count }, cancellationToken)).ToDictionary(task => task.Request.Id);
-        return await Task.WhenAll(questions.Select(async task =>
+        var asking = await FindAskingAsync(questions, cancellationToken);
+        var texts = await Task.WhenAll(questions.Select(task => ReadAsync(task, cancellationToken)));
+        var approvals = questions.Where((_, index) => texts[index].Choices is [Question.Yes, Question.No]);
+        var calls = await tasks.Decisions.FindCallsAsync(approvals.Select(task => StoredIdOf(task.Request)));
+        return [.. questions.Zip(texts, (task, question) =>
         {
-            var (request, question) = (task.Request, await ReadAsync(task, cancellationToken));
+            var request = task.Request;
             return new OpenQuestion(
                 request.Id,
                 question.Text,
@@ -114,11 +133,14 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
                 Addressee = Addressee.Read(request.Addressee),
                 Person = request.Person == "" ? null : request.Person,
                 IsApproval = question.Choices is [Question.Yes, Question.No],
+                Call = calls.GetValueOrDefault(StoredIdOf(request)),
                 Edit = question.ShowEdit(),
                 Link = EditableQuestion.Is(request.Input) ? question.Link : null,
                 Schema = request.AnswerSchema == "" || FourEyes.IsDemanded(request) ? null : JsonElement.Parse(request.AnswerSchema),
             };
-        }));
+        })];
+
+        static string StoredIdOf(TaskRequest question) => TenantId.Add(Tenant.Current.Name, question.Id);
     }
 
     /// <summary>Answers with a value: a record or JSON that fits <see cref="OpenQuestion.Schema"/>, or an <see cref="ApprovalAnswer"/>.</summary>
@@ -133,9 +155,12 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
     public async Task<Answer> AnswerAsync(string questionId, string text, string? by = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(text);
+        if (text.Length > ApprovalForm.MaxAnswerLength && tasks.Options.Has(Change.AnswersHaveLimit)) throw ApprovalForm.TooLarge();
+
         var caller = Tenant.Current;
         var named = new FindTasks { Ids = { StoredIdsOf(questionId) }, Capability = Question.Capability, Limit = 2 };
         using var scope = caller.WithoutPerson();
+        using var unlimited = Tenant.Current.UseKey(null);
         if (caller.IsRestricted)
         {
             by ??= caller.Person;
@@ -147,6 +172,10 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         var task = await tasks.GetAsync(questionId, cancellationToken);
         if (task.Request.Capability != Question.Capability) throw new AgentNetException("invalid-request", $"Task '{questionId}' is not a question. See `agentnet inbox`.");
 
+        if (await SelectForKeyAsync(caller.Key, [task], cancellationToken) is [])
+            throw new AgentNetException("unknown-task", $"There is no question '{questionId}' for this client. Its list May limits its inbox.");
+        caller.Key?.RequireAddressee(task.Request.Addressee);
+
         var answer = FourEyes.Check(task, caller, Check(task, await ReadAsync(task, cancellationToken), text) with { By = by });
         if (IsOwnApproval(task, answer) && tasks.Options.Has(Change.OwnApprovalIsRefused))
             throw new AgentNetException(Problem.NotAllowed, $"'{by}' has asked for this, and cannot approve it. The question stays open for a colleague.");
@@ -154,6 +183,7 @@ public sealed class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> co
         try
         {
             var content = await tasks.SaveAsync(questionId, answer, cancellationToken);
+            content.Author = new AnswerAuthor { Name = caller.IsRestricted ? caller.Mark : caller.Key?.Client ?? "", IsPerson = caller.IsRestricted };
             await coordinator.ActorRef.AskSingletonAsync<QuestionAnswered>(
                 new AnswerQuestion { TaskId = Tenant.Current.Enter(questionId), Answer = content }, cancellationToken);
             if (answer.Arguments is not null) Audit?.Record(new AuditEntry("inbox.edit", questionId) { Client = caller.Mark, Tenant = caller.Name });

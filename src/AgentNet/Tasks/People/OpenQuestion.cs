@@ -20,6 +20,9 @@ public sealed record OpenQuestion(
     /// <summary>Whether the answers are "yes" and "no".</summary>
     public bool IsApproval { get; init; }
 
+    /// <summary>The call that waits for this approval, with all its arguments. Null if code has asked the question.</summary>
+    public ApprovalCall? Call { get; init; }
+
     /// <summary>The arguments that an <see cref="ApprovalAnswer"/> may change. If this is null, an edit is refused with edit-not-allowed.</summary>
     public ApprovalEdit? Edit { get; init; }
 

@@ -1,4 +1,5 @@
 using AgentNet.Common;
+using AgentNet.Common.Tenants;
 using AgentNet.People;
 
 namespace AgentNet.Tasks.People;
@@ -6,6 +7,8 @@ namespace AgentNet.Tasks.People;
 internal static class PeopleHosting
 {
     public static IServiceCollection AddPeople(this IServiceCollection services) => services
+        .AddSingleton<EmptyTenantRule>()
+        .AddStartCheck(provider => provider.GetRequiredService<EmptyTenantRule>().Register())
         .AddSingleton<AccountStore>()
         .AddSingleton<AccessTokenFinder>()
         .AddWithInternalConstructor<InboxClient>();

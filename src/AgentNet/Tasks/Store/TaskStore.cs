@@ -41,6 +41,8 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
 
     internal CostStore Costs { get; } = new(database);
 
+    internal DecisionStore Decisions { get; } = new(database);
+
     /// <summary>Returns the last turn of the coordinator whose ended and sleeping tasks are stored.</summary>
     public long GetStoredTurn() => long.Parse(database.Read(db => db.FindSetting(StoredTurn)) ?? "0");
 
@@ -72,7 +74,10 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
 
         // Rows in the order of their keys are added at the end of the table.
         var seal = database.Seal?.Texts;
-        var rows = tasks.Select(task => ToRow(seal?.Seal(task) ?? task)).OrderBy(row => row.Number).ToList();
+        var rows = tasks.Select(task => ToRow(seal?.Seal(task) ?? task)).ToList();
+        for (var index = 0; index < rows.Count; index++)
+            if (tasks[index].Request.IsQuestion) rows[index].Decision = await Decisions.DescribeAsync(tasks[index]);
+        rows = [.. rows.OrderBy(row => row.Number)];
         var parts = rows.Chunk(RowsAtOnce).ToList();
         try
         {
@@ -91,7 +96,9 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     private async Task<long> WriteAsync(IReadOnlyList<TaskRow> rows, long afterTurn, long turn, IEnumerable<Statement> statements)
     {
         var ended = rows.Any(row => row.WakeAt != 0) ? [.. rows.Where(row => row.WakeAt == 0)] : rows;
-        AuditRow[] audited = ended.Count == 0 ? [] : [AuditStore.Describe(ended)];
+        AuditRow[] audited = ended.Count == 0
+            ? []
+            : [.. ended.Select(row => row.Decision).OfType<AuditRow>().OrderBy(row => row.At), AuditStore.Describe(ended)];
         statements = [.. statements, .. TaskIndexStore.Add(TaskIndexStore.EntriesOf(rows)), .. TaskCountStore.Add(rows)];
 
         // Under load, reading the end of the audit log takes as long as storing 50 tasks. The last write is still in the store if its turn is.
@@ -101,7 +108,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
             var audit = known is null ? await _audit.InsertAsync(audited) : AuditStore.InsertAfter(known, audited);
             if (await database.WriteAsync([.. ChangeTurn(afterTurn, turn), .. audit, .. statements]) > 0)
             {
-                if (turn > afterTurn && audited is [var row]) _lastWrite = new LastWrite(turn, row, Stopwatch.GetTimestamp());
+                if (turn > afterTurn && audited is [.., var row]) _lastWrite = new LastWrite(turn, row, Stopwatch.GetTimestamp());
                 return turn;
             }
 

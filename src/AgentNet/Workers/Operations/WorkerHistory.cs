@@ -1,3 +1,4 @@
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
@@ -27,6 +28,9 @@ internal sealed class WorkerHistory(TaskHistories services, WorkToken work, Task
 
     /// <summary>The options with the defaults of the task. They are known once the history has been read.</summary>
     public TaskOptions Options { get; private set; } = null!;
+
+    /// <summary>Whether the rules judge a call again after its last yes.</summary>
+    public bool AsksRulesAgain { get; private set; }
 
     /// <summary>Held while rules judge a call, so that parallel calls see each other.</summary>
     public SemaphoreSlim Judging { get; } = new(1);
@@ -70,6 +74,7 @@ internal sealed class WorkerHistory(TaskHistories services, WorkToken work, Task
         var stored = await services.ReadOrInheritAsync(Request, cancellationToken);
         _nextRow = stored.NextRow;
         Options = services.OptionsOf(stored).Tasks;
+        AsksRulesAgain = services.OptionsOf(stored).Has(Change.RulesAreAskedAgain);
         return stored;
     }
 }

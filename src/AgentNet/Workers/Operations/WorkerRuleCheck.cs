@@ -19,10 +19,23 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
     {
         if (await history.UpdateAsync(workers, change => change.Stored.FindVerdict(begun.Slot), cancellationToken) is not { Asks: true } verdict) return null;
 
-        var ids = ApprovalRound.ListIds(verdict, TaskIds.OfCall(history.TaskId, begun.Slot, 1)).ToList();
-        foreach (var id in ids.Skip(1).Reverse())
-            if (await Services.FindAsync(id, cancellationToken) is not null) return id;
-        return ids[0];
+        // Only the ids of the questions are needed, which do not depend on the input.
+        var round = new ApprovalRound(verdict, history.Request, TaskIds.OfCall(history.TaskId, begun.Slot, 1), JsonElement.Parse("null"))
+        {
+            JudgeAgain = (recheck, _, _) => history.UpdateAsync(workers, change => change.Stored.FindVerdict(recheck.Key), cancellationToken),
+        };
+        string? latest = null;
+        while (round.IsOpen)
+        {
+            var id = round.CreateQuestion(Services.Clock.GetUtcNow()).Id;
+            if (await Services.FindAsync(id, cancellationToken) is not { } question) return latest ?? id;
+            if (question.EndedAt == 0) return id;
+
+            latest = id;
+            await round.NoteEndAsync(question.ToEnded(), Services.Payloads, cancellationToken);
+        }
+
+        return latest;
     }
 
     /// <summary>Returns the id of the question for which the sub-task must wait, or null. An approved one gets the input that the person has seen.</summary>
@@ -35,12 +48,16 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
             return null;
 
         var input = StoredVerdict.ReadInput(await Services.Payloads.ReadAsync(subTask.Input, cancellationToken));
-        var verdict = await JudgeAsync(judge, input, cancellationToken);
+        var verdict = await JudgeAsync(judge, input, recheck: null, cancellationToken);
         if (verdict?.Refusal is { } refusal) throw new AgentNetException(Problem.NotAllowed, refusal);
         if (verdict is not { Asks: true }) return null;
 
         var asked = verdict.RestoreInput(input);
-        for (var round = new ApprovalRound(verdict, history.Request, subTask.Id, asked); round.IsOpen;)
+        var round = new ApprovalRound(verdict, history.Request, subTask.Id, asked)
+        {
+            JudgeAgain = history.AsksRulesAgain ? (recheck, _, approved) => JudgeAsync(judge, approved, recheck, cancellationToken) : null,
+        };
+        while (round.IsOpen)
         {
             var request = round.CreateQuestion(Services.Clock.GetUtcNow());
             var question = await Services.FindAsync(request.Id, cancellationToken);
@@ -60,10 +77,10 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
         return null;
     }
 
-    private static StoredVerdict Add(HistoryChange change, StoredVerdict verdict)
+    private static StoredVerdict Add(HistoryChange change, params StoredVerdict[] verdicts)
     {
-        change.Begin(verdict.ToEntry());
-        return verdict;
+        foreach (var verdict in verdicts) change.Begin(verdict.ToEntry());
+        return verdicts[0];
     }
 
     private async Task AskAsync(TaskRequest question, CancellationToken cancellationToken)
@@ -78,8 +95,9 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
         }
     }
 
-    private async Task<StoredVerdict?> JudgeAsync(CallJudge judge, JsonElement input, CancellationToken cancellationToken)
+    private async Task<StoredVerdict?> JudgeAsync(CallJudge judge, JsonElement input, Recheck? recheck, CancellationToken cancellationToken)
     {
+        var key = recheck?.Key ?? begun.Slot;
         await history.Judging.WaitAsync(cancellationToken);
         try
         {
@@ -87,7 +105,7 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
             {
                 var (known, earlier, count) = await history.UpdateAsync(
                     workers,
-                    change => (change.Stored.FindVerdict(begun.Slot), change.Stored.ListPassedCalls(begun.Slot), change.Stored.VerdictCount),
+                    change => (change.Stored.FindVerdict(key), change.Stored.ListPassedCalls(key), change.Stored.VerdictCount),
                     cancellationToken);
                 if (known is not null && known.HoldsFor(history.Request, input)) return known;
                 if (!judge.HasRulesFor(history.Work.AgentId)) return null;
@@ -96,12 +114,16 @@ internal sealed class WorkerRuleCheck(WorkerHistory history, WorkerClient worker
                 var task = await Services.Tasks.GetAsync(history.TaskId, cancellationToken);
                 var call = new PendingCall(history.Request, history.Work.AgentId, begun.Name, input)
                 {
-                    EarlierVerdicts = earlier, Untrusted = [.. task.Untrusted?.Names ?? []], CancellationToken = cancellationToken,
+                    EarlierVerdicts = recheck?.SelectEarlier(earlier) ?? earlier,
+                    Approved = recheck?.Met ?? [],
+                    Untrusted = [.. task.Untrusted?.Names ?? []],
+                    CancellationToken = cancellationToken,
                 };
-                var verdict = await judge.JudgeAsync(begun.Slot, call);
+                var verdict = await judge.JudgeAsync(key, call);
+                var entries = recheck is null ? [verdict] : Recheck.ToEntries(verdict);
 
                 // Another node may have judged a call meanwhile, which the rules must see.
-                if (await history.UpdateAsync(workers, change => change.Stored.VerdictCount == count ? Add(change, verdict) : null, cancellationToken) is null)
+                if (await history.UpdateAsync(workers, change => change.Stored.VerdictCount == count ? Add(change, entries) : null, cancellationToken) is null)
                     continue;
 
                 if (verdict.Refusal is not null)

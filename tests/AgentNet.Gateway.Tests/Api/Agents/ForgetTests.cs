@@ -103,7 +103,7 @@ public sealed class ForgetTests : IDisposable
         var conversations = app.Services.GetRequiredService<ConversationClient>();
         foreach (var (tenant, name) in new[] { ("acme", "ada"), ("beta", "ada"), ("beta", "canada-ada"), ("beta", "eu~ada") })
         {
-            using (Tenant.Use(tenant)) await RunAsync(app, $"turn-{name.Length}", "echo", $"diary@{name}", "marlin");
+            using (Tenant.UseOrAll(tenant)) await RunAsync(app, $"turn-{name.Length}", "echo", $"diary@{name}", "marlin");
         }
 
         (await conversations.ForgetAndReportAsync("diary@ada")).Remains[0].ShouldContain("not deleted: diary@acme~ada, diary@beta~ada. ");

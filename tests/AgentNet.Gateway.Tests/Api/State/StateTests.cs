@@ -78,7 +78,7 @@ public sealed class StateTests(GatewayNode node)
     [Fact]
     public async Task Agents_cannot_change_the_keys_of_the_network()
     {
-        using var network = Tenant.Use("");
+        using var network = Tenant.UseAll();
         var state = _state.ForAgent("tester-1");
 
         (await Should.ThrowAsync<PermanentTaskException>(() => state.SetFieldAsync("blocked-clients", "shop", 1))).Code.ShouldBe("key-reserved");

@@ -138,7 +138,7 @@ public sealed class RandomWorkerProgramTests(ITestOutputHelper output) : IAsyncL
         /// <summary>Removes a worker that has ended, and ends its leases, which would take 20 s.</summary>
         public async Task RemoveAsync(string worker)
         {
-            using var network = Tenant.Use("");
+            using var network = Tenant.UseAll();
             await Services.GetRequiredService<AgentNet.Workers.WorkerClient>().LeaveAsync(worker);
             var coordinator = Services.GetRequiredService<IRequiredActor<Coordinator>>().ActorRef;
             var open = await coordinator.Ask<TasksFound>(new FindTasks { States = { TaskState.Assigned, TaskState.InProgress }, Limit = 1000 });

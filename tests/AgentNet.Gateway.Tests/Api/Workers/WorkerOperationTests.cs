@@ -42,7 +42,7 @@ public sealed class WorkerOperationTests(WorkerNode node) : IClassFixture<Worker
         var workers = node.Services.GetRequiredService<WorkerClient>();
 
         // Requests of workers have no tenant.
-        using var network = Tenant.Use("");
+        using var network = Tenant.UseAll();
         foreach (var count in Enumerable.Range(1, 3))
         {
             var step = new OperationBody("pay", Count: count, Result: new RawJson("1"u8.ToArray())).ToOperation(new ClaimsPrincipal());

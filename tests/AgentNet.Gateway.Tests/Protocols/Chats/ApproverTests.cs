@@ -175,7 +175,7 @@ public sealed class ApproverTests(InboxApplication app) : IClassFixture<InboxApp
     [Fact]
     public async Task A_long_inbox_has_pages()
     {
-        using (Tenant.Use(_tenant))
+        using (Tenant.UseOrAll(_tenant))
         {
             var tasks = app.Services.GetRequiredService<TaskClient>();
             await tasks.SubmitAsync([.. Enumerable.Range(1, 26).Select(number => new TaskRequest

@@ -21,7 +21,7 @@ public sealed class DeclaredResourcesTests
         await Wait.UntilAsync(() => registry.View.GetPool("painter"), agents => agents.All(agent => registry.NodeNameOf(agent) == "n2"));
         (await tasks.RunAsync(new TaskRequest { Capability = "paint" })).State.ShouldBe(TaskState.Completed);
 
-        using (Tenant.Use("")) await Wait.UntilAsync(() => network.Get<SharedState>().FindAsync("node-resources"), found => found is not null);
+        using (Tenant.UseAll()) await Wait.UntilAsync(() => network.Get<SharedState>().FindAsync("node-resources"), found => found is not null);
         await network.Nodes[1].StopAsync();
         var waiting = await tasks.SubmitAsync(new TaskRequest { Capability = "paint" });
         await Wait.UntilAsync(

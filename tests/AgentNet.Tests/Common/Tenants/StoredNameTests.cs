@@ -74,7 +74,7 @@ public sealed class StoredNameTests(StoredNameTests.Node node) : IClassFixture<S
         (await UseAsync("", "list state", "acme")).ShouldBe("0");
         (await UseAsync("", "write state", "blocked-clients")).ShouldBe("key-reserved");
         using var bob = CurrentPerson.Use("bob");
-        using var none = Tenant.Use("");
+        using var none = Tenant.UseAll();
         (await state.ListAsync("acme")).ShouldBeEmpty();
         (await Should.ThrowAsync<AgentNetException>(() => state.GetAsync<string>("acme~listed"))).Code.ShouldBe("invalid-id");
     }
@@ -120,7 +120,7 @@ public sealed class StoredNameTests(StoredNameTests.Node node) : IClassFixture<S
     {
         using (Tenant.Use("retail")) await Tasks.RunAsync(new TaskRequest(People.Clerk.Request("note", "fail", "turn", "notes@todo")) { Person = "ann" });
 
-        using var all = Tenant.Use("");
+        using var all = Tenant.UseAll();
         var retry = await node.Network.Get<RetryClient>().RetryAsync("retail~turn");
 
         (await Tasks.GetAsync(retry.RetryId)).Request.Agent.ShouldBe($"notes@retail~{Ann}:todo");
@@ -128,7 +128,7 @@ public sealed class StoredNameTests(StoredNameTests.Node node) : IClassFixture<S
 
     private async Task<string?> UseAsync(string tenant, string way, string name)
     {
-        using var scope = Tenant.Use(tenant);
+        using var scope = Tenant.UseOrAll(tenant);
         using var bob = CurrentPerson.Use("bob");
         return await Tasks.CallAsync<string>("use", new Wish(way, name), new() { MaxRetries = 0 });
     }

@@ -52,7 +52,7 @@ public sealed class ScoreComparisonTests
 
         async Task VoteAsync(string tenant)
         {
-            using var scope = Tenant.Use(tenant);
+            using var scope = Tenant.UseOrAll(tenant);
             await network.Get<TaskClient>().CallAsync<string>("greet", "Ada", new() { Id = "a" });
             await network.Get<ScoreClient>().VoteAsync("a", isUp: true);
         }

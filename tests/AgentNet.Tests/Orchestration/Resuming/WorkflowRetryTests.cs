@@ -28,7 +28,7 @@ public sealed class WorkflowRetryTests(WorkflowRetryTests.Node node) : IClassFix
     [NotUnder(Profile.Tenant, "It has a tenant of its own.")]
     public async Task Finished_stages_and_items_are_kept_through_several_retries(string tenant)
     {
-        using var scope = Tenant.Use(tenant);
+        using var scope = Tenant.UseOrAll(tenant);
         await FailAsync("items", ["b", "mail"], """
               - { id: list, capability: work, input: [a, b, c] }
               - { id: each, capability: work, map: "${stages.list.result}", input: "${item}" }

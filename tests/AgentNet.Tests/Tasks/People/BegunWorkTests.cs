@@ -86,7 +86,7 @@ public sealed class BegunWorkTests : IAsyncLifetime
     public async Task An_agent_without_a_person_uses_stored_names_only_with_earlier_defaults_or_on_purpose(string defaults, string name, string? code)
     {
         await StartAsync(defaults);
-        using var none = Tenant.Use("");
+        using var none = Tenant.UseAll();
 
         var ended = await Tasks.RunAsync(Request("talk", name));
 

@@ -24,6 +24,24 @@ public sealed class ForgetPersonTests : IAsyncLifetime
     public async Task DisposeAsync() => await _network.DisposeAsync();
 
     [Fact]
+    public async Task A_decision_loses_only_what_is_personal()
+    {
+        var inbox = _network.Get<InboxClient>();
+        using (CurrentPerson.Use(Alice)) await Tasks.SubmitAsync(Request("serve", "staff", "asks"));
+        var question = (await Wait.UntilAsync(() => inbox.GetAsync(), found => found.Count == 1))[0];
+        using (CurrentPerson.Use("sam", "staff")) await inbox.AnswerAsync(question.Id, "no, too late");
+        var whole = (await Wait.UntilAsync(() => inbox.ListDecisionsAsync(), found => found.Count == 1))[0];
+        (whole.Outcome, whole.By, whole.Person, whole.Reason).ShouldBe((DecisionOutcome.Denied, "sam", Alice, "too late"));
+
+        await Conversations.ForgetPersonAsync(Alice);
+        var left = whole with { Text = null, Person = null, Reason = null };
+        (await inbox.ListDecisionsAsync()).ShouldBe([left]);
+
+        await Conversations.ForgetPersonAsync("sam");
+        (await inbox.ListDecisionsAsync()).ShouldBe([left with { By = null }]);
+    }
+
+    [Fact]
     public async Task All_of_a_person_is_deleted_and_nothing_of_others()
     {
         using (CurrentPerson.Use(Alice)) await Tasks.RunAsync(Request("who", "old words", "expired", "clerk@old"));
@@ -64,7 +82,7 @@ public sealed class ForgetPersonTests : IAsyncLifetime
     public async Task The_same_id_in_a_tenant_is_another_person()
     {
         var options = new TaskCallOptions { Person = Alice, Agent = "clerk@t1" };
-        using var network = Tenant.Use("");
+        using var network = Tenant.UseAll();
         using (Tenant.Use("shop")) await Tasks.CallAsync<string>("who", "x", options);
         await Wait.UntilAsync(() => _network.Get<TaskStore>().CountAsync(new FindTasks()), count => count == 1);
 

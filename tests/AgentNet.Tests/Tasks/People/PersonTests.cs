@@ -70,7 +70,7 @@ public sealed class PersonTests : IAsyncLifetime
     [InlineData("", "bob", "")]
     public async Task The_stored_names_of_another_person_lead_nowhere(string aliceTenant, string intruder, string intruderTenant)
     {
-        using (Tenant.Use(aliceTenant))
+        using (Tenant.UseOrAll(aliceTenant))
         using (CurrentPerson.Use("alice"))
         {
             await RunAsync(Request("who", "secret", "ended", "clerk@t1"));
@@ -78,9 +78,9 @@ public sealed class PersonTests : IAsyncLifetime
             await Wait.UntilAsync(() => _network.Get<InboxClient>().GetAsync(), found => found.Count == 1);
         }
 
-        using var all = Tenant.Use("");
+        using var all = Tenant.UseAll();
         var stored = await Tasks.FindAsync(new FindTasks { Limit = 9 });
-        using (Tenant.Use(intruderTenant))
+        using (Tenant.UseOrAll(intruderTenant))
         using (CurrentPerson.Use(intruder, "staff"))
         {
             (await Tasks.FindAsync(new FindTasks { Person = "alice", Limit = 9 })).ShouldBeEmpty();

@@ -10,12 +10,15 @@ namespace AgentNet.Gateway.Protocols.Chats.Approvals;
 /// <summary>The routes of one inbox. <see cref="InboxClient"/> decides which questions the person may answer, and each route asks it first.</summary>
 internal sealed class ApproverEndpoints(AgentInboxOptions options)
 {
+    private const int DecisionsPerPage = 25;
+
     public void Map(RouteGroupBuilder group)
     {
         Map("GET", "/questions", ListAsync);
         Map("GET", "/questions/{question}", GetAsync);
         Map("POST", "/questions/{question}", AnswerAsync);
         Map("GET", "/questions/{question}/files/{file}", GetFileAsync);
+        Map("GET", "/decisions", ListDecisionsAsync);
 
         void Map(string method, string path, Func<HttpContext, InboxClient, Task<IResult>> handle) => group
             .MapMethods(path, [method], (HttpContext http, InboxClient inbox) => handle(http, inbox))
@@ -64,6 +67,26 @@ internal sealed class ApproverEndpoints(AgentInboxOptions options)
 
         var questions = page.Questions.Select(question => InboxItem.Of(question, names.GetValueOrDefault(question.Person ?? "")));
         return GatewayJson.Answer(new { questions, page.Version, nextPageToken = page.HasMore ? $"{page.Questions[^1].Number}" : null });
+    }
+
+    private async Task<IResult> ListDecisionsAsync(HttpContext http, InboxClient inbox)
+    {
+        var before = new Query(http, "pageToken").Number("pageToken", long.MaxValue);
+        var found = await inbox.ListDecisionsAsync(before, DecisionsPerPage + 1, http.RequestAborted);
+
+        // A decision does not know its chat.
+        var showsArguments = options.ShowArguments ?? MappedRoutes.Of(http).AgentsWithHiddenCalls.Count == 0;
+        List<Decision> decisions = [];
+        foreach (var decision in found.Take(DecisionsPerPage))
+        {
+            decisions.Add(decision with
+            {
+                By = await FindNameAsync(http, decision.By) ?? decision.By,
+                Arguments = showsArguments && decision.Addressee != Addressee.Person ? decision.Arguments : null,
+            });
+        }
+
+        return GatewayJson.Answer(new { decisions, nextPageToken = found.Count > DecisionsPerPage ? $"{decisions[^1].Number}" : null });
     }
 
     private async Task<IResult> GetAsync(HttpContext http, InboxClient inbox)

@@ -22,7 +22,11 @@ internal sealed record QuestionBackground(string Conversation, QuestionBackgroun
 
         var (services, stop, person) = (http.RequestServices, http.RequestAborted, question.Person ?? "");
         using var scope = Tenant.Current.WithoutPerson();
-        if (await services.GetRequiredService<TaskClient>().FindThreadTaskAsync(question.TaskId, person, stop) is not { } task) return None;
+        var task = await services.GetRequiredService<TaskClient>().FindThreadTaskAsync(question.TaskId, person, stop);
+        string[] agents = [AgentId.PoolOf(task?.Request.Agent ?? question.AgentId ?? ""), task?.Request.Capability ?? ""];
+        var showsCall = options.ShowArguments ?? !MappedRoutes.Of(http).AgentsWithHiddenCalls.Overlaps(agents);
+        var call = showsCall && question.Call is { } recorded ? new WaitingCall(recorded.Tool, recorded.Arguments) { Approvers = recorded.Approvers } : null;
+        if (task is null) return None with { Call = call };
 
         var conversation = task.Request.Agent;
         var stored = TranscriptClient.OwnerOf(conversation);
@@ -31,10 +35,10 @@ internal sealed record QuestionBackground(string Conversation, QuestionBackgroun
         // The earlier exchanges of a conversation that is not the requester's own may be about other people.
         var count = person != "" && PersonId.FindInAgent(stored) == PersonId.MarkOf(person) ? Math.Max(1, options.MaxExchanges) : 1;
         var found = await services.GetRequiredService<TranscriptClient>().GetAsync(conversation, task.Number + 1, count, stop);
-        if (found is not [.., var asking] || asking.Position != task.Number) return None;
+        if (found is not [.., var asking] || asking.Position != task.Number) return None with { Call = call };
 
-        WaitingCall? call = null;
-        if (options.ShowArguments ?? !MappedRoutes.Of(http).AgentsWithHiddenCalls.Overlaps([AgentId.PoolOf(conversation), task.Request.Capability]))
+        // A question that a function asks itself has no record, and neither has one of an earlier release.
+        if (showsCall && call is null)
         {
             var open = await services.GetRequiredService<ExchangeQuestions>().FindAsync(asking.TaskId, asking.Calls, stop);
             var callId = open.FirstOrDefault(one => one.Question.Number == question.Number).CallId;
@@ -50,7 +54,11 @@ internal sealed record QuestionBackground(string Conversation, QuestionBackgroun
     public bool Shows(string fileId) => Exchanges.SelectMany(exchange => exchange.Message?.Files ?? [])
         .Any(file => file.Url.EndsWith($"/files/{Uri.EscapeDataString(fileId)}", StringComparison.Ordinal));
 
-    internal sealed record WaitingCall(string Name, JsonElement Arguments);
+    internal sealed record WaitingCall(string Name, JsonElement Arguments)
+    {
+        /// <inheritdoc cref="ApprovalCall.Approvers"/>
+        public IReadOnlyList<string>? Approvers { get; init; }
+    }
 
     /// <param name="Message">Null if the agent has written first.</param>
     internal sealed record Words(MessageView? Message, IReadOnlyList<string> Answers)

@@ -1,4 +1,5 @@
 // The requests of a chat and of an inbox. docs/ai/chat.md and docs/ai/inbox.md describe them.
+import { parse, stringify } from "./json.js";
 
 /**
  * @typedef {{ url: string, mediaType: string, name?: string }} ChatFile
@@ -78,7 +79,7 @@ export class ChatApi {
     let response;
     try {
       const headers = { ...body && { "Content-Type": "application/json" }, ...this.#token && { Authorization: `Bearer ${await this.#token()}` } };
-      response = await fetch(new URL(path, this.#root), { method, headers, body: body && JSON.stringify(body), signal });
+      response = await fetch(new URL(path, this.#root), { method, headers, body: body && stringify(body), signal });
     } catch (error) {
       throw new Refusal("unreachable", `${error}`);
     }
@@ -89,7 +90,7 @@ export class ChatApi {
 
   /** @param {string} path @param {AbortSignal} [signal] */
   async get(path, signal) {
-    return (await this.request(path, { signal })).json().catch(error => Promise.reject(new Refusal("unreachable", `${error}`)));
+    return (await this.request(path, { signal })).text().then(parse).catch(error => Promise.reject(new Refusal("unreachable", `${error}`)));
   }
 
   /**
@@ -110,7 +111,7 @@ export class ChatApi {
 
         const lines = (rest + value).split("\n");
         rest = lines.pop() ?? "";
-        for (const line of lines) if (line.startsWith("data: {")) handle(JSON.parse(line.slice("data: ".length)));
+        for (const line of lines) if (line.startsWith("data: {")) handle(parse(line.slice("data: ".length)));
       }
     } finally {
       close();

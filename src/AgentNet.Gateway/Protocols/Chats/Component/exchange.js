@@ -1,5 +1,6 @@
 // Shows one message with its answer.
 import { button, create, link, patch } from "./dom.js";
+import { stringify } from "./json.js";
 import { showMarkdown } from "./markdown.js";
 import { createQuestion } from "./question.js";
 import { explain, fill, lookUp } from "./texts.js";
@@ -27,7 +28,7 @@ const pictureTypes = ["image/png", "image/jpeg", "image/gif", "image/webp"];
 const shownTexts = new WeakMap();
 
 /** @type {(value: unknown) => string} */
-export const format = value => typeof value === "string" ? value : JSON.stringify(value, null, 2);
+export const format = value => typeof value === "string" ? value : stringify(value, 2);
 
 /** @param {Pick<Chat, "api" | "texts" | "attempt">} chat @param {ChatFile} file */
 function createFile({ api, texts, attempt }, file) {

@@ -2,16 +2,17 @@ import { button, create, patch } from "./dom.js";
 import { createFiles, format, nameOfTool } from "./exchange.js";
 import { Inbox } from "./inbox.js";
 import { createQuestion, toWords } from "./question.js";
-import { explain, fill, formatTime } from "./texts.js";
+import { explain, fill, formatTime, lookUp, markInvisible } from "./texts.js";
 
 /** @import { ChatApi } from "./api.js" */
 /** @import { Part } from "./dom.js" */
-/** @import { Details, Item } from "./inbox.js" */
+/** @import { Decision, Details, Item } from "./inbox.js" */
 /** @import { Texts } from "./texts.js" */
-/** @typedef {{ id: string, isAnswering?: boolean }} Opened */
+/** @typedef {{ id?: string, isAnswering?: boolean }} Opened A question, or without an id the past decisions. */
 
 /** @type {(facts: [string, string | undefined][]) => Element} */
-const createFacts = facts => create("dl", {}, ...facts.flatMap(([name, value]) => value ? [create("dt", {}, name), create("dd", {}, value)] : []));
+const createFacts = facts => create("dl", {}, ...facts.flatMap(([name, value]) =>
+  value ? [create("dt", {}, markInvisible(name)), create("dd", {}, markInvisible(value))] : []));
 
 /** @type {(title: string, ...content: Element[]) => Element} */
 const createPart = (title, ...content) =>
@@ -33,6 +34,7 @@ export class InboxView {
   #alert = create("p", { class: "error", role: "alert" });
   #connection = create("p", { class: "status", role: "status" });
   #back;
+  #past;
   #list;
   #details;
   #inbox;
@@ -44,9 +46,10 @@ export class InboxView {
     this.#api = api;
     this.#texts = texts;
     this.#back = button(texts.allQuestions, () => this.#showList(""));
+    this.#past = button(texts.decisions, () => this.#showDecisions(""));
     this.#list = create("div", { class: "threads", part: "list", role: "group", "aria-label": texts.inbox, tabindex: 0 });
     this.#details = create("div", { class: "opened", part: "details", role: "group", "aria-label": texts.question, tabindex: 0 });
-    const bar = create("div", { class: "bar row", part: "bar" }, this.#count, this.#back);
+    const bar = create("div", { class: "bar row", part: "bar" }, this.#count, this.#back, this.#past);
     const notices = create("div", { class: "notices" }, this.#connection, this.#result, this.#alert);
     this.element = create("div", { class: "chat inbox" }, bar, notices, this.#list, this.#details);
     this.#inbox = new Inbox(api, () => this.#update());
@@ -62,7 +65,7 @@ export class InboxView {
   /** @param {Opened | undefined} opened @param {string} result */
   #switchTo(opened, result) {
     this.#opened = opened;
-    this.#list.hidden = !!opened;
+    this.#list.hidden = this.#past.hidden = !!opened;
     this.#details.hidden = this.#back.hidden = !opened;
     this.#details.replaceChildren(create("p", { class: "empty" }, this.#texts.loading));
     this.#result.textContent = result;
@@ -88,6 +91,29 @@ export class InboxView {
     }
   }
 
+  /** @param {string} pageToken */
+  async #showDecisions(pageToken) {
+    const [opened, texts] = [{}, this.#texts];
+    this.#switchTo(opened, "");
+    this.#details.focus();
+    try {
+      const { decisions, nextPageToken } = await this.#inbox.readDecisions(pageToken);
+      const older = nextPageToken ? [button(texts.olderDecisions, () => this.#showDecisions(nextPageToken))] : [];
+      const shown = decisions.length ? decisions.map(decision => this.#createDecision(decision)) : [create("p", { class: "empty" }, texts.noDecisions)];
+      if (this.#opened === opened) this.#details.replaceChildren(...shown, ...older);
+    } catch (refusal) {
+      this.#showRefusal(opened, refusal);
+    }
+  }
+
+  /** @param {Decision} decision */
+  #createDecision({ at, outcome, questionId, by, tool, text, reason, arguments: values, edited }) {
+    const names = edited?.map(name => values ? `${toWords(name)} ${format(values[name])}` : toWords(name)).join(", ");
+    const lines = [text ?? tool ?? questionId, names && fill(this.#texts.edited, { names }), reason].filter(line => !!line);
+    const title = [this.#texts.outcomes[outcome], by, formatTime(at)].filter(Boolean).join(" · ");
+    return createPart(title, ...lines.map(line => create("p", { class: "plain" }, markInvisible(`${line}`))));
+  }
+
   /** @param {Opened} opened @param {any} refusal */
   #showRefusal(opened, refusal) {
     if (this.#opened !== opened) return;
@@ -97,10 +123,10 @@ export class InboxView {
     this.#details.replaceChildren(create("p", { class: "empty", role: "alert" }, text));
   }
 
-  /** @param {Opened} opened @param {object} answer */
-  async #answer(opened, answer) {
+  /** @param {Opened} opened @param {string} id @param {object} answer */
+  async #answer(opened, id, answer) {
     opened.isAnswering = true;
-    const isHeld = await this.#inbox.answer(opened.id, answer).finally(() => opened.isAnswering = false);
+    const isHeld = await this.#inbox.answer(id, answer).finally(() => opened.isAnswering = false);
     const result = isHeld ? this.#texts.answerHeld : this.#texts.answerSent;
     if (this.#opened === opened) this.#showList(result);
     else this.#result.textContent = result;
@@ -126,7 +152,7 @@ export class InboxView {
     if (this.#connection.textContent !== connection) this.#connection.textContent = connection;
 
     // A question that the list lacks may be on another page, so the node decides whether it is closed.
-    if (opened && page && version !== this.#version && !opened.isAnswering && !questions.some(({ id }) => id === opened.id))
+    if (opened?.id && page && version !== this.#version && !opened.isAnswering && !questions.some(({ id }) => id === opened.id))
       this.#inbox.read(opened.id).catch(refusal => refusal.code === "unknown-task" && !opened.isAnswering && this.#showRefusal(opened, refusal));
     this.#version = version;
   }
@@ -134,7 +160,8 @@ export class InboxView {
   /** @param {Item} question */
   #createRow({ id, text, person, personName, agent, askedAt }) {
     const about = create("small", {}, [personName ?? person ?? agent, formatTime(askedAt)].filter(Boolean).join(" · "));
-    const open = create("button", { type: "button", class: "thread", onclick: () => this.#open(id) }, create("span", { class: "excerpt" }, text), about);
+    const excerpt = create("span", { class: "excerpt" }, markInvisible(text));
+    const open = create("button", { type: "button", class: "thread", onclick: () => this.#open(id) }, excerpt, about);
     return create("li", {}, open);
   }
 
@@ -146,7 +173,7 @@ export class InboxView {
 
     /** @type {(style: string, speaker: string, text: string, files?: Element | false) => Element} */
     const createWords = (style, speaker, text, files) => create("div", { class: style, part: style },
-      create("span", { class: "unseen" }, speaker), text && create("p", { class: "plain" }, text), files);
+      create("span", { class: "unseen" }, speaker), text && create("p", { class: "plain" }, markInvisible(text)), files);
     const chat = { api: this.#api, texts, attempt };
     const speaker = fill(texts.speaker, { name: requester ?? texts.unknownRequester });
     const words = exchanges.flatMap(({ message, answers }) => [
@@ -155,11 +182,15 @@ export class InboxView {
     ]);
 
     const values = createFacts(Object.entries(call?.arguments ?? {}).map(([name, value]) => [toWords(name), format(value) || '""']));
+    const approvers = (call?.approvers ?? []).map(name => name.replace(/^role:/, "")).map(role => lookUp(texts.roles, role) ?? role);
     return [
-      createFacts([[texts.requester, requester], [texts.askingAgent, question.agent], [texts.askedAt, formatTime(question.askedAt)]]),
+      createFacts([
+        [texts.requester, requester], [texts.askingAgent, question.agent], [texts.askedAt, formatTime(question.askedAt)],
+        [texts.approvers, approvers.length > 1 ? approvers.join(", ") : undefined],
+      ]),
       words.length > 0 && createPart(texts.background, ...words),
       call && createPart(fill(texts.waitingCall, { name: nameOfTool(texts, call.name) }), ...values.hasChildNodes() ? [values] : []),
-      createQuestion(texts, question, answer => this.#answer(opened, answer)),
+      createQuestion(texts, question, answer => this.#answer(opened, question.id, answer)),
     ].filter(part => !!part);
   }
 }

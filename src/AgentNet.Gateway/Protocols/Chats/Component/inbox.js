@@ -3,7 +3,10 @@ import { delay, maxWait, Refusal, retryDelay } from "./api.js";
 /** @import { ChatApi, Message, Question } from "./api.js" */
 /**
  * @typedef {Question & { askedAt: string, person?: string, personName?: string, agent?: string }} Item
- * @typedef {{ question: Item, call?: { name: string, arguments: object }, exchanges: { message?: Message, answers: string[] }[] }} Details
+ * @typedef {{ question: Item, call?: { name: string, arguments: object, approvers?: string[] },
+ *   exchanges: { message?: Message, answers: string[] }[] }} Details
+ * @typedef {{ at: string, outcome: "approved" | "denied" | "expired", questionId: string, by?: string, tool?: string, text?: string, reason?: string,
+ *   arguments?: Record<string, unknown>, edited?: string[] }} Decision
  */
 
 // However many questions arrive, the list is read at most once in this time.
@@ -54,6 +57,11 @@ export class Inbox {
   /** @param {string} id @returns {Promise<Details>} */
   read(id) {
     return this.#api.get(pathOf(id), AbortSignal.any([this.#closed.signal, AbortSignal.timeout(maxWait)]));
+  }
+
+  /** @param {string} pageToken @returns {Promise<{ decisions: Decision[], nextPageToken?: string }>} */
+  readDecisions(pageToken) {
+    return this.#api.get(`decisions?pageToken=${pageToken}`, AbortSignal.any([this.#closed.signal, AbortSignal.timeout(maxWait)]));
   }
 
   /** Returns whether the task that has asked is held. @param {string} id @param {object} answer @returns {Promise<boolean>} */

@@ -1,10 +1,12 @@
 // The form of a question: an approval, a link to connect an account, a choice, a text, or the fields of a JSON Schema.
 import { button, create, link } from "./dom.js";
-import { explain, fill, formatTime } from "./texts.js";
+import { parse, stringify } from "./json.js";
+import { explain, fill, formatTime, markInvisible } from "./texts.js";
 
 /** @import { Question, Schema } from "./api.js" */
 /** @import { Texts } from "./texts.js" */
-/** @typedef {{ name: string, label: Element, read: () => unknown }} Field */
+/** @typedef {{ name: string, label: Element, control: Control, isTouched: () => boolean, read: () => unknown }} Field */
+/** @typedef {HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement} Control */
 
 /** @type {(name: string) => string} */
 export const toWords = name => name.replace(/_|(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase().replace(/^./, first => first.toUpperCase());
@@ -12,7 +14,7 @@ export const toWords = name => name.replace(/_|(?<=[a-z])(?=[A-Z])/g, " ").toLow
 /**
  * Returns a control for a value, and a function that reads it. The value of an empty control is undefined.
  * @param {Texts} texts @param {Schema} schema @param {boolean} required @param {unknown} value
- * @returns {[HTMLElement, () => unknown]}
+ * @returns {[Control, () => unknown]}
  */
 function createControl(texts, schema, required, value) {
   const types = [schema.type].flat();
@@ -25,9 +27,16 @@ function createControl(texts, schema, required, value) {
   }
 
   if (types.includes("integer") || types.includes("number")) {
-    const limits = { min: schema.minimum, max: schema.maximum, step: types.includes("integer") ? 1 : "any" };
+    const limits = { min: schema.minimum?.toString(), max: schema.maximum?.toString(), step: types.includes("integer") ? 1 : "any" };
     const input = create("input", { type: "number", required, value: `${value ?? ""}`, ...limits });
-    return [input, () => input.value ? input.valueAsNumber : undefined];
+    return [input, () => !input.value ? undefined : /^-?(0|[1-9]\d*)(\.\d+)?$/.test(input.value) ? parse(input.value) : input.valueAsNumber];
+  }
+
+  if (types.includes("string") && typeof value === "string" && schema.format !== "date") {
+    const area = create("textarea", { rows: Math.min(value.split("\n").length, 12), maxlength: schema.maxLength }, value);
+
+    // A text area ends all lines with a line feed.
+    return [area, () => value.includes("\r\n") && !/(^|[^\r])\n/.test(value) ? area.value.replaceAll("\n", "\r\n") : area.value];
   }
 
   if (types.includes("string")) {
@@ -35,11 +44,11 @@ function createControl(texts, schema, required, value) {
     return [input, () => input.value || (value ? "" : undefined)];
   }
 
-  const area = create("textarea", { required }, JSON.stringify(value));
+  const area = create("textarea", { required }, stringify(value));
   area.addEventListener("input", () => area.setCustomValidity(""));
   return [area, () => {
     try {
-      return area.value.trim() ? JSON.parse(area.value) : undefined;
+      return area.value.trim() ? parse(area.value) : undefined;
     } catch {
       return area.setCustomValidity(texts.invalidJson);
     }
@@ -50,7 +59,10 @@ function createControl(texts, schema, required, value) {
 function createField(texts, name, schema, required, value) {
   const [control, read] = createControl(texts, schema, required, value);
   const hint = schema.description && create("small", {}, schema.description);
-  return { name, read, label: create("label", {}, schema.title ?? toWords(name), hint, control) };
+  const shown = control.value;
+  const marked = markInvisible(shown);
+  const warning = marked !== shown && create("small", { class: "plain" }, fill(texts.hasInvisible, { text: marked }));
+  return { name, read, control, isTouched: () => control.value !== shown, label: create("label", {}, schema.title ?? toWords(name), hint, control, warning) };
 }
 
 /** @type {(texts: Texts, schema?: Schema, values?: Record<string, unknown>) => Field[]} */
@@ -69,7 +81,7 @@ export function createQuestion(texts, question, answer) {
   const text = question.link ? question.text.replace(`: ${question.link}`, ".") : question.text;
   const content = question.link ? consent() : question.isApproval ? approval() : question.choices?.length ? choice(question.choices) : fields();
   const deadline = until && create("small", {}, fill(texts.answerUntil, { time: until }));
-  form.append(create("fieldset", {}, create("legend", {}, text), ...content, deadline, error));
+  form.append(create("fieldset", {}, create("legend", {}, markInvisible(text)), ...content, deadline, error));
   return form;
 
   /** @param {object} body @param {boolean} [isChecked] */
@@ -91,9 +103,11 @@ export function createQuestion(texts, question, answer) {
     const edits = createFields(texts, question.edit?.schema, proposed);
     const reason = create("input", { maxlength: 2000 });
     const approve = () => {
-      const changed = edits.map(field => /** @type {const} */ ([field.name, field.read()]))
-        .filter(([name, value]) => JSON.stringify(value ?? null) !== JSON.stringify(proposed[name] ?? null)).map(([name, value]) => [name, value ?? null]);
-      return send({ answer: "yes", reason: reason.value || undefined, arguments: changed.length ? Object.fromEntries(changed) : undefined }, true);
+      // A control cannot hold every value exactly, so only touched fields are checked and sent.
+      const touched = edits.filter(field => field.isTouched());
+      const changed = touched.map(field => [field.name, field.read() ?? null]);
+      if (edits.some(field => (touched.includes(field) || field.control.validity.badInput) && !field.control.reportValidity())) return;
+      return send({ answer: "yes", reason: reason.value || undefined, arguments: changed.length ? Object.fromEntries(changed) : undefined });
     };
     const decline = () => send({ answer: "no", reason: reason.value || undefined });
     const buttons = create("div", { class: "row" }, button(texts.approve, approve, "primary"), button(texts.decline, decline));

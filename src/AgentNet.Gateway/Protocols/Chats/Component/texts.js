@@ -66,6 +66,7 @@ export const defaultTexts = {
   sendAnswer: "Send answer",
   answerUntil: "Please answer by {time}.",
   invalidJson: "Write this as JSON.",
+  hasInvisible: "This has invisible characters: {text}",
   yes: "Yes",
   no: "No",
 
@@ -86,6 +87,12 @@ export const defaultTexts = {
   unknownRequester: "Requester",
   answerSent: "Your answer is stored.",
   answerHeld: "Your answer is stored, but the work cannot go on until the operators of this service have looked at it.",
+  approvers: "Approvals needed",
+  decisions: "Past decisions",
+  noDecisions: "There are no decisions yet.",
+  olderDecisions: "Show older decisions",
+  outcomes: { approved: "Approved", denied: "Declined", expired: "Expired" },
+  edited: "Changed: {names}",
   questionClosed: "This question is no longer open. It was answered or withdrawn, or it has expired.",
 
   reconnecting: "The connection is lost. Trying again …",
@@ -120,3 +127,9 @@ export const lookUp = (words, name) => Object.hasOwn(words, name) ? words[name] 
 
 /** @type {(time: string) => string} */
 export const formatTime = time => new Date(time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
+
+// Emoji and several scripts need joiners and selectors after their characters.
+const invisible = /(?![\t\n\r]|(?<=\P{ASCII})(?:\u200c|\u200d|\ufe0e|\ufe0f))[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
+
+/** Shows the characters that an approver could not see, or that reverse the text around them. @type {(text: string) => string} */
+export const markInvisible = text => text.replace(invisible, found => `\\u{${found.codePointAt(0)?.toString(16)}}`);

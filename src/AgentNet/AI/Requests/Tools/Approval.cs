@@ -2,8 +2,10 @@ using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.Durable;
+using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;
+using AgentNet.Tasks.People;
 using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
@@ -15,57 +17,24 @@ internal static class Approval
     public const string QuestionValue = "question";
     public const string AgentValue = "agent";
 
+    /// <summary>Asks about a function that needs an approval by itself. A rule that asks too shares its questions.</summary>
     /// <param name="call">Null if the function was not called through a known loop.</param>
     /// <param name="appliesEdits">Whether the caller runs the function with the arguments of the answer. Otherwise edits are refused.</param>
     public static Task<Answer> AskAsync(TaskContext context, ModelCall? call, AIFunction function, AIFunctionArguments arguments, bool appliesEdits) =>
-        ObserveAsync(call, async () =>
-        {
-            var addressed = function.GetService<AddressedFunction>();
-            if (addressed is null && call?.Verdict is not { Asks: true })
-                return await AskAsync(context, call?.FormerName ?? function.Name, arguments, call?.Run.AskingName ?? call?.Run.MemberName ?? "");
+        ObserveAsync(call, () => (call?.Approval ?? new CallApproval(context, call: null)).AskAsync(function, arguments, needsApproval: true, appliesEdits));
 
-            // A rule that asks too shares this question.
-            var question = ApprovalQuestion.Write(addressed?.Question, function, arguments);
-            var edit = appliesEdits ? addressed?.CreateEdit(arguments) : null;
-            var approver = FirstApproverOf(function, call?.Verdict);
-            var answer = await AskApproverAsync(context, call, approver, call?.Verdict?.AskReason, Warn(context, function.Name, question), edit);
-
-            // After an edit, the rules decide anew.
-            if (answer is not { Text: Question.Yes, Arguments: null } || call?.Verdict is not { Asks: true } verdict) return answer;
-            return await AskForRuleAsync(context, call, verdict, function, arguments, approved: [approver]) ?? answer;
-        });
-
-    /// <summary>Asks about a call only because a rule wants that.</summary>
-    public static Task<Answer> AskForRuleAsync(TaskContext context, ModelCall call, AIFunction function, AIFunctionArguments arguments) =>
-        ObserveAsync(call, async () => (await AskForRuleAsync(context, call, call.Verdict!, function, arguments, approved: []))!);
-
-    /// <summary>Asks the approvers of a verdict until one refuses. Returns the last answer, or null if nobody had to be asked.</summary>
-    /// <param name="approved">Those who have approved these arguments already.</param>
-    public static async Task<Answer?> AskForRuleAsync(
-        TaskContext context, ModelCall call, StoredVerdict verdict, AIFunction function, AIFunctionArguments arguments, Addressee?[] approved)
-    {
-        var question = Warn(context, function.Name, ApprovalQuestion.Write(template: null, function, arguments));
-        Answer? answer = null;
-        foreach (var approver in Addressee.Reduce(verdict.Approvers, approved))
-        {
-            answer = await AskApproverAsync(context, call, approver, verdict.AskReason, question, edit: null);
-            if (answer.Text != Question.Yes) break;
-        }
-
-        return answer;
-    }
-
-    /// <summary>Returns who is asked first about a function that needs an approval by itself. Only they can edit its arguments.</summary>
-    public static Addressee? FirstApproverOf(AIFunction function, StoredVerdict? verdict) =>
-        Addressee.Reduce([function.GetService<AddressedFunction>()?.To, .. verdict?.Approvers ?? []])[0];
-
-    public static Task<Answer> AskAsync(TaskContext context, string tool, IEnumerable<KeyValuePair<string, object?>>? arguments, string member = "")
+    /// <summary>Asks clients with keys about a call.</summary>
+    /// <param name="shown">Null if only these arguments are known.</param>
+    public static Task<Answer> AskAsync(
+        TaskContext context, string tool, IEnumerable<KeyValuePair<string, object?>>? arguments, string member = "", ApprovalCall? shown = null,
+        StoredApproval? record = null)
     {
         // Another agent of the pool may continue the task, and must find the same question.
-        var agent = context.TaskHistory.GetValue(AgentValue, Tenant.Current.LeaveAgent(context.AgentId));
-        var call = $"{tool} {JsonSerializer.Serialize(new Dictionary<string, object?>(arguments ?? []), AgentJson.Options)}";
-        var question = $"{(member == "" ? agent : $"{member} of {agent}")} wants to call {call}. May it?";
-        return FindGiven(to: null) ?? context.AskForApprovalAsync(to: null, Warn(context, tool, question), edit: null, approvedBy: []);
+        var agent = context.TaskHistory.GetValue(AgentValue, Tenant.Current.LeaveAgent(context.AgentId), record);
+        var values = JsonSerializer.Serialize(new Dictionary<string, object?>(arguments ?? []), AgentJson.Options);
+        var question = $"{(member == "" ? agent : $"{member} of {agent}")} wants to call {tool} {values}. May it?";
+        shown ??= new ApprovalCall(tool, JsonElement.Parse(values), [Demands.Key]);
+        return context.AskForApprovalAsync(to: null, Warn(context, tool, question), shown, edit: null, approvedBy: []);
     }
 
     /// <summary>Returns a sentence with the person's reason, or null if they have given none.</summary>
@@ -90,22 +59,8 @@ internal static class Approval
         return $"{note}\n{text}".TrimEnd();
     }
 
-    private static string Warn(TaskContext context, string function, string question) =>
+    public static string Warn(TaskContext context, string function, string question) =>
         context.Turn.ReplacedCalls?.FindWarning(function) is { } warning ? $"{warning} {question}" : question;
-
-    private static Task<Answer>? FindGiven(Addressee? to) =>
-        ModelCall.Current?.Run.Resumed?.Approvals?.GetValueOrDefault(to?.ToString() ?? "") is { } given ? Task.FromResult(given) : null;
-
-    /// <summary>Asks an approver, and their fallback if the question expires. A call that waits keeps its question if an update rewords it.</summary>
-    private static async Task<Answer> AskApproverAsync(
-        TaskContext context, ModelCall? call, Addressee? to, string? reason, string question, ApprovalEdit? edit)
-    {
-        var text = string.IsNullOrEmpty(reason) ? question : $"{reason} {question}";
-        var answer = await (FindGiven(to) ?? context.AskForApprovalAsync(to, context.TaskHistory.GetValue(QuestionValue, text), edit, call?.ApprovedBy ?? []));
-        if (answer is { Text: Question.Yes, By: { } by }) call?.ApprovedBy.Add(by);
-
-        return answer == Answer.Expired && to?.Fallback is { } fallback ? await AskApproverAsync(context, call, fallback, reason, question, edit) : answer;
-    }
 
     public static async Task<Answer> ObserveAsync(ModelCall? call, Func<Task<Answer>> ask)
     {
@@ -116,7 +71,8 @@ internal static class Approval
         if (answer.Text != Question.Yes || call is null) return answer;
 
         call.IsApproved = true;
-        call.Amendment = answer is { Arguments: null, Reason: null } ? null : answer with { By = null };
+        var amendment = answer with { By = null, Arguments = answer.Arguments ?? call.Amendment?.Arguments };
+        call.Amendment = amendment is { Arguments: null, Reason: null } ? null : amendment;
         if (observer is not null) await observer.EndApprovalAsync(call);
         return answer;
     }

@@ -2,7 +2,6 @@ using System.Globalization;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Metering;
 using AgentNet.Durable;
-using AgentNet.People;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Requests.Tools;
@@ -23,13 +22,13 @@ internal sealed class ApprovedFunction(AIFunction function, TaskContext context)
             return (refusal, arguments);
         }
 
-        if (call?.Amendment?.Arguments is not { } edits) return (null, arguments);
+        if (call is null) return (null, arguments);
 
-        var edited = new AIFunctionArguments(ApprovalEdit.Apply(edits, arguments)) { Services = arguments.Services, Context = arguments.Context };
+        var confirmed = await new FunctionRules(context, call).ConfirmAsync(InnerFunction, arguments);
 
         // The program's own invoker, and the framework's middleware for functions, take the arguments from there.
-        FunctionInvokingChatClient.CurrentContext?.Arguments = edited;
-        return (null, edited);
+        if (confirmed.Approved != arguments) FunctionInvokingChatClient.CurrentContext?.Arguments = confirmed.Approved;
+        return confirmed;
     }
 
     protected override async ValueTask<object?> InvokeCoreAsync(AIFunctionArguments arguments, CancellationToken cancellationToken)
@@ -43,8 +42,7 @@ internal sealed class ApprovedFunction(AIFunction function, TaskContext context)
         if (FindUnusable(arguments) is { } unusable)
             return $"Error: nothing was done, since the argument '{unusable}' is missing or has the wrong type. Call {Name} again with all its arguments.";
 
-        var answer = await Approval.AskAsync(context, call, InnerFunction, arguments, appliesEdits: call is not null);
-        return StoredVerdict.FindDenial(answer) ?? (call is null ? null : await new FunctionRules(context, call).JudgeEditAsync(InnerFunction, arguments));
+        return StoredVerdict.FindDenial(await Approval.AskAsync(context, call, InnerFunction, arguments, appliesEdits: call is not null));
     }
 
     private static bool IsNumber(object? value) =>

@@ -18,7 +18,7 @@ namespace AgentNet.AI.Requests.Tools;
 /// </summary>
 internal readonly struct DroppedCall(TaskContext context, ModelCall call)
 {
-    private const string Dropped =
+    public const string Result =
         "Error: an update has changed this function, so the call was not completed, even if a person has approved it. "
         + "If it is still needed, make a new call. Otherwise tell the user.";
 
@@ -33,8 +33,8 @@ internal readonly struct DroppedCall(TaskContext context, ModelCall call)
         History.DropUnreachedQuestions();
         context.Turn.AddReplacedCalls(finished.Results);
         return finished.Names.Count == 0
-            ? Dropped
-            : $"{Dropped} These calls inside it have run, and stay in effect: {string.Join("; ", finished.Names)}";
+            ? Result
+            : $"{Result} These calls inside it have run, and stay in effect: {string.Join("; ", finished.Names)}";
     }
 
     /// <summary>Called when a replay passes the step of any call.</summary>

@@ -2,6 +2,7 @@ using AgentNet.Durable;
 using AgentNet.Durable.Recording;
 using AgentNet.Messages;
 using AgentNet.People;
+using AgentNet.Tasks.People;
 
 namespace AgentNet.AI.Requests.Tools;
 
@@ -22,7 +23,8 @@ internal static class EarlierApprovals
         {
             if (question.Live is not null || await history.FindSubTaskAsync(question) is not { } asked) continue;
             var answer = await Approval.ObserveAsync(call, () => TaskContext.OrExpiredAsync(context.FinishCallAsync<Answer>(question, asked)));
-            if (answer is { Text: Question.Yes, By: { } by }) call.ApprovedBy.Add(by);
+            var to = Addressee.Read(asked.Request.Addressee);
+            if (answer.Text == Question.Yes) call.Approval.Demands.NoteYes(FourEyes.IsDemanded(asked.Request) ? to?.WithFourEyes() : to, answer);
 
             // Only its fallback can follow a question that has expired.
             if (answer == Answer.Expired && question != questions[^1]) continue;

@@ -48,6 +48,10 @@ internal sealed class FittedFunction : DelegatingAIFunction
         return [.. tools.Select(tool => tool is AIFunction function ? Fit(function, names) : tool)];
     }
 
+    /// <summary>Returns the function of a call as the program has written it, with the arguments that it gets.</summary>
+    public static (AIFunction Function, AIFunctionArguments Arguments) Unwrap(FunctionInvocationContext call) =>
+        call.Function.GetService<FittedFunction>() is { } fitted ? (fitted.InnerFunction, fitted.Unwrap(call.Arguments)) : (call.Function, call.Arguments);
+
     /// <summary>Returns the arguments as the function gets them.</summary>
     public AIFunctionArguments Unwrap(AIFunctionArguments arguments)
     {

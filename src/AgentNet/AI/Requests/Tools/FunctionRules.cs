@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
 using AgentNet.Agents.Contexts.CallRules;
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Durable.Recording;
+using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
@@ -42,7 +44,7 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
 
         var tools = invocation.Options?.Tools?.OfType<AIFunction>().Where(tool => tool is not RenamedFunction.Alias);
         context.Services.GetRequiredService<RuleNameCheck>().NoteTools(tools?.Select(NameOf) ?? []);
-        call.Verdict = await JudgeAsync(gate, call.Step, invocation.Function, ArgumentsOf(invocation));
+        call.Verdict = await JudgeAsync(gate, call.Step, invocation.Function, FittedFunction.Unwrap(invocation).Arguments);
     }
 
     /// <summary>Asks a person if the verdict wants that. Returns the result for the model if the function may not run.</summary>
@@ -51,62 +53,108 @@ internal readonly struct FunctionRules(TaskContext context, ModelCall call)
         if (call.Verdict?.Refusal is { } refusal) return $"Error: {refusal}";
         if (call.Verdict is not { Asks: true } || call.IsApproved) return null;
 
-        var arguments = ArgumentsOf(invocation);
+        var (function, arguments) = FittedFunction.Unwrap(invocation);
         if (invocation.Function.GetService<ApprovedFunction>() is { } approved && (await approved.AskAsync(arguments)).Refusal is { } denied) return denied;
         if (call.IsApproved) return null;
 
-        var denial = StoredVerdict.FindDenial(await Approval.AskForRuleAsync(context, call, invocation.Function, invocation.Arguments));
+        var approval = call.Approval;
+        var answer = await Approval.ObserveAsync(call, () => approval.AskAsync(function, arguments, needsApproval: false, appliesEdits: false));
+        var denial = StoredVerdict.FindDenial(answer);
         if (denial is not null) History.WithdrawVerdict(call.Verdict);
         return denial;
     }
 
-    /// <summary>Checks the arguments that a person has changed in their approval. Returns the result for the model if the function may not run.</summary>
-    public async Task<string?> JudgeEditAsync(AIFunction function, AIFunctionArguments arguments)
+    /// <summary>Returns the arguments with which an approved call runs, or the result for the model if it may not run after all.</summary>
+    public async Task<(string? Refusal, AIFunctionArguments Approved)> ConfirmAsync(AIFunction function, AIFunctionArguments arguments)
     {
-        if (call.Amendment?.Arguments is not { } edits || context.GateFor(RuledFunction.RulesOf(function)) is not { } gate) return null;
+        // The program's own caller may have approved it, without a question.
+        if (call.Approval.Demands.YesCount == 0) return (null, arguments);
 
-        History.WithdrawVerdict(call.Verdict);
-        var edited = new AIFunctionArguments(ApprovalEdit.Apply(edits, arguments));
-        var verdict = await JudgeAsync(gate, CallGate.KeyOfEdit(call.Step), function, edited);
+        var (approved, problem) = call.Approval.Bind(function, arguments);
+        if (call.IsConfirmed) return (null, approved);
 
-        // The new values may need the approval of another person.
-        var editor = Approval.FirstApproverOf(function, call.Verdict);
-        var answer = verdict is { Asks: true } ? await AskAfterEditAsync(verdict, editor, function, edited) : null;
-        var refusal = answer is null ? verdict?.Refusal : StoredVerdict.FindDenial(answer);
-        if (refusal is null) return null;
+        var refusal = problem is not null
+            ? DroppedCall.Result
+            : await JudgeEditAsync(function, arguments, approved) ?? await JudgeAgainAsync(function, arguments, approved);
+        call.IsConfirmed = refusal is null;
+        if (refusal is null) return (null, approved);
 
-        History.WithdrawVerdict(verdict);
+        History.WithdrawVerdict(FindLatestVerdict());
         call.IsApproved = false;
         call.Amendment = null;
-        return $"Error: nothing was done. A person has changed arguments of this call to {JsonSerializer.Serialize(edits, ChatInput.Json)}. {refusal}";
+        return (refusal, arguments);
     }
 
     private static string NameOf(AITool tool) =>
         tool.GetService<NetworkFunction>()?.Capability ?? tool.GetService<FittedFunction>()?.OriginalName ?? tool.Name;
 
-    private static AIFunctionArguments ArgumentsOf(FunctionInvocationContext invocation) =>
-        invocation.Function.GetService<FittedFunction>()?.Unwrap(invocation.Arguments) ?? invocation.Arguments;
+    /// <summary>A model whose answers are not stored may make another call at this place in the next attempt.</summary>
+    private string KeyOf(string place, string tool, JsonElement arguments) =>
+        call.Run.IsStored ? place : $"{place} {tool} {TaskIds.Hash(JsonMarshal.GetRawUtf8Value(arguments).ToArray())}";
 
-    /// <summary>An edit that brings in four eyes may have come from a key, so the editor's role approves again under that rule.</summary>
-    private Task<Answer?> AskAfterEditAsync(StoredVerdict verdict, Addressee? editor, AIFunction function, AIFunctionArguments edited)
+    private StoredVerdict? FindLatestVerdict() => History.FindVerdict(CallGate.KeyOfEdit(call.Step)) ?? call.Verdict;
+
+    /// <summary>Checks the arguments that a person has changed, which all further approvers must see.</summary>
+    private async Task<string?> JudgeEditAsync(AIFunction function, AIFunctionArguments arguments, AIFunctionArguments edited)
     {
-        if (editor is not { IsPerson: false, NeedsFourEyes: false } || !Array.Exists(verdict.Approvers, to => to is { NeedsFourEyes: true }))
-            return Approval.AskForRuleAsync(context, call, verdict, function, edited, approved: [editor]);
+        if (call.Amendment?.Arguments is not { } edits) return null;
 
-        call.ApprovedBy.Clear();
-        return Approval.AskForRuleAsync(context, call, verdict with { Approvers = [editor, .. verdict.Approvers] }, function, edited, approved: []);
+        History.WithdrawVerdict(call.Verdict);
+        var verdict = context.GateFor(RuledFunction.RulesOf(function)) is { } gate
+            ? await JudgeAsync(gate, CallGate.KeyOfEdit(call.Step), function, edited)
+            : null;
+        call.Approval.Demands.Require([.. call.Approval.OwnDemands, .. verdict?.Approvers ?? []]);
+        if ((verdict?.Refusal ?? await AskOpenAsync(function, arguments, verdict)) is not { } refusal) return null;
+
+        History.WithdrawVerdict(verdict);
+        return $"Error: nothing was done. A person has changed arguments of this call to {JsonSerializer.Serialize(edits, ChatInput.Json)}. {refusal}";
     }
 
-    private async Task<StoredVerdict?> JudgeAsync(CallGate gate, string key, AIFunction function, AIFunctionArguments arguments)
+    /// <summary>Asks the present rules and demands after the last yes. They can only refuse the call, or ask further.</summary>
+    private async Task<string?> JudgeAgainAsync(AIFunction function, AIFunctionArguments arguments, AIFunctionArguments approved)
+    {
+        if (!context.Options.Has(Change.RulesAreAskedAgain)) return null;
+
+        var (demands, gate) = (call.Approval.Demands, context.GateFor(RuledFunction.RulesOf(function)));
+        while (true)
+        {
+            // A function that has begun its work in an earlier attempt goes on.
+            var recheck = new Recheck(KeyOf(call.Step, NameOf(function), ToJson(function, approved)), FindLatestVerdict(), demands);
+            if (HasBegunWork() && History.FindVerdict(recheck.Key) is null) return null;
+
+            var verdict = gate is null ? null : await JudgeAsync(gate, recheck.Key, function, approved, recheck);
+            if (verdict?.Refusal is { } refusal) return $"Error: nothing was done, although a person had approved it. {refusal}";
+
+            demands.RequireAgain([.. OwnDemandsOf(function).Select(to => to?.Insist()), .. verdict?.Approvers ?? []]);
+            if (!demands.IsOpen) return null;
+            if (await AskOpenAsync(function, arguments, verdict) is { } denial) return denial;
+        }
+    }
+
+    private static Addressee?[] OwnDemandsOf(AIFunction function) => function.GetService<AddressedFunction>()?.ListDemands() ?? [];
+
+    private bool HasBegunWork()
+    {
+        if (!History.ResumesStep) return false;
+
+        var inside = History.ListOperationsHere();
+        var next = inside.Find(record => record is { Live: null, Begun.Kind: not OperationKind.Value });
+        return next is not null && !EarlierApprovals.ListAmong(inside).Contains(next);
+    }
+
+    private async Task<string?> AskOpenAsync(AIFunction function, AIFunctionArguments arguments, StoredVerdict? verdict) =>
+        await call.Approval.AskOpenAsync(function, arguments, verdict?.AskReason) is { } answer ? StoredVerdict.FindDenial(answer) : null;
+
+    private async Task<StoredVerdict?> JudgeAsync(CallGate gate, string key, AIFunction function, AIFunctionArguments arguments, Recheck? recheck = null)
     {
         var (tool, json) = (NameOf(function), ToJson(function, arguments));
-
-        // A model whose answers are not stored may make another call at this place in the next attempt.
-        if (!call.Run.IsStored) key = $"{key} {tool} {TaskIds.Hash(JsonMarshal.GetRawUtf8Value(json).ToArray())}";
         try
         {
             var pending = context.Describe(tool, json, call.Run.MemberName, RuledFunction.RulesOf(function));
-            return await gate.JudgeFunctionAsync(key, pending, call.Run.IsStored);
+            pending.OwnDemands = OwnDemandsOf(function);
+            return recheck is null
+                ? await gate.JudgeFunctionAsync(KeyOf(key, tool, json), pending, call.Run.IsStored)
+                : await gate.JudgeAgainAsync(recheck, pending);
         }
         catch (OperationCanceledException)
         {

@@ -5,7 +5,6 @@ using AgentNet.AI.Traces;
 using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Messages;
-using AgentNet.People;
 using AgentNet.Tasks.Callers;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
@@ -41,8 +40,8 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
             var asksFirst = hook.HasOwnInvoker || History.DryRun is not null || _context.WaitingCaller is not null;
             var approved = asksFirst ? invocation.Function.GetService<ApprovedFunction>() : null;
             var result = await new FunctionRules(_context, call).EnforceAsync(invocation)
-                ?? await ApplyEarlierApprovalsAsync()
-                ?? (approved is null ? null : (await approved.AskAsync(invocation.Arguments)).Refusal)
+                ?? await ApplyApprovalAsync()
+                ?? (approved is null ? null : (await approved.AskAsync(FittedFunction.Unwrap(invocation).Arguments)).Refusal)
                 ?? await RunAsync(cancellationToken);
 
             // A team that runs as a function returns a result although a member has failed or sleeps.
@@ -82,16 +81,20 @@ internal sealed class GuardedFunction(TaskModels models, ModelCall call, Functio
             : await hook.RunAsync(invocation, cancellationToken);
     }
 
-    /// <summary>Returns the result for the model if a guard that an update has removed does not let the call run.</summary>
-    private async ValueTask<string?> ApplyEarlierApprovalsAsync()
+    /// <summary>
+    /// Binds a function that does not ask by itself to its approval: that of a rule, of the framework, or of a guard that an update
+    /// has removed. Returns the result for the model if the call may not run.
+    /// </summary>
+    private async ValueTask<string?> ApplyApprovalAsync()
     {
-        if (call.IsApproved || invocation.Function.GetService<ApprovedFunction>() is not null) return null;
-        var refusal = await EarlierApprovals.FindDenialAsync(_context, call)
-            ?? await new FunctionRules(_context, call).JudgeEditAsync(invocation.Function, invocation.Arguments);
-        if (refusal is not null || call.Amendment?.Arguments is not { } edits) return refusal;
+        if (invocation.Function.GetService<ApprovedFunction>() is not null) return null;
+        if (!call.IsApproved && await EarlierApprovals.FindDenialAsync(_context, call) is { } denial) return denial;
+        if (!call.IsApproved) return null;
 
-        foreach (var (name, value) in ApprovalEdit.Apply(edits, invocation.Arguments)) invocation.Arguments[name] = value;
-        return null;
+        var (function, arguments) = FittedFunction.Unwrap(invocation);
+        var (refusal, approved) = await new FunctionRules(_context, call).ConfirmAsync(function, arguments);
+        if (approved != arguments) invocation.Arguments = approved;
+        return refusal;
     }
 
     /// <summary>The exception may be the function's own, so the model gets what the schema says about its arguments instead.</summary>

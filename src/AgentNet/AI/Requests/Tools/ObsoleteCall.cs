@@ -49,7 +49,18 @@ internal readonly struct ObsoleteCall(TaskModels models, ModelCall call, Functio
             return $"'{member}' has worked on it, and is no longer a local agent of the function";
 
         var hasBegun = History.ResumesStep || call.Run.Resumed is not null;
-        if (!hasBegun || History.FindNotes(UnfitNote).Contains(call.Step)) return null;
+        return (hasBegun && !History.FindNotes(UnfitNote).Contains(call.Step) ? FindUnfitParameter() : null)
+            ?? (hasBegun || call.IsApproved ? FindChangedValue() : null);
+    }
+
+    private string? FindChangedValue()
+    {
+        var (function, arguments) = FittedFunction.Unwrap(invocation);
+        return call.Approval.Record?.Bind(function, arguments, edits: null, models.Context.Options).Problem;
+    }
+
+    private string? FindUnfitParameter()
+    {
         if (FindRenamedParameter() is { } renamed) return $"it has no argument for the parameter '{renamed}'";
 
         // Earlier releases have noted no types, and a middleware of the program may convert an argument.

@@ -1,3 +1,4 @@
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Durable.Replay;
 using AgentNet.Messages;
@@ -35,13 +36,24 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
         return await JudgeAsync(key, context.Describe(capability, input, member), outer, storesArguments: true, writes);
     }
 
+    /// <summary>Returns the verdict after the last yes, or null if no rule applies.</summary>
+    public async Task<StoredVerdict?> JudgeAgainAsync(Recheck recheck, PendingCall call, StoredVerdict? outer = null) =>
+        History.FindVerdict(recheck.Key) ?? await JudgeAsync(recheck.Key, call, outer, storesArguments: false, writes: true, recheck);
+
+    /// <summary>Returns what asks the rules again about a sub-task, or null with earlier defaults.</summary>
+    /// <param name="member">Null if code makes the call, and not a model.</param>
+    public ApprovalRound.Judge? FindJudgeOfApproved(string? member) => context.Options.Has(Change.RulesAreAskedAgain)
+        ? (recheck, capability, input) =>
+            JudgeAgainAsync(recheck, context.Describe(capability, input, member), member is null ? FindOuter(capability) : null)
+        : null;
+
     private StoredVerdict? FindOuter(string capability) =>
         FunctionStepNames.FindCall(History.CurrentStep?.Record) is { } step && (History.FindVerdict(KeyOfEdit(step)) ?? History.FindVerdict(step)) is { } outer
         && CapabilityFunction.NameOf(outer.Tool) == CapabilityFunction.NameOf(capability) ? outer : null;
 
     /// <exception cref="OperationCanceledException">The attempt has ended, so the verdict is not stored.</exception>
     private async Task<StoredVerdict?> JudgeAsync(
-        string key, PendingCall call, StoredVerdict? outer, bool storesArguments, bool writes = true)
+        string key, PendingCall call, StoredVerdict? outer, bool storesArguments, bool writes = true, Recheck? recheck = null)
     {
         // A dry run, and the replay that looks for undos, run nothing new.
         if (History.Finder is not null || History.DryRun is not null || (call.AttachedRules is [] && !judge.HasRulesFor(context.AgentId))) return null;
@@ -51,10 +63,12 @@ internal sealed class CallGate(TaskContext context, CallJudge judge)
         await _judging.WaitAsync(context.CancellationToken);
         try
         {
-            call.EarlierVerdicts = History.ListPassedCalls(key, outer?.Key);
+            var passed = History.ListPassedCalls(key, outer?.Key);
+            call.EarlierVerdicts = recheck?.SelectEarlier(passed) ?? passed;
+            call.Approved = recheck?.Met ?? [];
             verdict = await judge.JudgeAsync(key, call, outer);
             if (!storesArguments) verdict = verdict with { Arguments = null };
-            if (!History.TryAddVerdict(verdict)) throw new OperationCanceledException();
+            if (!Array.TrueForAll(recheck is null ? [verdict] : Recheck.ToEntries(verdict), History.TryAddVerdict)) throw new OperationCanceledException();
         }
         finally
         {

@@ -1,4 +1,5 @@
 using AgentNet.Audit;
+using AgentNet.Common.Compatibility;
 using AgentNet.Durable;
 using AgentNet.Durable.Scheduling;
 using AgentNet.Messages;
@@ -8,7 +9,8 @@ using AgentNet.Tenants;
 namespace AgentNet.Agents.Contexts.CallRules;
 
 /// <summary>Runs the program's rules over a call, and records their verdict in the audit log.</summary>
-internal sealed class CallJudge(IEnumerable<CallRule> rules, RuleNameCheck names, IServiceScopeFactory scopes, AuditLog audit, ILogger<CallJudge> logger)
+internal sealed class CallJudge(
+    IEnumerable<CallRule> rules, RuleNameCheck names, IServiceScopeFactory scopes, AuditLog audit, AgentNetOptions options, ILogger<CallJudge> logger)
 {
     private readonly CallRule[] _rules = [.. rules];
 
@@ -33,8 +35,9 @@ internal sealed class CallJudge(IEnumerable<CallRule> rules, RuleNameCheck names
             else if (verdict.Refusal is null) verdict = verdict.Combine(await RunAsync(rule, call));
         }
 
-        var approvers = Addressee.Reduce(verdict.Approvers, outer?.Approvers ?? []);
-        Audit(call, verdict.Refusal is not null ? Problem.NotAllowed : approvers is not [] ? "asked" : AuditEntry.Done);
+        var wanted = options.Has(Change.AllDemandsAreAsked) ? [.. verdict.Approvers.Select(to => to?.Insist().After(call.OwnDemands))] : verdict.Approvers;
+        var approvers = Addressee.Reduce(wanted, outer?.Approvers ?? []);
+        Audit(call, verdict.Refusal is not null ? Problem.NotAllowed : Addressee.Reduce(approvers, call.Approved) is not [] ? "asked" : AuditEntry.Done);
         if (reported != CallVerdict.Allow) Audit(call, reported.Refusal is not null ? "would-refuse" : "would-ask");
         return StoredVerdict.Of(key, call.Tool, call.Arguments.Json, call.Request) with
         {

@@ -2,6 +2,7 @@ using AgentNet.Agents;
 using AgentNet.Agents.Contexts.CallRules;
 using AgentNet.Durable;
 using AgentNet.Messages;
+using AgentNet.People;
 using AgentNet.Tenants;
 
 namespace AgentNet;
@@ -51,6 +52,12 @@ public sealed class PendingCall
 
     /// <summary>The rules that are attached to the called function.</summary>
     internal CallRule[] AttachedRules { get; init; } = [];
+
+    /// <summary>The approvals that the called function needs by itself.</summary>
+    internal Addressee?[] OwnDemands { get; set; } = [];
+
+    /// <summary>The approvals that the call has got so far.</summary>
+    internal Addressee?[] Approved { get; set; } = [];
 
     internal IEnumerable<StoredVerdict> EarlierVerdicts { get; set; } = [];
 }
