@@ -25,7 +25,7 @@ internal sealed class OutboxRelay<TContext>(OutboxOptions options, IServiceProvi
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         await using var scope = services.CreateAsyncScope();
-        await using var db = await CreateContextAsync(scope.ServiceProvider, cancellationToken);
+        await using var db = await scope.CreateContextAsync<TContext>("The outbox", cancellationToken);
         OutboxWriter.RequireTable(db);
         if (!db.Database.IsRelational())
             throw new InvalidOperationException($"The outbox needs a relational database, not {db.Database.ProviderName}. In tests, use SQLite.");
@@ -55,12 +55,6 @@ internal sealed class OutboxRelay<TContext>(OutboxOptions options, IServiceProvi
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Dispose() => _stop.Cancel();
-
-    private static async Task<TContext> CreateContextAsync(IServiceProvider scope, CancellationToken cancellationToken) =>
-        scope.GetService<IDbContextFactory<TContext>>() is { } factory
-            ? await factory.CreateDbContextAsync(cancellationToken)
-            : scope.GetService<TContext>() ?? throw new InvalidOperationException(
-                $"The outbox cannot create a {typeof(TContext).Name}. Register it with AddDbContext, AddDbContextPool or AddDbContextFactory.");
 
     private void Wake()
     {
@@ -95,7 +89,7 @@ internal sealed class OutboxRelay<TContext>(OutboxOptions options, IServiceProvi
             while (true)
             {
                 await using var scope = services.CreateAsyncScope();
-                await using var db = await CreateContextAsync(scope.ServiceProvider, _stop.Token);
+                await using var db = await scope.CreateContextAsync<TContext>("The outbox", _stop.Token);
                 var table = new OutboxTable(db);
                 var wait = await table.FindDueTimeAsync(_stop.Token) - clock.GetUtcNow().ToUnixTimeMilliseconds();
                 if (wait is null or > 0)

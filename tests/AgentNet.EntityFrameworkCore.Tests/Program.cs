@@ -1,6 +1,12 @@
 using AgentNet;
 using AgentNet.EntityFrameworkCore.Tests;
 
+if (args is ["teller", .. var ofTeller])
+{
+    await Teller.RunAsync(ofTeller);
+    return;
+}
+
 // Arguments: the data folder, the connection string, and the first and last order. It prints the number of each order before its transaction.
 using var host = CrashTests.BuildShop(args[0], args[1]);
 await host.StartAsync();

@@ -123,6 +123,7 @@ internal sealed partial class TaskHistory
     /// <summary>Begins an operation, and returns its outcome in the order of the history.</summary>
     public Task<object?> RunAsync(Operation operation)
     {
+        OpenTransaction.Check(this, operation);
         Activity.BeginEntering();
         lock (Lock)
         {

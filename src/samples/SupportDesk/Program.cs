@@ -14,7 +14,8 @@ builder.AddAgentNet(defaults: "0.5", net => net
     .AddConfiguredModels()
     .AddAgent("support", services => services.GetRequiredService<SupportAgent>().Create(), agent => agent.FileTypes = ["image/png", "image/jpeg"])
     .AddAgent<Delivery>()
-    .AddOutbox<ShopDb>());
+    .AddOutbox<ShopDb>()
+    .AddCommitLog<ShopDb>());
 
 var app = builder.Build();
 using (var scope = app.Services.CreateScope()) scope.ServiceProvider.GetRequiredService<ShopDb>().Database.EnsureCreated();

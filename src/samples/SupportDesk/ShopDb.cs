@@ -3,11 +3,15 @@ public record Order(int Id, string Customer, string Item, bool IsRefunded = fals
     public bool IsShipped { get; set; }
 }
 
+public record Payout(int Id, int OrderId);
+
 public class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options)
 {
     public DbSet<Order> Orders => Set<Order>();
 
-    protected override void OnModelCreating(ModelBuilder model) => model.AddAgentNetOutbox().Entity<Order>().HasData(
+    public DbSet<Payout> Payouts => Set<Payout>();
+
+    protected override void OnModelCreating(ModelBuilder model) => model.AddAgentNetOutbox().AddAgentNetCommitLog().Entity<Order>().HasData(
         new Order(1, "c1", "Desk lamp", Note: "Delivered on Monday.") { IsShipped = true },
         new Order(2, "c2", "Teapot", Note: "Delivered on Friday.") { IsShipped = true });
 }

@@ -17,11 +17,16 @@ public class SupportAgent(IChatClient model, ShopDb db, TaskContext context)
     private async Task<string> RefundAsync(int orderId, string reason)
     {
         var refundable = OwnOrders.Where(order => order.Id == orderId && !order.IsRefunded);
-        if (await refundable.SingleOrDefaultAsync() is not { } found) return $"You have no order {orderId}, or it is refunded already.";
-        if (!await context.ApproveAsync(Addressee.Role("staff"), $"Refund order {orderId}, {found.Item}? “{reason}”")) return "Our staff have declined.";
+        var item = await context.Steps.EachAsync("find order", () => refundable.Select(order => order.Item).SingleOrDefaultAsync());
+        if (item is null) return $"You have no order {orderId}, or it is refunded already.";
+        if (!await context.ApproveAsync(Addressee.Role("staff"), $"Refund order {orderId}, {item}? “{reason}”")) return "Our staff have declined.";
 
-        // This can run twice if the node dies, so the update has a condition. Give a payment provider the order as its idempotency key.
-        await refundable.ExecuteUpdateAsync(set => set.SetProperty(order => order.IsRefunded, true));
-        return $"Our staff have approved, and order {orderId} is refunded.";
+        // This is committed exactly once, even if the node dies. The condition stops a second refund from another chat.
+        return await db.CommitOnceAsync("refund", async () =>
+        {
+            if (await refundable.ExecuteUpdateAsync(set => set.SetProperty(order => order.IsRefunded, true)) == 0) return "It is refunded already.";
+            db.Payouts.Add(new Payout(0, orderId));
+            return $"Our staff have approved, and order {orderId} is refunded.";
+        });
     }
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using AgentNet.Messages;
 using AgentNet.Tenants;
 
 namespace AgentNet;
@@ -17,11 +18,16 @@ public sealed partial class TaskContext
     {
         get
         {
-            var task = Tenant.Current.Enter(Request.RetryOf.LastOrDefault() ?? TaskId);
             var call = NamedWork.Value is (var step, { } name) && step == TaskHistory?.CurrentStep ? name : "";
-            return new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{task}\0{TaskHistory?.NameCurrentWork()}\0{call}")).AsSpan(0, 16)).ToString();
+            return new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{FirstTaskId}\0{TaskHistory?.NameCurrentWork()}\0{call}")).AsSpan(0, 16)).ToString();
         }
     }
+
+    /// <summary>The stored id of this task, or of the first one if this is a retry.</summary>
+    internal string FirstTaskId => Tenant.Current.Enter(Request.RetryOf.LastOrDefault() ?? TaskId);
+
+    /// <summary>The token of this attempt.</summary>
+    internal Token Token => _run.Attempt.Token;
 
     /// <summary>Gives the rest of the calling async method a key of its own, although it is no step.</summary>
     internal void NameWork(string name) => NamedWork.Value = (TaskHistory?.CurrentStep, name);
