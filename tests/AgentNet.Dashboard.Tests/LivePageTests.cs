@@ -13,7 +13,7 @@ public sealed class LivePageTests : BunitContext
 {
     public LivePageTests() => Services
         .AddSingleton(new NetworkMonitor(null!, null!, null!, null!, null!, null!, null!, null!))
-        .AddSingleton(new Operator(null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, null!))
+        .AddSingleton(new Operator(null!, null!, null!, null!, null!, null!, null!, null!, null!, null!, new(new AgentNetOptions(), null!), null!))
         .AddSingleton(new Browser(JSInterop.JSRuntime));
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class AttachedRuleTests
 
             await task.ResultAsync();
             _paid.Distinct().ShouldBe([5, 500]);
-            _judged.ShouldBe([5, 5000, 500, 600]);
+            _judged.ShouldBe([5, 5000, .. Enumerable.Repeat(500, 1 + TestDefaults.Rechecks), 600]);
         });
 
     [Theory]

@@ -35,7 +35,7 @@ public sealed class CallRuleTests
         await RefundFourTimesAsync(network);
 
         _paid.ShouldBe([5, 500]);
-        _judged.Select(call => call.Arguments.Get<int>("amount")).ShouldBe([5, 5000, 500, 600]);
+        _judged.Select(call => call.Arguments.Get<int>("amount")).ShouldBe([5, 5000, .. Enumerable.Repeat(500, 1 + TestDefaults.Rechecks), 600]);
         _judged.Last().Earlier.Select(call => call.Arguments.Get<int>("amount")).ShouldBe([5, 500]);
         _judged.Select(call => (call.Agent, call.Member)).Distinct().ShouldBe([("support", kind == "member" ? "cashier" : null)]);
         (await AuditAsync(network)).ShouldBe(["asked", "asked", "done", "not-allowed"]);
@@ -81,6 +81,8 @@ public sealed class CallRuleTests
             network.Model.CallTool("refund", new { amount = 500 }).Reply("Done.");
             var task = await network.SubmitAsync<string>("support", "Refund.", task => task.Person = "ada");
 
+            // With earlier defaults, a role stands in for the person.
+            if (TestDefaults.Release == TestDefaults.Newest) (await network.AnswerAsync("yes")).Addressee.ShouldBe(Addressee.Person);
             (await network.AnswerAsync("yes")).Addressee.ShouldBe(Staff);
             _paid.ShouldBeEmpty();
             (await network.AnswerAsync(ofLegal)).Addressee.ShouldBe(Addressee.Role("legal"));
@@ -127,7 +129,7 @@ public sealed class CallRuleTests
                 _judged.Clear();
                 await RefundFourTimesAsync(network);
                 _paid.Distinct().ShouldBe([5, 500]);
-                _judged.Count.ShouldBe(4);
+                _judged.Count.ShouldBe(4 + TestDefaults.Rechecks);
             });
 
         crashes.ShouldBeGreaterThan(4);
@@ -155,7 +157,7 @@ public sealed class CallRuleTests
 
         (await task.ResultAsync()).ShouldBe("not-allowed");
         _paid.ShouldBe([500]);
-        _judged.Count.ShouldBe(2);
+        _judged.Count.ShouldBe(2 + TestDefaults.Rechecks);
     }
 
     [Fact]
@@ -279,7 +281,7 @@ public sealed class CallRuleTests
         (await Should.ThrowAsync<TestNetworkException>(task.ResultAsync())).Problem!.Code.ShouldBe("not-allowed");
 
         _paid.ShouldBe([500, -500]);
-        _judged.Count.ShouldBe(2);
+        _judged.Count.ShouldBe(2 + TestDefaults.Rechecks);
     }
 
     [Theory]
@@ -302,7 +304,9 @@ public sealed class CallRuleTests
     {
         await using var network = await TestNetwork.StartAsync(net => AddSupport(net, "capability").AddCallRule(async call =>
             CallVerdict.Ask(Staff, (await call.Services.GetRequiredService<IChatClient>().GetResponseAsync("Is it fraud?")).Text)));
-        network.Model.CallTool("refund", new { amount = 500 }).Reply("That is much.").Reply("Done.");
+        network.Model.CallTool("refund", new { amount = 500 }).Reply("That is much.");
+        if (TestDefaults.Rechecks > 0) network.Model.Reply("That is still much.");
+        network.Model.Reply("Done.");
         var task = await network.SubmitAsync<string>("support", "Refund it.");
 
         (await network.AnswerAsync("yes")).Text.ShouldBe(Question);
@@ -313,9 +317,10 @@ public sealed class CallRuleTests
     [Theory]
     [InlineData("approved", "role:staff")]
     [InlineData("framework", null)]
-    public async Task A_function_that_needs_an_approval_by_itself_is_asked_about_once(string kind, string? addressee)
+    public async Task A_function_that_needs_an_approval_by_itself_is_asked_about_once_with_the_defaults_of_0_4(string kind, string? addressee)
     {
-        await using var network = await TestNetwork.StartAsync(net => AddSupport(net, kind).AddCallRule(Limit));
+        await using var network = await TestNetwork.StartAsync(
+            net => AddSupport(net, kind).AddCallRule(Limit), new() { Settings = { ["AgentNet:Defaults"] = "0.4" } });
         network.Model.CallTool("refund", new { amount = 500 }).Reply("Done.");
         var task = await network.SubmitAsync<string>("support", "Refund it.", task => task.Person = "ada");
 
@@ -345,7 +350,7 @@ public sealed class CallRuleTests
 
             await task.ResultAsync();
             _paid.Distinct().ShouldBe(isPaid ? [amount] : []);
-            _judged.Select(call => call.Earlier.Count).ShouldBe([0, 0]);
+            _judged.Select(call => call.Earlier.Count).ShouldBe(Enumerable.Repeat(0, isPaid ? 2 + TestDefaults.Rechecks : 2));
             ResultsOf(network).First().ShouldStartWith(isPaid ? "[A person has changed" : "Error: nothing was done.");
         });
 
@@ -383,7 +388,9 @@ public sealed class CallRuleTests
 
         await task.ResultAsync();
         _paid.ShouldBe(reportOnly ? [1, 5] : [5]);
-        (await AuditAsync(network)).ShouldBe(reportOnly ? ["done", "done", "would-ask", "would-refuse"] : ["asked", "not-allowed"]);
+        (await AuditAsync(network)).ShouldBe(reportOnly
+            ? ["done", "done", "would-ask", "would-refuse"]
+            : ["asked", .. Enumerable.Repeat("done", TestDefaults.Rechecks), "not-allowed"]);
     }
 
     [Theory]

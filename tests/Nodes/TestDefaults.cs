@@ -14,6 +14,9 @@ internal static class TestDefaults
     public static string Release { get; } =
         Environment.GetEnvironmentVariable("AGENTNET_PROFILE")?.Split(',').Contains("oldest") == true ? Oldest : Newest;
 
+    /// <summary>How often the rules judge a call again after its last yes.</summary>
+    public static int Rechecks => Release == Newest ? 1 : 0;
+
     /// <summary>The setting that gives a host the oldest defaults, under any profile.</summary>
     public static (string Key, string Value) OldestSetting => ("AgentNet:Defaults", Oldest);
 

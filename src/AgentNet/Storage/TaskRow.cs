@@ -32,7 +32,4 @@ internal sealed class TaskRow
 
     /// <summary>1 for a question that the person of the task does not see.</summary>
     [Column("is_hidden")] public long IsHidden { get; init; }
-
-    /// <summary>The row that the audit log gets in the same transaction, if the task is an approval.</summary>
-    public Audit.AuditRow? Decision { get; set; }
 }

@@ -221,7 +221,7 @@ public sealed class CommitOnceTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_forgotten_result_is_erased_and_the_id_of_its_task_can_be_used_again()
+    public async Task A_forgotten_result_is_erased()
     {
         using var folder = new TemporaryFolder();
         var builder = TestHost.CreateBuilder(folder.Path);
@@ -234,15 +234,30 @@ public sealed class CommitOnceTests : IAsyncLifetime, IDisposable
         using var host = builder.Build();
         await host.StartNodeAsync();
         await host.UntilReadyAsync();
-        (await WorkAsync()).ShouldBe(1);
+        await host.Services.GetRequiredService<TaskClient>().CallAsync<int>("work", null, new() { Agent = "bank@ada" });
 
         await host.Services.GetRequiredService<ConversationClient>().ForgetAsync("bank@ada");
 
         (await RowsAsync()).Select(row => (row.TaskId, row.Result)).ShouldBe([("", null)]);
-        (await WorkAsync()).ShouldBe(2);
         await host.StopAsync();
+    }
 
-        Task<int> WorkAsync() => host.Services.GetRequiredService<TaskClient>().CallAsync<int>("work", null, new() { Id = "order", Agent = "bank@ada" });
+    [Fact]
+    public async Task The_row_of_a_deleted_task_does_not_count_for_a_new_one_with_its_id()
+    {
+        await StartAsync(async (db, _) =>
+        {
+            await db.CommitOnceAsync("book", () => db.BookAsync(5));
+            if (++_runs > 1) return _runs;
+
+            // From now on, the row is older than the first attempt of this task.
+            await CommitRow.In(db).ExecuteUpdateAsync(set => set.SetProperty(row => row.Epoch, row => row.Epoch - 1));
+            throw new IOException("It runs again.");
+        });
+
+        await RunAsync();
+
+        (await AmountsAsync()).ShouldBe([5, 5]);
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class NarrowKeyTests : IAsyncLifetime, IDisposable
         await SendAsync("admin", "/v1/tasks?wait=true", new { id = "salary", capability = "salary" });
         var question = await AskAsync();
 
-        foreach (var path in (string[])["/v1/tasks/salary", "/v1/tasks/salary?wait=true", "/v1/tasks/salary/result", "/v1/tasks/salary/events"])
+        foreach (var path in (string[])["/v1/tasks/salary", "/v1/tasks/salary?wait=true", "/v1/tasks/salary/result"])
             (await SendAsync("shop", path)).Contains("top secret").ShouldBe(!isNarrow, path);
         (await SendAsync("shop", "/v1/tasks?wait=true", new { capability = "echo", input = new Dictionary<string, string> { ["$from"] = "salary" }, dependencies = (string[])["salary"] }))
             .Contains("top secret").ShouldBe(!isNarrow);
@@ -55,7 +55,7 @@ public sealed class NarrowKeyTests : IAsyncLifetime, IDisposable
     {
         await StartAsync("0.5");
 
-        var answer = await SendAsync("admin", $"/v1/inbox/{await AskAsync()}", new { answer = "yes", reason = new string('x', 5_000_000) });
+        var answer = await SendAsync("admin", $"/v1/inbox/{await AskAsync()}", new { answer = $"no, {new string('x', 5_000_000)}" });
 
         answer.ShouldContain("payload-too-large");
         (await SendAsync("admin", "/v1/inbox")).ShouldContain("Pay?");

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using AgentNet.Common.Compatibility;
 
 namespace AgentNet.Common.Tenants;
 
@@ -7,7 +6,7 @@ namespace AgentNet.Common.Tenants;
 /// Decides what <c>Tenant.Use("")</c> does, which is usually the result of a missing claim. That method is static, so it asks all
 /// nodes of its process.
 /// </summary>
-internal sealed class EmptyTenantRule(AgentNetOptions options, ILogger<EmptyTenantRule> logger) : IDisposable
+internal sealed class EmptyTenantRule(Func<bool> refuses, ILogger<EmptyTenantRule> logger) : IDisposable
 {
     private const string Advice = "Refuse a user whose tenant is missing. To work for all tenants on purpose, call Tenant.UseAll().";
 
@@ -24,7 +23,7 @@ internal sealed class EmptyTenantRule(AgentNetOptions options, ILogger<EmptyTena
 
     internal void Apply()
     {
-        if (options.Has(Change.EmptyTenantIsRefused)) throw new AgentNetException("invalid-id", $"The name of the tenant is empty. {Advice}");
+        if (refuses()) throw new AgentNetException("invalid-id", $"The name of the tenant is empty. {Advice}");
         if (!Interlocked.Exchange(ref _hasWarned, true)) logger.LogWarning("Tenant.Use was called with an empty name, which opens all tenants. {Advice}", Advice);
     }
 }

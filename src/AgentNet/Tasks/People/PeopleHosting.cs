@@ -1,4 +1,5 @@
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Tenants;
 using AgentNet.People;
 
@@ -7,7 +8,8 @@ namespace AgentNet.Tasks.People;
 internal static class PeopleHosting
 {
     public static IServiceCollection AddPeople(this IServiceCollection services) => services
-        .AddSingleton<EmptyTenantRule>()
+        .AddSingleton(provider => new EmptyTenantRule(
+            () => provider.GetRequiredService<AgentNetOptions>().Has(Change.EmptyTenantIsRefused), provider.GetRequiredService<ILogger<EmptyTenantRule>>()))
         .AddStartCheck(provider => provider.GetRequiredService<EmptyTenantRule>().Register())
         .AddSingleton<AccountStore>()
         .AddSingleton<AccessTokenFinder>()

@@ -75,30 +75,32 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         // Rows in the order of their keys are added at the end of the table.
         var seal = database.Seal?.Texts;
         var rows = tasks.Select(task => ToRow(seal?.Seal(task) ?? task)).ToList();
-        for (var index = 0; index < rows.Count; index++)
-            if (tasks[index].Request.IsQuestion) rows[index].Decision = await Decisions.DescribeAsync(tasks[index]);
+        Dictionary<string, AuditRow?> decisions = [];
+        foreach (var question in tasks.Where(task => task.Request.IsQuestion)) decisions[question.Request.Id] = await Decisions.DescribeAsync(question);
         rows = [.. rows.OrderBy(row => row.Number)];
         var parts = rows.Chunk(RowsAtOnce).ToList();
         try
         {
-            return await WriteAsync(rows, afterTurn, turn, [.. before, .. parts.Select(Insert), .. after]);
+            return await WriteAsync(rows, afterTurn, turn, [.. before, .. parts.Select(Insert), .. after], decisions);
         }
         catch (DbException refusal) when (refusal.IsRefusal())
         {
             // An invalid row must not keep the others out. The turn changes last: if the node dies before, the next coordinator stores all again.
             await WriteAsync([], afterTurn, afterTurn, before);
-            foreach (var part in parts) await SaveValidAsync(part, afterTurn);
+            foreach (var part in parts) await SaveValidAsync(part, afterTurn, decisions);
             return await WriteAsync([], afterTurn, turn, after);
         }
     }
 
     /// <summary>Writes rows and records that in the audit log, on condition that no other coordinator has changed the stored turn. Returns the stored turn.</summary>
-    private async Task<long> WriteAsync(IReadOnlyList<TaskRow> rows, long afterTurn, long turn, IEnumerable<Statement> statements)
+    /// <param name="decisions">What the audit log gets for each question among the rows, by its id.</param>
+    private async Task<long> WriteAsync(
+        IReadOnlyList<TaskRow> rows, long afterTurn, long turn, IEnumerable<Statement> statements, Dictionary<string, AuditRow?>? decisions = null)
     {
         var ended = rows.Any(row => row.WakeAt != 0) ? [.. rows.Where(row => row.WakeAt == 0)] : rows;
         AuditRow[] audited = ended.Count == 0
             ? []
-            : [.. ended.Select(row => row.Decision).OfType<AuditRow>().OrderBy(row => row.At), AuditStore.Describe(ended)];
+            : [.. ended.Select(row => decisions?.GetValueOrDefault(row.Id)).OfType<AuditRow>().OrderBy(row => row.At), AuditStore.Describe(ended)];
         statements = [.. statements, .. TaskIndexStore.Add(TaskIndexStore.EntriesOf(rows)), .. TaskCountStore.Add(rows)];
 
         // Under load, reading the end of the audit log takes as long as storing 50 tasks. The last write is still in the store if its turn is.
@@ -140,14 +142,14 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         """;
 
     /// <summary>Stores the rows that the database accepts. It finds the others by halving the rows until one is left.</summary>
-    private async Task SaveValidAsync(TaskRow[] rows, long turn)
+    private async Task SaveValidAsync(TaskRow[] rows, long turn, Dictionary<string, AuditRow?> decisions)
     {
         if (await TryReplaceAsync(rows, turn) is not { } refusal) return;
 
         if (rows is not [var row])
         {
-            await SaveValidAsync(rows[..(rows.Length / 2)], turn);
-            await SaveValidAsync(rows[(rows.Length / 2)..], turn);
+            await SaveValidAsync(rows[..(rows.Length / 2)], turn, decisions);
+            await SaveValidAsync(rows[(rows.Length / 2)..], turn, decisions);
             return;
         }
 
@@ -170,7 +172,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
         {
             // The tasks may be stored already: if the journal loses its end, they run and end again.
             var ids = rows.Select(row => row.Id);
-            await WriteAsync(rows, turn, turn, [.. TaskCountStore.Subtract(ids), $"DELETE FROM tasks WHERE id IN ({ids})", Insert(rows)]);
+            await WriteAsync(rows, turn, turn, [.. TaskCountStore.Subtract(ids), $"DELETE FROM tasks WHERE id IN ({ids})", Insert(rows)], decisions);
             return null;
         }
         catch (DbException refusal) when (refusal.IsRefusal())

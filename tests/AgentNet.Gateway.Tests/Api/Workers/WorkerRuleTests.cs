@@ -39,7 +39,7 @@ public sealed class WorkerRuleTests(WorkerRuleTests.Node node) : IClassFixture<W
 
         var ended = await CallAsync(await FetchAsync(name), "Boss");
         $"{ended["result"] ?? ended["failure"]!["message"]}".ShouldBe(outcome);
-        node.Judged.Count(call => call.Agent == name).ShouldBe(1);
+        node.Judged.Count(call => call.Agent == name).ShouldBe(answer == "yes" ? 1 + TestDefaults.Rechecks : 1);
     }
 
     [Fact]

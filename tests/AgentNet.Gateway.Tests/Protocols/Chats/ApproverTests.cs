@@ -33,7 +33,7 @@ public sealed class ApproverTests(InboxApplication app) : IClassFixture<InboxApp
         var details = await GetAsync(Sam, $"questions/{listed["id"]}");
 
         ($"{listed["person"]}", $"{listed["personName"]}", $"{listed["agent"]}").ShouldBe(("ada", "ADA", "support"));
-        details.Json["call"]!.ToJsonString().ShouldBe("""{"name":"refund","arguments":{"order":"17"}}""");
+        details.Json["call"]!.ToJsonString().ShouldBe("""{"name":"refund","arguments":{"order":"17"},"approvers":["role:staff"]}""");
         details.Json["exchanges"]!.AsArray().Select(one => $"{one!["message"]!["text"]}").ShouldBe(["hello", "find 1", "refund 17"]);
         details.Json["exchanges"]![2]!["answers"]!.ToJsonString().ShouldBe("""["One moment."]""");
         foreach (var hidden in (string[])["too early", "too late", "I need a tool", "\"find\""]) details.Body.ShouldNotContain(hidden);
