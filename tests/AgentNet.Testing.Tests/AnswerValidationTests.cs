@@ -95,7 +95,7 @@ public sealed class AnswerValidationTests
     {
         var ship = AIFunctionFactory.Create(
             ([RegularExpression("[0-9]{5}", ErrorMessage = "Use five digits.")] string zip, [Range(typeof(decimal), "0.5", "9")] decimal fee) => zip);
-        var form = new AddressedFunction(ship, Addressee.Role("staff"), question: null, ["zip", "fee"]).CreateEdit(new() { ["zip"] = "12345", ["fee"] = 1 });
+        var form = new AddressedFunction(ship, Addressee.Role("staff"), question: null, ["zip", "fee"]).CreateEdit(new() { ["zip"] = "12345", ["fee"] = 1 }, recorded: null);
 
         Should.Throw<AgentNetException>(() => ApprovalForm.Read($"yes {edit}", form)).Message.ShouldContain(reason);
         ApprovalForm.Read("yes zip: 54321", form).Text.ShouldBe("yes");

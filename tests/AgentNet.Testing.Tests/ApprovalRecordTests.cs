@@ -167,6 +167,27 @@ public sealed class ApprovalRecordTests
     }
 
     [Fact]
+    public async Task An_edited_record_keeps_its_defaults_and_takes_no_unknown_field()
+    {
+        _tool = () => AIFunctionFactory.Create((Yen payout) => _paid.Enqueue($"{payout}"), "pay").ApprovedBy(Manager, editable: "payout").ApprovedBy(Finance);
+        await using var network = await StartAsync("agent");
+        network.Model.CallTool("pay", new { payout = new { amount = 500 } }).Reply("Done.");
+        await network.SubmitAsync<string>("buy", "Buy it.");
+        var question = (await InboxOf(network).GetAsync()).Single();
+        $"{question.Edit!.Arguments}".ShouldContain("JPY");
+
+        var misspelt = new ApprovalAnswer(true) { Arguments = new { payout = new { amount = 7, curency = "CHF" } } };
+        (await Should.ThrowAsync<AgentNetException>(() => network.AnswerAsync(misspelt))).Code.ShouldBe("edit-not-allowed");
+        await network.AnswerAsync(new ApprovalAnswer(true) { Arguments = new { payout = new { amount = 7 } } });
+        await network.AdvanceAsync(Day);
+        _tool = () => AIFunctionFactory.Create((Euros payout) => _paid.Enqueue($"{payout.Amount} {payout.Currency}"), "pay")
+            .ApprovedBy(Manager, editable: "payout").ApprovedBy(Finance);
+
+        $"{(await ApproveAsync(network, "fay")).Call!.Arguments}".ShouldContain("JPY");
+        _paid.ShouldBe(["7 JPY"]);
+    }
+
+    [Fact]
     public async Task An_escalation_that_an_update_removes_still_counts()
     {
         _tool = () => Pay().ApprovedBy(Manager.Within(Day, then: Finance));
@@ -268,4 +289,8 @@ public sealed class ApprovalRecordTests
             ? throw new InvalidOperationException("The setting is missing.")
             : services.GetRequiredService<IChatClient>().AsAIAgent(name: "buyer", tools: [_tool()]);
     }
+
+    private sealed record Yen(int Amount, string Currency = "JPY");
+
+    private sealed record Euros(int Amount, string Currency = "EUR");
 }

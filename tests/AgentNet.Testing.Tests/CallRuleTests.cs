@@ -38,7 +38,7 @@ public sealed class CallRuleTests
         _judged.Select(call => call.Arguments.Get<int>("amount")).ShouldBe([5, 5000, .. Enumerable.Repeat(500, 1 + TestDefaults.Rechecks), 600]);
         _judged.Last().Earlier.Select(call => call.Arguments.Get<int>("amount")).ShouldBe([5, 500]);
         _judged.Select(call => (call.Agent, call.Member)).Distinct().ShouldBe([("support", kind == "member" ? "cashier" : null)]);
-        (await AuditAsync(network)).ShouldBe(["asked", "asked", "done", "not-allowed"]);
+        (await AuditAsync(network)).ShouldBe(["asked", "asked", .. Enumerable.Repeat("done", 1 + TestDefaults.Rechecks), "not-allowed"]);
     }
 
     [Theory]

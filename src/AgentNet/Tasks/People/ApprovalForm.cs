@@ -108,7 +108,9 @@ internal static partial class ApprovalForm
             throw new AgentNetException("edit-not-allowed", $"'{other}' cannot be changed. The question stays open, and you can change: {allowed}.");
         }
 
-        return JsonElement.Parse(AnswerForm.Of(edit.Schema)!.Read(JsonSerializer.Serialize(changed, AgentJson.Options)));
+        var values = new EditedValue(edit.Schema);
+        var complete = changed.ToDictionary(argument => argument.Key, argument => values.Complete(argument.Key, argument.Value));
+        return JsonElement.Parse(AnswerForm.Of(edit.Schema)!.Read(JsonSerializer.Serialize(complete, AgentJson.Options)));
 
         bool IsChanged(JsonProperty argument) => edit is null || (edit.Arguments.TryGetProperty(argument.Name, out var proposed)
             ? !JsonElement.DeepEquals(proposed, argument.Value)

@@ -8,8 +8,11 @@ namespace AgentNet.Tasks.People;
 internal static class PeopleHosting
 {
     public static IServiceCollection AddPeople(this IServiceCollection services) => services
-        .AddSingleton(provider => new EmptyTenantRule(
-            () => provider.GetRequiredService<AgentNetOptions>().Has(Change.EmptyTenantIsRefused), provider.GetRequiredService<ILogger<EmptyTenantRule>>()))
+        .AddSingleton(provider =>
+        {
+            var options = provider.GetRequiredService<AgentNetOptions>();
+            return new EmptyTenantRule(() => options.Has(Change.EmptyTenantIsRefused), provider.GetRequiredService<ILogger<EmptyTenantRule>>());
+        })
         .AddStartCheck(provider => provider.GetRequiredService<EmptyTenantRule>().Register())
         .AddSingleton<AccountStore>()
         .AddSingleton<AccessTokenFinder>()

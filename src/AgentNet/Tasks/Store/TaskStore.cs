@@ -144,7 +144,7 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
     /// <summary>Stores the rows that the database accepts. It finds the others by halving the rows until one is left.</summary>
     private async Task SaveValidAsync(TaskRow[] rows, long turn, Dictionary<string, AuditRow?> decisions)
     {
-        if (await TryReplaceAsync(rows, turn) is not { } refusal) return;
+        if (await TryReplaceAsync(rows, turn, decisions) is not { } refusal) return;
 
         if (rows is not [var row])
         {
@@ -159,14 +159,14 @@ public sealed partial class TaskStore(Database database, ILogger<TaskStore>? log
             Id = row.Id, Number = row.Number, State = row.State, SubmittedAt = row.SubmittedAt, EndedAt = row.EndedAt, Info = row.Info, Tenant = row.Tenant,
             WakeAt = row.WakeAt, IsHeld = row.IsHeld, Person = row.Person, IsHidden = row.IsHidden,
         };
-        if (await TryReplaceAsync([plain], turn) is null)
+        if (await TryReplaceAsync([plain], turn, decisions) is null)
             logger?.LogError("The database refuses to index task {TaskId}: {Reason} The task is stored, but filters do not find it.", row.Id, refusal);
         else
             logger?.LogError("The database refuses task {TaskId}: {Reason} It has ended as {State} and is missing in the history.", row.Id, refusal, (TaskState)row.State);
     }
 
     /// <summary>Returns why the database refuses the rows, or null if it does not.</summary>
-    private async Task<string?> TryReplaceAsync(TaskRow[] rows, long turn)
+    private async Task<string?> TryReplaceAsync(TaskRow[] rows, long turn, Dictionary<string, AuditRow?> decisions)
     {
         try
         {

@@ -30,7 +30,8 @@ export function parse(text) {
 
   // Marking a number in place of a name would make invalid JSON valid.
   JSON.parse(text);
-  const marked = text.replace(textOrNumber, token => token[0] !== '"' && manyDigits.test(token) && `${Number(token)}` !== token ? `"${marker}${token}"` : token);
+  const marked = text.replace(textOrNumber, token =>
+    token[0] !== '"' && manyDigits.test(token) && `${Number(token)}` !== token ? `"${marker}${token}"` : token);
   return JSON.parse(marked, (_, value) => typeof value === "string" && value.startsWith(marker) ? new LongNumber(value.slice(marker.length)) : value);
 }
 

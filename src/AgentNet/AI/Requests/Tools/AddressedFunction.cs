@@ -1,3 +1,4 @@
+using AgentNet.AI.Inspection;
 using AgentNet.Common.Schemas;
 using AgentNet.People;
 using AgentNet.Tasks.Inputs;
@@ -40,7 +41,8 @@ internal sealed class AddressedFunction(AIFunction function, Addressee to, strin
         _layers.OrderBy(layer => !layer.To.IsSameAs(approver)).Select(layer => layer.Question).FirstOrDefault(text => text is not null);
 
     /// <summary>Returns null if no parameter is editable.</summary>
-    public ApprovalEdit? CreateEdit(AIFunctionArguments arguments)
+    /// <param name="recorded">All arguments with their defaults, which the fields of a record must show. Null if the approval has no record.</param>
+    public ApprovalEdit? CreateEdit(AIFunctionArguments arguments, JsonElement? recorded)
     {
         if (_layers[0].Editable is not [_, ..] names) return null;
 
@@ -54,6 +56,8 @@ internal sealed class AddressedFunction(AIFunction function, Addressee to, strin
 
         // A function that takes the task's context may have got it already.
         var values = arguments.Where(argument => argument.Value is not TaskContext).ToDictionary();
+        foreach (var name in names)
+            if (recorded?.Find(name) is { ValueKind: JsonValueKind.Object or JsonValueKind.Array } complete) values[name] = complete;
         return new ApprovalEdit(JsonSerializer.SerializeToElement(values, ChatInput.Json), JsonSerializer.SerializeToElement(schema));
     }
 

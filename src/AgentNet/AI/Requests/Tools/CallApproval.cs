@@ -48,7 +48,8 @@ internal sealed class CallApproval(TaskContext context, ModelCall? call)
             context.Turn.Update.Obstacles.Enqueue(CodeWarnings.CallObsolete(function.Name, call.Step, problem));
 
         Demands.Require(isPlain ? [null] : [.. OwnDemands, .. verdict?.Approvers ?? []]);
-        if (!isPlain) return (await AskOpenAsync(function, arguments, verdict?.AskReason, appliesEdits ? addressed?.CreateEdit(arguments) : null))!;
+        var edit = appliesEdits ? addressed?.CreateEdit(arguments, Record?.Arguments) : null;
+        if (!isPlain) return (await AskOpenAsync(function, arguments, verdict?.AskReason, edit))!;
 
         var (tool, member) = (call?.FormerName ?? function.Name, call?.Run.AskingName ?? call?.Run.MemberName ?? "");
         var answer = FindGiven(to: null) ?? await Approval.AskAsync(context, tool, arguments, member, Describe(function, arguments), TakeNewRecord());
