@@ -1,3 +1,6 @@
+using AgentNet.Common;
+using AgentNet.Node.Updates;
+
 namespace AgentNet.EntityFrameworkCore;
 
 /// <summary>Creates a context of the application for background work, in whichever way it is registered.</summary>
@@ -10,4 +13,10 @@ internal static class ContextCreation
             ? await factory.CreateDbContextAsync(cancellationToken)
             : scope.ServiceProvider.GetService<TContext>() ?? throw new InvalidOperationException(
                 $"{user} cannot create a {typeof(TContext).Name}. Register it with AddDbContext, AddDbContextPool or AddDbContextFactory.");
+
+    /// <summary>Runs what a hosted service checks at its start in `agentnet check` too. A node cannot do so this early, since a context may need it.</summary>
+    public static IServiceCollection AddContextCheck(this IServiceCollection services, Func<IServiceProvider, Task> check) => services.AddStartCheck(provider =>
+    {
+        if (CheckProcess.IsWanted(provider.GetRequiredService<AgentNetOptions>())) check(provider).GetAwaiter().GetResult();
+    });
 }

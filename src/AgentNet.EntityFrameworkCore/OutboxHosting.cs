@@ -26,6 +26,7 @@ public static class OutboxHosting
         net.Services
             .AddSingleton(services => ActivatorUtilities.CreateInstance<OutboxRelay<TContext>>(services, options))
             .AddHostedService(services => services.GetRequiredService<OutboxRelay<TContext>>())
+            .AddContextCheck(services => services.GetRequiredService<OutboxRelay<TContext>>().StartingAsync(CancellationToken.None))
             .ConfigureDbContext<TContext>((services, db) => db.AddInterceptors(services.GetRequiredService<OutboxRelay<TContext>>().Interceptor));
         return net;
     }

@@ -39,21 +39,34 @@ internal sealed class Commit<T>(DbContext db, TaskContext task, string name, Fun
 
     private void CheckContext()
     {
-        CommitRow.RequireTable(db);
         if (db.Database.CurrentTransaction is not null || System.Transactions.Transaction.Current is not null)
             throw new InvalidOperationException($"The commit '{name}' begins its own transaction. Call it outside of yours, and outside of another commit.");
         if (db.ChangeTracker.HasChanges())
             throw new InvalidOperationException($"The context has unsaved changes before the commit '{name}'. Make them inside its work, which a replay leaves out.");
+    }
 
-        // Without it, the results of a forgotten person would stay for ever.
-        if (!task.Services.GetServices<ITaskEraser>().OfType<ICommitCleaner>().Any(cleaner => cleaner.Serves(db)))
-            throw new InvalidOperationException($"Nothing cleans the commit log of {db.GetType().Name}. Call AddCommitLog<{db.GetType().Name}>() in AddAgentNet.");
+    /// <summary>A build that cannot commit must not use up an approval, or end a task whose work an earlier build has committed.</summary>
+    private void CheckSetup()
+    {
+        try
+        {
+            CommitRow.RequireTable(db);
+
+            // Without it, the results of a forgotten person would stay for ever.
+            if (!task.Services.GetServices<ITaskEraser>().OfType<ICommitCleaner>().Any(cleaner => cleaner.Serves(db)))
+                throw new InvalidOperationException($"Nothing cleans the commit log. Call AddCommitLog<{db.GetType().Name}>() in AddAgentNet.");
+        }
+        catch (InvalidOperationException missing) when (task.MayHaveRunBefore)
+        {
+            throw Postpone(missing, "this build cannot commit");
+        }
     }
 
     private async Task<T> CommitAsync()
     {
         if (task.TaskHistory is { } history) await history.HaltIfDryAsync($"the commit '{name}'");
 
+        CheckSetup();
         var tracked = new TrackedEntities(db);
         var strategy = db.Database.CreateExecutionStrategy();
         try

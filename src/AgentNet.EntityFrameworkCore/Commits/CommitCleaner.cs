@@ -19,11 +19,16 @@ internal sealed class CommitCleaner<TContext>(IServiceProvider services, AgentNe
     public bool Serves(DbContext db) => db is TContext;
 
     /// <summary>Refuses a program whose commit log can never work.</summary>
+    public async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        await using var scope = services.CreateAsyncScope();
+        await using var db = await scope.CreateContextAsync<TContext>("The commit log", cancellationToken);
+        CommitRow.RequireTable(db);
+    }
+
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        await using (var scope = services.CreateAsyncScope())
-        await using (var db = await scope.CreateContextAsync<TContext>("The commit log", cancellationToken))
-            CommitRow.RequireTable(db);
+        await CheckAsync(cancellationToken);
         await base.StartAsync(cancellationToken);
     }
 
@@ -63,16 +68,22 @@ internal sealed class CommitCleaner<TContext>(IServiceProvider services, AgentNe
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Interval, clock);
+        // The first round shows a missing table before a task needs it.
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(10), clock);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
+            timer.Period = Interval;
             try
             {
                 await CleanAsync(stoppingToken);
             }
             catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
             {
-                logger.LogWarning(failure, "The commit log of {Context} cannot be cleaned. Trying again in {Interval}.", typeof(TContext).Name, Interval);
+                logger.LogWarning(
+                    failure,
+                    "The commit log of {Context} cannot be cleaned. If its table does not exist, run `dotnet ef migrations add CommitLog` and "
+                    + "`dotnet ef database update`.",
+                    typeof(TContext).Name);
             }
         }
     }

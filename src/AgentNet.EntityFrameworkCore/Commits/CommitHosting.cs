@@ -23,7 +23,8 @@ public static class CommitHosting
         net.Services
             .AddSingleton<CommitCleaner<TContext>>()
             .AddSingleton<ITaskEraser>(services => services.GetRequiredService<CommitCleaner<TContext>>())
-            .AddHostedService(services => services.GetRequiredService<CommitCleaner<TContext>>());
+            .AddHostedService(services => services.GetRequiredService<CommitCleaner<TContext>>())
+            .AddContextCheck(services => services.GetRequiredService<CommitCleaner<TContext>>().CheckAsync(CancellationToken.None));
         return net;
     }
 }

@@ -341,6 +341,22 @@ public sealed class CommitOnceTests : IAsyncLifetime, IDisposable
         (await task.GetAsync()).Problem.Message.ShouldContain("AddCommitLog<BankDb>()");
     }
 
+    [Fact]
+    public async Task A_build_without_a_cleaner_does_not_use_up_an_approval()
+    {
+        await using var db = Open();
+        _network = await TestNetwork.StartAsync(net => net.AddAgent("bank", "work", async (TaskContext context) =>
+            await context.ApproveAsync("Pay?") ? await db.CommitOnceAsync("book", () => db.BookAsync(5)) : 0));
+        var task = await Network.SubmitAsync<int>("work", configure: request => request.MaxRetries = 0);
+
+        await Network.AnswerAsync("yes");
+        await Network.AdvanceAsync(Minute);
+
+        var waiting = await task.GetAsync();
+        waiting.EndedAt.ShouldBe(0);
+        waiting.Attempts[^1].Problem.Message.ShouldContain("AddCommitLog<BankDb>()");
+    }
+
     private BankDb Open() => BankDb.Open(_database.ConnectionString);
 
     private async Task StartAsync(Func<BankDb, TaskContext, Task<int>> work, Action<AgentNetBuilder>? addMore = null) => _network = await TestNetwork.StartAsync(

@@ -37,10 +37,11 @@ internal sealed class Teller(bool commitsOnce, string accident, int at) : IChatC
 
     public Task<ChatResponse> GetResponseAsync(IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var last = messages.Last();
-        AIContent answer = last.Contents is [FunctionResultContent result]
+        // Like a real model, it tries again after an error. So a failure that was reported and still commits shows as a double.
+        var all = messages.ToList();
+        AIContent answer = all[^1].Contents is [FunctionResultContent result] && int.TryParse($"{result.Result}", out _)
             ? new TextContent($"{result.Result}")
-            : new FunctionCallContent($"{Guid.NewGuid():n}", "transfer", new Dictionary<string, object?> { ["amount"] = int.Parse(last.Text) });
+            : new FunctionCallContent($"{Guid.NewGuid():n}", "transfer", new Dictionary<string, object?> { ["amount"] = int.Parse(all[0].Text) });
         return Task.FromResult(new ChatResponse(new ChatMessage(ChatRole.Assistant, [answer])));
     }
 
