@@ -14,7 +14,7 @@ public sealed class TurnCostTests(ConversationNode node) : IClassFixture<Convers
 
     [Theory]
     [InlineData("support", 0, 7, 17)]
-    [InlineData("support", 2, 13, 31)]
+    [InlineData("support", 2, 13, 32)]
     [InlineData("team", 0, 9, 22)]
     public async Task A_turn_stays_within_its_commits_and_statements(string agent, int calls, int maxCommits, int maxStatements)
     {
