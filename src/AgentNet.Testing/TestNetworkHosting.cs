@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Groups;
 using AgentNet.Messaging;
 using AgentNet.Node.Updates;
@@ -29,13 +30,11 @@ public static class TestNetworkHosting
 
         // The program's own hosted services may use the network.
         services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => new NodeStarter(provider)));
+        NodeSystem.Replace(services, SharedSystem.StartAsync().GetAwaiter().GetResult(), keepsOwn: true);
         return services
             .AddSingleton(clock)
             .AddSingleton<TimeProvider>(clock)
             .AddSingleton(new HistoryTimes { TestClock = new TestClock(DateTimeOffset.UnixEpoch) })
-            .AddSingleton(SharedSystem.StartAsync().GetAwaiter().GetResult())
-            // Health checks ask for this, and the real one would open the store and join a network.
-            .AddSingleton(new AkkaConfigurationBuilder(new ServiceCollection(), "agentnet"))
             .AddSingleton(_ => Database.CreateInMemory(clock))
             // Its timer only repeats questions to the coordinator.
             .AddSingleton(new TaskResults(TimeProvider.System))
@@ -81,9 +80,9 @@ public static class TestNetworkHosting
     private static bool IsHostedByNode(ServiceDescriptor service) =>
         service is { IsKeyedService: false } && service.ServiceType == typeof(IHostedService)
         && (service.ImplementationType ?? service.ImplementationFactory?.Method.DeclaringType)?.Assembly is { } assembly
-        && (SourceLine.IsProduct(assembly) || assembly == typeof(ActorRegistry).Assembly);
+        && SourceLine.IsProduct(assembly);
 
     private static IServiceCollection AddActor<TActor>(this IServiceCollection services, Func<TestNode, Action<object, Action<object>>> receiver) =>
         services.AddSingleton<IRequiredActor<TActor>>(provider =>
-            new InlineActor<TActor>(provider.GetRequiredService<ActorSystem>(), receiver(provider.GetRequiredService<TestNode>())));
+            new InlineActor<TActor>(NodeSystem.In(provider), receiver(provider.GetRequiredService<TestNode>())));
 }

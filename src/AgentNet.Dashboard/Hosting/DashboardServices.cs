@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Reflection;
+using AgentNet.Common;
 using AgentNet.Dashboard.Access;
 using AgentNet.Dashboard.Layout;
 using AgentNet.Dashboard.Network;
 using AgentNet.Storage;
-using Akka.Actor;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
@@ -34,6 +34,7 @@ internal static class DashboardServices
         foreach (var type in OfHost) services.AddSingleton(type, node.GetRequiredService(type));
         services
             .AddSingleton(options)
+            .AddSingleton(NodeSystem.In(node))
             .AddSingleton<Session>()
             .AddSingleton(monitor)
             .AddSingleton(monitor.Log)
@@ -57,7 +58,7 @@ internal static class DashboardServices
             .Configure<Database>((keys, database) => keys.XmlRepository = new SharedKeys(new DashboardStore(database)));
 
         // A host with its own Blazor pages has services of Blazor too. Those must stay apart.
-        var ours = FindInjected().Where(type => type == typeof(ActorSystem) || type.Namespace!.StartsWith(nameof(AgentNet), StringComparison.Ordinal));
+        var ours = FindInjected().Where(type => type.Namespace!.StartsWith(nameof(AgentNet), StringComparison.Ordinal));
         foreach (var type in ours)
             if (!services.Any(own => own.ServiceType == type)) services.AddSingleton(type, node.GetRequiredService(type));
         return services;

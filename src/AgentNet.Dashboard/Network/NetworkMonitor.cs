@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Diagnosis;
 using AgentNet.Gateway;
 using AgentNet.Gateway.Cluster;
@@ -11,7 +12,7 @@ namespace AgentNet.Dashboard.Network;
 
 /// <summary>Reads what all pages show, once for all of them: every second while a page is open, and every five otherwise.</summary>
 internal sealed class NetworkMonitor(
-    ActorSystem system, AgentRegistry registry, NetworkDiagnosis diagnosis, AgentNetOptions node, NodeReleases nodes, ClusterLog log, TimeProvider clock,
+    [OfNode] ActorSystem system, AgentRegistry registry, NetworkDiagnosis diagnosis, AgentNetOptions node, NodeReleases nodes, ClusterLog log, TimeProvider clock,
     ILogger<NetworkMonitor> logger)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Models.Replays;
 using AgentNet.Models.Teams;
@@ -30,7 +31,7 @@ internal sealed class RetiredMemberFinder(IServiceProvider services, TimeProvide
         using var timer = new PeriodicTimer(PollInterval, clock);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            var (cluster, registry) = (Cluster.Get(services.GetRequiredService<ActorSystem>()), services.GetRequiredService<AgentRegistry>());
+            var (cluster, registry) = (Cluster.Get(NodeSystem.In(services)), services.GetRequiredService<AgentRegistry>());
 
             // During a rolling update, the team might wake in its earlier version.
             if (cluster.State.RoleLeader(services.GetRequiredService<AgentNetOptions>().Service) != cluster.SelfAddress || registry.IsUpdating) continue;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using AgentNet.Agents;
 using AgentNet.Messaging;
 using Google.Protobuf;
 
@@ -22,6 +23,10 @@ public sealed partial class EndedTask
     public static ulong FingerprintOf(TaskRequest request)
     {
         if (DurableMessage.Is(request)) request = DurableMessage.WithoutTimes(request);
+
+        // A repeated message has another time to live, and its pool may choose another agent.
+        if (request.IsOfMessage)
+            request = new TaskRequest(request) { Deadline = 0, Agent = AgentId.IsConversation(request.Agent) ? request.Agent : AgentId.PoolOf(request.Agent) };
         if (request is not { Caller: null, CallerNode: "" }) request = new TaskRequest(request) { Caller = null, CallerNode = "" };
         if (request.HasUndo) request = new TaskRequest(request) { HasUndo = false };
         if (request.InheritsRegion) request = new TaskRequest(request) { Region = "", InheritsRegion = false };

@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Messages;
+using AgentNet.Messaging;
 using AgentNet.Outages;
 using AgentNet.Resources;
 using AgentNet.Tenants;
@@ -51,8 +52,10 @@ public sealed class OpenTask(TaskInfo info)
     /// <summary>Whether the task undoes its work, or is part of an undo. Budgets and caps do not stop it.</summary>
     internal bool IsInUndo => IsUndoing || Parent?.IsInUndo == true;
 
-    /// <summary>The time after which the task is not started, or 0. An undo has none.</summary>
-    internal long Deadline => IsEnding ? 0 : Request.Deadline;
+    /// <summary>The time after which the task is not started, or 0. An undo has none, and neither has a message whose task has begun.</summary>
+    internal long Deadline => IsEnding || (Request.Deadline > 0 && Info.AttemptCount > 0 && IsOfMessage) ? 0 : Request.Deadline;
+
+    private bool IsOfMessage => Request.IsOfMessage || (Request.Capability != DurableMessage.Capability && DurableMessage.Is(Request));
 
     /// <summary>The version of a program that has begun the task and keeps it. Null for any version.</summary>
     internal ProgramVersion? KeptBy => ProgramVersion.Keeping(Info);

@@ -324,6 +324,7 @@ public sealed partial class TaskQueue
                 End(task, TaskState.TimedOut, new Problem("deadline-passed", task.IsQuestion ? "No person answered before the deadline."
                     : ExplainModel(task) is { } model ? $"The deadline has passed while the task waited. {model}"
                     : DurableMessage.Is(task.Request) ? "The message has expired before its receiver could handle it. Give it a longer time to live."
+                    : task.Info.AttemptCount > 0 ? "The deadline has passed while the task waited, and its work so far is done. Give it a later deadline."
                     : "The deadline has passed before an agent started the task. Submit it earlier, or with a higher priority."));
             else
                 Wait(task);

@@ -1,4 +1,5 @@
 using AgentNet.Agents.Contexts.CallRules;
+using AgentNet.Common;
 using AgentNet.Orchestration.Schedules;
 using AgentNet.Registry;
 using AgentNet.Signals;
@@ -13,7 +14,7 @@ internal sealed class NodeStarter(IServiceProvider services) : IHostedService
 {
     private readonly Lazy<IActorRef> _replicator = new(() =>
     {
-        var system = services.GetRequiredService<ActorSystem>();
+        var system = NodeSystem.In(services);
         // Akka.NET offers only one replicator for each actor system, and its class is internal.
         var replicator = typeof(ReplicatorSettings).Assembly.GetType("Akka.DistributedData.Replicator", throwOnError: true)!;
         return system.ActorOf(Props.Create(replicator, ReplicatorSettings.Create(system)));

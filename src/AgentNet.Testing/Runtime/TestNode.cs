@@ -1,4 +1,5 @@
 using AgentNet.Balancing;
+using AgentNet.Common;
 using AgentNet.Registry;
 using AgentNet.Tasks.Waits;
 using Akka.Cluster;
@@ -10,7 +11,7 @@ namespace AgentNet.Testing.Runtime;
 /// Runs the real <see cref="CoordinatorLoop"/> and the real attempts in place of a node's actors. Everything that can give waiting code something to do
 /// happens under one lock, so <see cref="IsIdle"/> is exact.
 /// </summary>
-internal sealed partial class TestNode(IServiceProvider services, TestClock clock, Timeline timeline, AgentNetOptions options, ActorSystem system)
+internal sealed partial class TestNode(IServiceProvider services, TestClock clock, Timeline timeline, AgentNetOptions options, [OfNode] ActorSystem system)
     : IJobObserver
 {
     // In milliseconds, as in the coordinator of a node.

@@ -63,6 +63,7 @@ public sealed class AgentActor : ReceivePersistentActor
         (_id, _agent, _registry, _regions, _attempts, _store) = (id, catalog.Find(id), registry, regions, attempts.ActorRef, conversations);
         if (_agent?.FirstId == id) _range = DependencyResolver.For(Context.System).Resolver.GetService<AgentNetOptions>().RangeOf(_agent.Name);
 
+        (JournalPluginId, SnapshotPluginId) = AgentPlugins.Of(Context.System);
         RecoverState();
 
         // Conversations have no health check of their own: they run the same code as their pool.
@@ -85,8 +86,7 @@ public sealed class AgentActor : ReceivePersistentActor
         Command<AgentMessage>(message =>
         {
             _isForgotten = false;
-            var read = _state.Untrusted;
-            Task.Run(() => messages.ReceiveAsync(message, read)).PipeTo(Sender, Self);
+            messages.BeginReceiving(message, _state.Untrusted).PipeTo(Sender, Self);
         });
         Command<SetAgentStatus>(set =>
         {

@@ -1,3 +1,4 @@
+using AgentNet.Agents;
 using AgentNet.Registry;
 using DeadLetter = Akka.Event.DeadLetter;
 
@@ -24,13 +25,10 @@ public sealed class AgentDirectory : ReceiveActor, IWithTimers
                 Context.ActorOf(ForwarderTo(name), name);
         });
 
-        // Akka found no actor at this path. The agent may have just started; if there is none, the sender gets an error.
-        Receive<DeadLetter>(letter => letter.Recipient.Path.Parent.Equals(Self.Path), letter =>
-        {
-            var forwarder = Context.ActorOf(ForwarderTo(letter.Recipient.Path.Name));
-            forwarder.Tell(letter.Message, letter.Sender);
-            forwarder.Tell(PoisonPill.Instance);
-        });
+        // Akka found no actor at this path. It may be a conversation, or an agent that has just started; if there is none, the sender gets an error.
+        var door = new AgentDoor(messages);
+        Receive<DeadLetter>(
+            letter => letter.Recipient.Path.Parent.Equals(Self.Path), letter => door.Forward(letter.Recipient.Path.Name, letter.Message, letter.Sender, Self));
         Receive<DeadLetter>(_ => { });
 
         Props ForwarderTo(string agent) => Props.Create(() => new AgentForwarder(agent, messages));

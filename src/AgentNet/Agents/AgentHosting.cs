@@ -10,11 +10,16 @@ namespace AgentNet.Agents;
 
 internal static class AgentHosting
 {
+    /// <summary>The settings of the node's regions, if the application has regions of its own in the node's system.</summary>
+    public const string ShardingPath = "agentnet.sharding";
+
     public static IServiceCollection AddAgents(this IServiceCollection services) => services
         .AddSingleton<AgentRegions>()
         .AddSingleton<AgentClient>()
         .AddSingleton<AgentAdmission>()
         .AddSingleton<NodeHealthCheck>()
+        .AddRequiredActor<AgentRegions.Pool>()
+        .AddRequiredActor<AgentRegions.Conversations>()
         .AddAkkaSetup((akka, provider) => akka.WithRegions(provider.GetRequiredService<AgentNetOptions>()))
         .AddActor<PoolKeeper>("pool-keeper")
         .AddHostedService<PoolScaler>()
@@ -24,7 +29,9 @@ internal static class AgentHosting
     {
         var sharding = ClusterSharding.Get(system);
         var versions = VersionPreference.Of(options);
-        var configured = system.Settings.Config.GetConfig("akka.cluster.sharding");
+        var configured = system.Settings.Config.GetConfig(ShardingPath) is { IsEmpty: false } own
+            ? own.WithFallback(ClusterSharding.DefaultConfig().GetConfig("akka.cluster.sharding"))
+            : system.Settings.Config.GetConfig("akka.cluster.sharding");
         var interval = configured.GetTimeSpan("rebalance-interval");
         var checkInterval = (long)Math.Min(interval.TotalMilliseconds, FitAllocationStrategy.CheckInterval.TotalMilliseconds);
         var settings = ClusterShardingSettings.Create(

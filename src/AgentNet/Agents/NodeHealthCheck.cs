@@ -7,7 +7,7 @@ namespace AgentNet;
 
 /// <summary>Reports whether this node accepts tasks: it is a fit member of the cluster, and its agents are in the registry.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeHealthCheck(ActorSystem system, AgentCatalog catalog, AgentRegistry registry) : IHealthCheck
+public sealed class NodeHealthCheck([OfNode] ActorSystem system, AgentCatalog catalog, AgentRegistry registry) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {

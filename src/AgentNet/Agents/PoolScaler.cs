@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Pools;
 using AgentNet.Registry;
@@ -9,7 +10,7 @@ namespace AgentNet.Agents;
 /// Grows and shrinks the pools in AgentNet:Pools. The node of a pool's first agent does so, since the leader may run another program with other settings.
 /// </summary>
 internal sealed class PoolScaler(
-    ActorSystem system,
+    [OfNode] ActorSystem system,
     AgentNetOptions options,
     AgentCatalog catalog,
     AgentRegistry registry,

@@ -17,7 +17,7 @@ internal static class ActorHosting
 
     /// <summary>Adds an actor that runs on every node, as /user/<paramref name="name"/>.</summary>
     public static IServiceCollection AddActor<TActor>(this IServiceCollection services, string name)
-        where TActor : ActorBase => services.AddAkkaSetup((akka, _) =>
+        where TActor : ActorBase => services.AddRequiredActor<TActor>().AddAkkaSetup((akka, _) =>
         akka.WithActors((system, actors, resolver) => actors.Register<TActor>(system.ActorOf(resolver.Props<TActor>(), name))));
 
     /// <summary>Adds an actor that runs once in the cluster, on the oldest node that is fit. Its host restarts it after a failed write.</summary>
@@ -25,11 +25,15 @@ internal static class ActorHosting
     public static IServiceCollection AddSingletonActor<TActor>(this IServiceCollection services, string name, bool hasProxy = true)
         where TActor : ActorBase
     {
-        if (hasProxy) services.AddSingleton(new Setup(Stage.Proxies, (akka, _) => akka.WithSingletonProxy<TActor>(name)));
+        if (hasProxy) services.AddRequiredActor<TActor>().AddSingleton(new Setup(Stage.Proxies, (akka, _) => akka.WithSingletonProxy<TActor>(name)));
         return services.AddSingleton(new Setup(Stage.Singletons, (akka, _) => akka
             .WithActors((system, _, resolver) => system.ActorOf(Host<SingletonDeputy>(resolver.Props<TActor>()), SingletonDeputy.NameOf(name)))
             .WithSingleton<TActor>(name, (_, _, resolver) => Host<SingletonSeat>(name, resolver.Props<TActor>()), createProxyToo: false)));
     }
+
+    /// <summary>Lets services find an actor in the node's registry, also if the application has one of its own.</summary>
+    public static IServiceCollection AddRequiredActor<TActor>(this IServiceCollection services) =>
+        services.AddSingleton<IRequiredActor<TActor>>(provider => new RequiredActor<TActor>(ActorRegistry.For(NodeSystem.In(provider))));
 
     /// <summary>Adds any other configuration of the actor system. It runs once the store is open.</summary>
     public static IServiceCollection AddAkkaSetup(this IServiceCollection services, Action<AkkaConfigurationBuilder, IServiceProvider> configure) =>

@@ -24,7 +24,7 @@ internal static class LeaderJobs
         && NodeFitness.Of(cluster.System).View.FindDeputy(NodeId.Of(leader.UniqueAddress)) == NodeId.Of(cluster.SelfUniqueAddress);
 
     // The actor system is created before the job and its stores, since a program that joins a network learns from it where the store is.
-    private sealed class Runner<TJob>(ActorSystem system, TJob job, TimeProvider clock, IMeterFactory meters, ILogger<TJob> logger) : BackgroundService
+    private sealed class Runner<TJob>([OfNode] ActorSystem system, TJob job, TimeProvider clock, IMeterFactory meters, ILogger<TJob> logger) : BackgroundService
         where TJob : ILeaderJob
     {
         private static readonly string Name = typeof(TJob).Name;

@@ -12,7 +12,7 @@ internal sealed class NodeDrain
     private readonly CancellationTokenSource _end = new();
     private readonly Stopwatch _clock = new();
 
-    public NodeDrain(ActorSystem system, bool isInOrder, IHostApplicationLifetime host)
+    public NodeDrain([OfNode] ActorSystem system, bool isInOrder, IHostApplicationLifetime host)
     {
         IsInOrder = isInOrder;
         host.ApplicationStopping.Register(() => Begin(system));

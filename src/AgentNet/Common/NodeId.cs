@@ -16,6 +16,7 @@ public static class NodeId
 
     private const string RolePrefix = "node-";
     private const string FormatPrefix = "agentnet-format-";
+    private const string ServicePrefix = "agentnet-service-";
     private const string LocationPrefix = " [in ";
 
     public static string Of(UniqueAddress node) => $"{node.Address.Host}:{node.Address.Port}#{node.Uid}";
@@ -49,8 +50,15 @@ public static class NodeId
     public static bool HasSealKeys(Member member) => member.Roles.Any(role => role.StartsWith($"{FormatPrefix}0", StringComparison.Ordinal));
 
     /// <summary>The program that a member runs.</summary>
-    public static string ServiceOf(Member member) => member.Roles.FirstOrDefault(role =>
-        !role.StartsWith(RolePrefix, StringComparison.Ordinal) && !role.StartsWith(FormatPrefix, StringComparison.Ordinal)) ?? "";
+    public static string ServiceOf(Member member) =>
+        member.Roles.FirstOrDefault(role => role.StartsWith(ServicePrefix, StringComparison.Ordinal))?[ServicePrefix.Length..]
+        ?? member.Roles.FirstOrDefault(role => !role.StartsWith(RolePrefix, StringComparison.Ordinal) && !role.StartsWith(FormatPrefix, StringComparison.Ordinal))
+        ?? "";
+
+    /// <summary>Tells the role of the program from those that the application adds. Other nodes do not have it, since earlier versions would misread it.</summary>
+    internal static string ServiceRoleOf(string service) => ServicePrefix + service;
+
+    internal static bool IsReserved(string role) => role.StartsWith(RolePrefix, StringComparison.Ordinal) || role.StartsWith("agentnet-", StringComparison.Ordinal);
 
     /// <summary>The name of a member, or its address if it has none.</summary>
     public static string NameOf(Member member) => SplitLocation(ReadRole(member).Name).Name ?? member.Address.ToString();

@@ -15,7 +15,7 @@ internal sealed class HeldTaskReleaser(
     AgentCatalog catalog,
     AgentRegistry registry,
     AgentNetOptions options,
-    ActorSystem system,
+    [OfNode] ActorSystem system,
     TimeProvider clock,
     ILogger<HeldTaskReleaser> logger) : BackgroundService
 {

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Registry;
 
@@ -8,7 +9,8 @@ namespace AgentNet.Messaging;
 /// Sends the agents of this node that have a handler for it the ids of agents that joined or left the network. An agent has left when no
 /// node runs its program, so it does neither when it moves to another node. All changes of a second are one message.
 /// </summary>
-internal sealed class MembershipNews(AgentRegistry registry, AgentCatalog catalog, MessageClient messages, ActorSystem system, TimeProvider clock) : BackgroundService
+internal sealed class MembershipNews(
+    AgentRegistry registry, AgentCatalog catalog, MessageClient messages, [OfNode] ActorSystem system, TimeProvider clock) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -24,7 +26,7 @@ internal sealed class MembershipNews(AgentRegistry registry, AgentCatalog catalo
             // When all nodes start again, the store still knows the agents.
             if (!registry.IsComplete) continue;
 
-            var services = Cluster.Get(system).State.Members.SelectMany(member => member.Roles).ToHashSet();
+            var services = Cluster.Get(system).State.Members.Select(NodeId.ServiceOf).ToHashSet();
             var present = registry.View.Agents
                 .Where(agent => agent.IsWorker ? registry.StatusOf(agent) != AgentStatus.Disconnected : services.Contains(agent.Service))
                 .Select(agent => agent.Id).ToHashSet();

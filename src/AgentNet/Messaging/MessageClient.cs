@@ -14,7 +14,7 @@ namespace AgentNet.Messaging;
 
 /// <summary>Sends messages to agents, from any program. A message arrives at most once, unless it is durable.</summary>
 public sealed partial class MessageClient(
-    ActorSystem system, AgentRegistry registry, AgentCatalog catalog, AgentRegions regions, PayloadStore payloads, IRequiredActor<DeadLetters> deadLetters,
+    [OfNode] ActorSystem system, AgentRegistry registry, AgentCatalog catalog, AgentRegions regions, PayloadStore payloads, IRequiredActor<DeadLetters> deadLetters,
     TimeProvider clock)
 {
     // Larger messages would delay the heartbeats, which use the same connection.
@@ -27,13 +27,13 @@ public sealed partial class MessageClient(
     private static readonly TimeSpan TimeToBeLate = TimeSpan.FromMinutes(1);
 
     public MessageClient(
-        ActorSystem system, AgentRegistry registry, AgentCatalog catalog, AgentRegions regions, PayloadStore payloads, IRequiredActor<DeadLetters> deadLetters)
+        [OfNode] ActorSystem system, AgentRegistry registry, AgentCatalog catalog, AgentRegions regions, PayloadStore payloads, IRequiredActor<DeadLetters> deadLetters)
         : this(system, registry, catalog, regions, payloads, deadLetters, TimeProvider.System)
     {
     }
 
     internal MessageClient(
-        ActorSystem system, AgentRegistry registry, AgentCatalog catalog, AgentRegions regions, PayloadStore payloads, IRequiredActor<DeadLetters> deadLetters,
+        [OfNode] ActorSystem system, AgentRegistry registry, AgentCatalog catalog, AgentRegions regions, PayloadStore payloads, IRequiredActor<DeadLetters> deadLetters,
         TimeProvider clock, DurableSender durable)
         : this(system, registry, catalog, regions, payloads, deadLetters, clock) => Durable = durable;
 
@@ -105,7 +105,9 @@ public sealed partial class MessageClient(
         {
             if (message.ReplyTo == "") _ = RecordLateReplyAsync(asked, message.ToReply());
             if (gaveUp is OperationCanceledException) throw;
-            throw new AgentNetException("no-answer", $"{message.AgentId} has not answered in time. It may have done what it was asked.");
+            throw new AgentNetException("no-answer", IsForHandler(message)
+                ? $"{message.AgentId} has not answered in time. It may have done what it was asked."
+                : $"{message.AgentId} has not answered in time. If its task {Tenant.Current.LeaveId(message.Id)} has begun, that goes on.");
         }
     }
 
@@ -133,6 +135,23 @@ public sealed partial class MessageClient(
             Letters = { found.SelectMany(node => node.Letters).OrderByDescending(letter => letter.At) },
             SilentNodes = { found.SelectMany(node => node.SilentNodes).Order(StringComparer.Ordinal) },
         };
+    }
+
+    /// <summary>Returns the definition of a pool, agent or conversation, if it belongs to this program.</summary>
+    internal AgentDefinition? FindOwn(string agent) => catalog.Agents.FirstOrDefault(own => own.Name == agent) ?? catalog.Find(agent);
+
+    /// <summary>Whether a message does not become a task.</summary>
+    internal bool IsForHandler(AgentMessage message) => Choose(message.AgentId) is not null
+        && (FindOwn(message.AgentId)?.FindHandler(message.Type) is not null
+            || !DurableSender.Resolve(message.Type, message.AgentId, registry, catalog).IsCapability);
+
+    /// <summary>Records a dead letter for something that could not become a message, and returns the exception for its sender.</summary>
+    internal AgentNetException RefuseUnsent(string agent, string type, Problem reason)
+    {
+        var message = NewMessage(agent, type, content: null, timeToLive: null, sender: "");
+        Complete(message, MessageKind.Command);
+        deadLetters.ActorRef.Tell(new DeadLetter { Message = message, Reason = reason });
+        return new AgentNetException(reason);
     }
 
     internal AgentMessage NewMessage(string agent, string type, object? content, TimeSpan? timeToLive, string sender) => new()

@@ -1,7 +1,9 @@
 using AgentNet.Agents;
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Settings;
 using AgentNet.Joining;
+using AgentNet.Messages;
 using AgentNet.Node.Diagnosis;
 using AgentNet.Security;
 using AgentNet.Storage;
@@ -24,7 +26,7 @@ internal static class NodeHosting
 {
     /// <param name="ownActors">What the program adds to the actor system.</param>
     public static IServiceCollection AddNode(
-        this IServiceCollection services, IConfiguration configuration, IEnumerable<Action<AkkaConfigurationBuilder, IServiceProvider>> ownActors)
+        this IServiceCollection services, IConfiguration configuration, IReadOnlyList<Action<AkkaConfigurationBuilder, IServiceProvider>> ownActors)
     {
         // Keeps some threads free to answer heartbeats, even if agents block a hundred. In a check they would only compete.
         ThreadPool.GetMinThreads(out var workers, out var completionPorts);
@@ -32,20 +34,28 @@ internal static class NodeHosting
 
         services.AddNodeChecks();
         LeavingHost.Register(services);
+        NodeSystem.Add(services, (akka, provider) =>
+        {
+            akka.WithNode(provider, configuration, hasOwnActors: ownActors.Count > 0);
+            if (ownActors.Count > 0) akka.WithOwnActors(provider, ownActors);
+            if (provider.GetRequiredService<AgentNetOptions>().Has(Change.OwnActorsStayApart)) akka.WithJournalOfApplication(provider.GetRequiredService<Database>());
+            akka.MergeHocon();
+        });
         return services
             .AddSingleton<NodeReleases>()
             .AddSingleton<NodeWait>()
-            .AddAkka("agentnet", (akka, provider) =>
-            {
-                akka.WithNode(provider, configuration);
-                foreach (var configure in ownActors) configure(akka, provider);
-                akka.MergeHocon();
-            })
             .AddHostedService<StoreCheck>()
             .AddHostedService<ReplicaEnd>();
     }
 
-    private static void WithNode(this AkkaConfigurationBuilder akka, IServiceProvider services, IConfiguration configuration)
+    /// <summary>Returns the configuration so far. Otherwise Akka.NET merges all pieces of HOCON again for each read, which slows the start.</summary>
+    public static Config MergeHocon(this AkkaConfigurationBuilder akka) =>
+        akka.AddHocon(new Config(new HoconRoot(akka.Configuration.Value.Root)), HoconAddMode.Replace).Configuration.Value;
+
+    /// <summary>Akka.Hosting writes roles into HOCON as they are, where characters such as '=' have a meaning.</summary>
+    public static string Quote(string role) => $"\"{role.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+
+    private static void WithNode(this AkkaConfigurationBuilder akka, IServiceProvider services, IConfiguration configuration, bool hasOwnActors)
     {
         var options = services.GetRequiredService<AgentNetOptions>();
         var logger = services.GetRequiredService<ILogger<AgentNetOptions>>();
@@ -59,7 +69,11 @@ internal static class NodeHosting
         wait.IsAllowed = options.WaitForStore ?? WaitsByDefault(options, wait, services.GetRequiredService<IHostEnvironment>());
         akka.Setups.Add(wait);
         var invitation = AcceptInvitation(services, options, wait);
-        akka.WithLogging(services).WithNodeConfiguration(configuration, options).WithCluster(options, wait);
+
+        // The section "akka" belongs to the application's own system, if it has one.
+        var isPrivate = services.GetRequiredService<NodeSystem>().IsPrivate;
+        var settings = isPrivate ? Config.Empty : configuration.GetSection("akka") is var section && section.Exists() ? section.ToHocon() : Config.Empty;
+        akka.WithLogging(services, isPrivate).WithNodeConfiguration(settings, options);
 
         var database = OpenDatabase(services);
         invitation?.CheckStore(database.StoreId);
@@ -67,7 +81,9 @@ internal static class NodeHosting
         services.GetRequiredService<DefaultsCheck>().Log();
         if (UnusedStore.Explain(database, database.StoreId) is { } unused) logger.LogWarning("{Warning}", unused);
         akka
-            .WithJournals(database)
+            .WithTuning(settings, isShared: hasOwnActors && options.Has(Change.OwnActorsStayApart))
+            .WithCluster(options, wait)
+            .WithJournals(database, options)
             .WithActors((system, _) => NodeReleases.Announce(system))
             .WithFeatures(services)
             .AddStartup((system, _) => SetExitCode(system, services.GetRequiredService<IHostApplicationLifetime>()));
@@ -112,28 +128,38 @@ internal static class NodeHosting
         return database;
     }
 
-    // Otherwise Akka.NET merges all pieces of HOCON again each time that it reads a section, which slows the start.
-    private static void MergeHocon(this AkkaConfigurationBuilder akka) =>
-        akka.AddHocon(new Config(new HoconRoot(akka.Configuration.Value.Root)), HoconAddMode.Replace);
-
-    // Hides the many steps that Akka.NET logs at startup. Set akka:loglevel to INFO to see them.
-    private static AkkaConfigurationBuilder WithLogging(this AkkaConfigurationBuilder akka, IServiceProvider services) => akka.ConfigureLoggers(loggers =>
+    private static AkkaConfigurationBuilder WithLogging(this AkkaConfigurationBuilder akka, IServiceProvider services, bool isPrivate)
     {
         akka.Setups.Add(new LoggerFactorySetup(services.GetRequiredService<ILoggerFactory>()));
-        loggers.ClearLoggers().AddLogger<ActorLogger>();
-        loggers.LogLevel = Akka.Event.LogLevel.WarningLevel;
-    });
+        if (isPrivate) akka.Setups.Add(new ActorLogger.OwnCategories());
+        return akka.AddHocon($"akka.loggers = [\"{typeof(ActorLogger).FullName}, AgentNet\"]", HoconAddMode.Prepend);
+    }
 
-    private static AkkaConfigurationBuilder WithNodeConfiguration(this AkkaConfigurationBuilder akka, IConfiguration configuration, AgentNetOptions options)
+    private static AkkaConfigurationBuilder WithNodeConfiguration(this AkkaConfigurationBuilder akka, Config settings, AgentNetOptions options)
     {
-        using var file = typeof(NodeHosting).Assembly.GetManifestResourceStream("node.conf")!;
-        using var reader = new StreamReader(file);
-        akka.AddHocon(ConfigurationFactory.ParseString(reader.ReadToEnd()), HoconAddMode.Prepend);
         var timeToFinish = (long)options.TimeToFinish.TotalMilliseconds;
-        akka.AddHocon($"akka.coordinated-shutdown.phases.service-requests-done.timeout = {timeToFinish}ms", HoconAddMode.Prepend);
+        akka.AddHocon(ReadHocon("node.conf"), HoconAddMode.Prepend)
+            .AddHocon(ProtobufSerializer.Bindings, HoconAddMode.Prepend)
+            .AddHocon($"akka.coordinated-shutdown.phases.service-requests-done.timeout = {timeToFinish}ms", HoconAddMode.Prepend);
+        return settings.IsEmpty ? akka : akka.AddHocon(settings, HoconAddMode.Prepend);
+    }
 
-        var changes = configuration.GetSection("akka");
-        return changes.Exists() ? akka.AddHocon(changes, HoconAddMode.Prepend) : akka;
+    /// <param name="isShared">Whether the application has actors in the node's system, which keep the defaults of Akka.NET.</param>
+    private static AkkaConfigurationBuilder WithTuning(this AkkaConfigurationBuilder akka, Config settings, bool isShared)
+    {
+        // Nothing has added the defaults of these settings yet.
+        var tuning = ReadHocon("node-alone.conf");
+        if (!isShared) return akka.AddHocon(tuning, HoconAddMode.Append);
+
+        var regions = settings.WithFallback(tuning).GetConfig("akka.cluster.sharding").Root.AtKey("sharding").Root.AtKey("agentnet");
+        return akka.AddHocon(regions, HoconAddMode.Prepend)
+            .WithActors((system, _, resolver) => system.ActorOf(resolver.Props<OwnDeadLetters>(), "agentnet-own-dead-letters"));
+    }
+
+    private static Config ReadHocon(string name)
+    {
+        using var reader = new StreamReader(typeof(NodeHosting).Assembly.GetManifestResourceStream(name)!);
+        return ConfigurationFactory.ParseString(reader.ReadToEnd());
     }
 
     private static AkkaConfigurationBuilder WithCluster(this AkkaConfigurationBuilder akka, AgentNetOptions options, NodeWait wait)
@@ -151,14 +177,11 @@ internal static class NodeHosting
                 AppVersion = options.Version,
             })
             .WithDistributedData(new DDataOptions());
-        if (options.UsesBootstrap) return akka.WithDiscovery(options);
+        if (options.UsesBootstrap) return akka.WithDiscovery(options).WithActors((_, _) => DirectProbes.Install());
         return options.JoinsByStore || wait.IsWaiting
             ? akka // Membership joins or forms the network.
             : akka.AddStartup((system, _) => Cluster.Get(system).Join(Cluster.Get(system).SelfAddress));
     }
-
-    // Akka.Hosting writes roles into HOCON as they are, where characters such as '=' have a meaning.
-    private static string Quote(string role) => $"\"{role.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
 
     // The exit code tells systemd or Kubernetes whether to restart this process: it must if the others have removed the node, or if it
     // found no network, but not if it was asked to stop.

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using AgentNet.Common;
 using AgentNet.Common.Compatibility;
 using AgentNet.Storage;
 
@@ -9,7 +10,7 @@ namespace AgentNet.Node;
 /// Finds the release of AkkaAgentNet that each node runs. Earlier releases would misread a new cluster role and drop a new message, so a node puts its
 /// release into the name of an actor: all releases answer the search for an actor.
 /// </summary>
-internal sealed class NodeReleases(ActorSystem system)
+internal sealed class NodeReleases([OfNode] ActorSystem system)
 {
     private const string Prefix = "agentnet-release-";
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(10);

@@ -5,7 +5,7 @@ using AgentNet.Tasks;
 namespace AgentNet.Node;
 
 /// <summary>Stops a node that uses another store than its network: other nodes would never see what it stores.</summary>
-internal sealed class StoreCheck(ActorSystem system, TaskClient tasks, Database database, ILogger<StoreCheck> logger) : BackgroundService
+internal sealed class StoreCheck([OfNode] ActorSystem system, TaskClient tasks, Database database, ILogger<StoreCheck> logger) : BackgroundService
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 

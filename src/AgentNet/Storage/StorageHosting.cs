@@ -31,7 +31,7 @@ internal static class StorageHosting
     /// <summary>Creates the actor system before the first hosted service takes the database. A node that joins a network learns its folder there.</summary>
     private static LostWrites CreateLostWrites(IServiceProvider services)
     {
-        services.GetRequiredService<ActorSystem>();
+        NodeSystem.In(services);
         return ActivatorUtilities.CreateInstance<LostWrites>(services);
     }
 

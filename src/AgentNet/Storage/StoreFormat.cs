@@ -4,7 +4,7 @@ namespace AgentNet.Storage;
 
 /// <summary>Lets nodes of two versions work side by side: data that the earlier version cannot read is written only once no node runs it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StoreFormat(ActorSystem system, Database database)
+public sealed class StoreFormat([OfNode] ActorSystem system, Database database)
 {
     /// <summary>
     /// The newest format that this build understands. Only some formats change the stored data, and keep earlier builds from opening the store. The

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AgentNet.Cli.Hosting;
+using AgentNet.Common;
 using AgentNet.Common.Compatibility;
 using AgentNet.Joining;
 using Akka.Actor;
@@ -54,7 +55,7 @@ internal static class DevCommand
         context.Out.WriteLine($"See what happens at {context.LinkToDashboard(new Uri(node.Urls.First()))}");
         context.Tell(DescribeDefaults(options.DefaultsInUse));
         if (!isMember) context.SuggestNext("ask calculate expression=\"6*7\"", options.DataFolder);
-        var shutdown = CoordinatedShutdown.Get(node.Services.GetRequiredService<ActorSystem>());
+        var shutdown = CoordinatedShutdown.Get(NodeSystem.In(node.Services));
         var exitCode = await node.WaitForEndAsync(stop.Token);
         if (!stop.IsCancellationRequested) context.Tell(ExplainEnd(options.Name, shutdown.ShutdownReason));
         return exitCode;

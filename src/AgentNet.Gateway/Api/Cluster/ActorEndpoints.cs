@@ -1,9 +1,12 @@
 using AgentNet.Common;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Api.Cluster;
 using AgentNet.Gateway.Http;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Microsoft.Extensions.DependencyInjection;
+using static AgentNet.Common.OfNodeAttribute;
 
 namespace AgentNet.Gateway.Cluster;
 
@@ -15,9 +18,9 @@ internal static class ActorEndpoints
     public static void MapActors(this IEndpointRouteBuilder routes)
     {
         var api = routes.MapTopic("cluster", Permission.Operate);
-        api.MapGet("/cluster/regions", (ActorSystem system) => RegionsOf(system).Select(region => region.Key))
-            .WithSummary("Lists the shard regions of all programs.");
-        api.MapGet("/cluster/regions/{region}", ReadRegionAsync)
+        api.MapGet("/cluster/regions", ListRegions)
+            .WithSummary("Lists the shard regions of all programs, and those that the application has on this node.");
+        api.MapGet("/cluster/regions/{region}", ReadAnyRegionAsync)
             .WithSummary("Shows how many shards and agents of a region each node has.");
         api.MapGet("/cluster/regions/{region}/entities/{id}", LocateAsync)
             .WithSummary("Shows the node on which an agent runs.");
@@ -28,7 +31,19 @@ internal static class ActorEndpoints
             .WithSummary("Lists the actors of this node, those below ?path and up to ?depth levels deep.");
     }
 
-    private static IEnumerable<string> FindActors(HttpContext http, ActorSystem system)
+    private static IEnumerable<string> ListRegions(HttpContext http, [FromKeyedServices(NodeKey)] ActorSystem system) =>
+        RegionsOf(system).Keys.Union(ApplicationRegion.FindAll(http.RequestServices).Select(region => region.Name));
+
+    private static Task<RegionResource> ReadAnyRegionAsync(string region, HttpContext http, [FromKeyedServices(NodeKey)] ActorSystem system) =>
+        FindOfApplication(region, http, system)?.ReadAsync(http.RequestAborted) ?? ReadRegionAsync(region, system, http.RequestAborted);
+
+    /// <summary>Returns null for a region of agents.</summary>
+    private static ApplicationRegion? FindOfApplication(string region, HttpContext http, ActorSystem system) => RegionsOf(system).ContainsKey(region)
+        ? null
+        : ApplicationRegion.FindAll(http.RequestServices).FirstOrDefault(own => own.Name == region)
+            ?? throw new AgentNetException("unknown-region", $"There is no region '{region}'. There is {string.Join(", ", ListRegions(http, system))}.");
+
+    private static IEnumerable<string> FindActors(HttpContext http, [FromKeyedServices(NodeKey)] ActorSystem system)
     {
         var (query, root) = (Query.Of(http), ((ExtendedActorSystem)system).Provider.RootGuardian);
         var path = query.Text("path").Trim('/');
@@ -48,8 +63,10 @@ internal static class ActorEndpoints
         })));
     }
 
-    private static async Task<EntityResource> LocateAsync(string region, string id, ActorSystem system, CancellationToken stop)
+    private static async Task<EntityResource> LocateAsync(string region, string id, HttpContext http, [FromKeyedServices(NodeKey)] ActorSystem system, CancellationToken stop)
     {
+        if (FindOfApplication(region, http, system) is { } own) return await own.LocateAsync(id, stop);
+
         // The list of all conversations of a node may not fit a frame, so the node is asked for this one.
         var shard = new AgentMessageExtractor().ShardId(id);
         var found = await Task.WhenAll(HostsOf(region, system).Select(async member =>
@@ -72,14 +89,12 @@ internal static class ActorEndpoints
     /// <summary>Returns the nodes that host a region, the oldest first: it assigns the shards.</summary>
     private static List<Member> HostsOf(string region, ActorSystem system)
     {
-        var regions = RegionsOf(system);
-        return regions.TryGetValue(region, out var service)
-            ? [.. Akka.Cluster.Cluster.Get(system).State.Members.Where(member => NodeId.ServiceOf(member) == service).Order(Member.AgeOrdering)]
-            : throw new AgentNetException("unknown-region", $"There is no region '{region}'. There is {string.Join(", ", regions.Keys)}.");
+        var service = RegionsOf(system).GetValueOrDefault(region);
+        return [.. Akka.Cluster.Cluster.Get(system).State.Members.Where(member => NodeId.ServiceOf(member) == service).Order(Member.AgeOrdering)];
     }
 
     // A region only knows the shards of its own node, and a proxy for the region of another program answers no queries.
-    private static async Task<T?> AskAsync<T>(ActorSystem system, Member member, string[] names, object query, CancellationToken cancellationToken)
+    internal static async Task<T?> AskAsync<T>(ActorSystem system, Member member, string[] names, object query, CancellationToken cancellationToken)
         where T : class
     {
         var path = new RootActorPath(member.Address) / "system" / "sharding" / names;

@@ -10,6 +10,8 @@ using AgentNet.Storage.Replication;
 using AgentNet.Telemetry;
 using Akka.Actor;
 using Akka.Cluster;
+using Microsoft.Extensions.DependencyInjection;
+using static AgentNet.Common.OfNodeAttribute;
 
 namespace AgentNet.Gateway.Cluster;
 
@@ -34,9 +36,11 @@ internal static class ClusterEndpoints
             .WithSummary("Searches the last log lines: the newest ?limit matching lines of each node, or of ?node alone.");
         api.MapPost("/cluster/members/{name}/drain", DrainMemberAsync)
             .WithSummary("Gives a node no new tasks until it is started again. Answers when its running tasks have ended.");
-        api.MapPost("/cluster/members/{name}/leave", (string name, ActorSystem system, AgentRegistry registry) => Command(name, "leave", system, registry, (cluster, address) => cluster.Leave(address)))
+        api.MapPost("/cluster/members/{name}/leave", (string name, [FromKeyedServices(NodeKey)] ActorSystem system, AgentRegistry registry) =>
+                Command(name, "leave", system, registry, (cluster, address) => cluster.Leave(address)))
             .WithSummary("Stops a node after it has finished its tasks and handed over its agents.");
-        api.MapPost("/cluster/members/{name}/down", (string name, ActorSystem system, AgentRegistry registry) => Command(name, "down", system, registry, (cluster, address) => cluster.Down(address)))
+        api.MapPost("/cluster/members/{name}/down", (string name, [FromKeyedServices(NodeKey)] ActorSystem system, AgentRegistry registry) =>
+                Command(name, "down", system, registry, (cluster, address) => cluster.Down(address)))
             .WithSummary("Removes a node that cannot be reached. If it still runs, it stops.");
         api.MapPost("/cluster/join", Join)
             .WithQuery(ApiParameter.Text("address", "The address of a member, such as akka.tcp://agentnet@10.0.0.7:4053."))
@@ -89,7 +93,7 @@ internal static class ClusterEndpoints
     }
 
     private static async Task<ClusterResource> ReadClusterAsync(
-        ActorSystem system, AgentRegistry registry, TaskClient tasks, Database database, NodeReleases nodes, CancellationToken stop)
+        [FromKeyedServices(NodeKey)] ActorSystem system, AgentRegistry registry, TaskClient tasks, Database database, NodeReleases nodes, CancellationToken stop)
     {
         var earliest = FindEarliestReleaseAsync(database, stop);
         var asking = nodes.FindAsync(ReleaseTimeout, stop);
@@ -150,7 +154,7 @@ internal static class ClusterEndpoints
     }
 
     private static async Task<MemberCommandResource> DrainMemberAsync(
-        string name, HttpContext http, ActorSystem system, AgentRegistry registry, GatewayOptions options) =>
+        string name, HttpContext http, [FromKeyedServices(NodeKey)] ActorSystem system, AgentRegistry registry, GatewayOptions options) =>
         await DrainAsync(system, registry.FindNode(name).Address, options.MaxWait, http.RequestAborted)
             ? new MemberCommandResource(name, "drain")
             : throw new AgentNetException("still-busy", $"'{name}' takes no new tasks, and still has running ones. Ask again to wait on.");
@@ -161,7 +165,7 @@ internal static class ClusterEndpoints
         return new MemberCommandResource(name, verb);
     }
 
-    private static MemberCommandResource Join(HttpContext http, ActorSystem system)
+    private static MemberCommandResource Join(HttpContext http, [FromKeyedServices(NodeKey)] ActorSystem system)
     {
         var (cluster, address) = (Akka.Cluster.Cluster.Get(system), Query.Of(http).Text("address"));
         if (cluster.State.Members.Count > 0)

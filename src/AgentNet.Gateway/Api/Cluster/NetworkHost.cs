@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using AgentNet.Joining;
 using Akka.Actor;
 
@@ -5,7 +6,7 @@ namespace AgentNet.Gateway.Cluster;
 
 /// <summary>Gives other nodes what they need to join this network.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NetworkHost(ActorSystem system, AgentCatalog catalog, AgentRegistry registry, Database database, AgentNetOptions options)
+public sealed class NetworkHost([OfNode] ActorSystem system, AgentCatalog catalog, AgentRegistry registry, Database database, AgentNetOptions options)
 {
     /// <param name="isLocal">Whether the other node is on this machine, and can open the same files.</param>
     public NetworkInvitation Invite(bool isLocal)

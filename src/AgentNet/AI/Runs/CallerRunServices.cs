@@ -10,7 +10,7 @@ namespace AgentNet.AI.Runs;
 
 /// <summary>What the runs of all callers on this node share.</summary>
 internal sealed class CallerRunServices(
-    ExchangeClient exchanges, ExchangeServices services, RunSubmitter submitter, CallerContexts callers, ActorSystem system,
+    ExchangeClient exchanges, ExchangeServices services, RunSubmitter submitter, CallerContexts callers, [OfNode] ActorSystem system,
     IRequiredActor<Coordinator> coordinator, IHostApplicationLifetime lifetime, TimeProvider clock, ILogger<CallerRun> logger)
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);

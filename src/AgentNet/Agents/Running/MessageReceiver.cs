@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using AgentNet.Agents;
 using AgentNet.Agents.Running;
+using AgentNet.Common.Compatibility;
 using AgentNet.Common.Tenants;
 using AgentNet.Durable;
 using AgentNet.Messages;
@@ -29,6 +30,8 @@ public sealed class MessageReceiver(
     IServiceScopeFactory scopes,
     ILogger<MessageReceiver> logger)
 {
+    private readonly StartOrder _order = new();
+
     private long Now => messages.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
     private MarkKeeper Marks => field ??= new MarkKeeper(tasks, regions, payloads);
@@ -38,8 +41,15 @@ public sealed class MessageReceiver(
 
     public Task<AgentReply> ReceiveAsync(AgentMessage message) => ReceiveAsync(message, inConversation: null);
 
+    /// <summary>Handles a message on another thread. Call it in the order in which the messages arrive.</summary>
+    internal Task<AgentReply> BeginReceiving(AgentMessage message, UntrustedSources? inConversation) =>
+        message.Line != "" && options.Has(Change.SelectionKeepsOrder)
+            ? _order.RunAsync(message, noteStart => ReceiveAsync(message, inConversation, noteStart))
+            : Task.Run(() => ReceiveAsync(message, inConversation));
+
     /// <param name="inConversation">The untrusted sources that the receiver has read.</param>
-    internal async Task<AgentReply> ReceiveAsync(AgentMessage message, UntrustedSources? inConversation)
+    /// <param name="noteStart">Called when the handler has begun, or the task is submitted.</param>
+    internal async Task<AgentReply> ReceiveAsync(AgentMessage message, UntrustedSources? inConversation, Action? noteStart = null)
     {
         using var tenant = Tenant.UseFor(message.Tenant, Work.Of(message, options.Tasks.PassOrigin));
         var mark = UntrustedMark.Current = Marks.Create(message, inConversation);
@@ -60,11 +70,11 @@ public sealed class MessageReceiver(
             if (message.ExpiresAt > 0 && message.ExpiresAt < Now)
                 reply.Problem = Refuse(message, "message-expired", "The message arrived after its time to live. Send it again, with a longer one if this repeats.");
             else if (agent?.FindHandler(message.Type) is { } handler)
-                reply.Content = await HandleAsync(message, handler);
+                reply.Content = await HandleAsync(message, handler, noteStart);
             else if (agent?.Find(message.Type) is not null || worker?.Capabilities.Contains(message.Type) == true)
-                (reply.Content, reply.Problem) = await RunAsync(message);
+                (reply.Content, reply.Problem) = await RunAsync(message, noteStart);
             else if ((agent is not null || worker is not null) && StandardHandlers.Definition.FindHandler(message.Type) is { } standard)
-                reply.Content = await HandleAsync(message, standard);
+                reply.Content = await HandleAsync(message, standard, noteStart);
             else if (!message.IsForAll)
                 reply.Problem = Refuse(message, "unknown-message", DescribeUnknown(message));
         }
@@ -127,7 +137,7 @@ public sealed class MessageReceiver(
         return problem;
     }
 
-    private async Task<Payload> HandleAsync(AgentMessage message, CapabilityMethod handler)
+    private async Task<Payload> HandleAsync(AgentMessage message, CapabilityMethod handler, Action? noteStart)
     {
         var context = new MessageContext(message, new AgentMemory(message.AgentId, regions, payloads), state, messages, CancellationToken.None)
         {
@@ -138,7 +148,11 @@ public sealed class MessageReceiver(
         await using var scope = scopes.CreateAsyncScope();
         try
         {
-            var answer = await handler.InvokeAsync(scope.ServiceProvider, await payloads.ReadAsync(message.Content), context, context.CancellationToken);
+            var handling = handler.InvokeAsync(scope.ServiceProvider, await payloads.ReadAsync(message.Content), context, context.CancellationToken);
+
+            // A synchronous method may still wait for a thread.
+            if (!handler.IsSynchronous) noteStart?.Invoke();
+            var answer = await handling;
             MessageClient.CheckSize(answer.Length);
             return PayloadStore.ToInline(answer);
         }
@@ -148,7 +162,7 @@ public sealed class MessageReceiver(
         }
     }
 
-    private async Task<(Payload?, Problem?)> RunAsync(AgentMessage message)
+    private async Task<(Payload?, Problem?)> RunAsync(AgentMessage message, Action? noteStart)
     {
         var request = new TaskRequest
         {
@@ -159,6 +173,7 @@ public sealed class MessageReceiver(
             Input = message.Content,
             UsesResults = false,
             Deadline = message.ExpiresAt,
+            IsOfMessage = true,
             TraceParent = Activity.Current?.Id ?? message.TraceParent,
             Client = message.Client,
             May = message.May,
@@ -171,6 +186,7 @@ public sealed class MessageReceiver(
         // The sender's node has checked the names.
         using var scope = Tenant.Current.UseStoredNames();
         var submitted = await tasks.SubmitForAsync(message.Origin, request, CancellationToken.None);
+        noteStart?.Invoke();
         var ended = await tasks.WaitAsync(submitted.Id, isOpen: !submitted.Existing, CancellationToken.None);
         return (ended.Result, ended.Problem);
 

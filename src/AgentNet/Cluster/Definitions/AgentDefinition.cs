@@ -96,6 +96,9 @@ public sealed class AgentDefinition
     /// <summary>The id of the first agent. It always exists, and stores the size of the pool.</summary>
     public string FirstId => $"{Name}-1";
 
+    /// <summary>Its handlers and capabilities. A message goes to the first one with its name.</summary>
+    internal IEnumerable<CapabilityMethod> Methods => _handlers.Values.Concat(_capabilities.Values);
+
     /// <summary>When its capabilities run by themselves.</summary>
     internal IReadOnlyList<KeyValuePair<string, Schedule>> Schedules { get; private init; } = [];
 

@@ -81,6 +81,12 @@ public sealed class CapabilityMethod
 
     internal bool TakesContext { get; }
 
+    internal bool IsSynchronous => _isSynchronous;
+
+    internal Type? InputType => _input?.ParameterType;
+
+    internal Type? ResultType => _resultType;
+
     /// <summary>Changes with the assembly that contains the method.</summary>
     internal uint BuildHash { get; }
 

@@ -1,9 +1,10 @@
 using System.Data.Common;
+using AgentNet.Common;
 
 namespace AgentNet.Joining;
 
 /// <summary>Keeps the <see cref="CertificateList"/> current. The certificate of this node may be replaced, and a failover may lose its row.</summary>
-internal sealed class CertificateKeeper(ActorSystem system, AgentNetOptions options, CertificateList certificates) : BackgroundService
+internal sealed class CertificateKeeper([OfNode] ActorSystem system, AgentNetOptions options, CertificateList certificates) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 

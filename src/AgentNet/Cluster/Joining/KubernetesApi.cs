@@ -58,7 +58,7 @@ internal sealed class KubernetesApi(KubernetesDiscoverySettings settings) : IDis
 
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         trust.CustomTrustStore.ImportFromPemFile(settings.ApiCaPath);
-        return new HttpClient(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = trust } })
+        return new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } })
         {
             BaseAddress = new UriBuilder("https", host, port).Uri,
             Timeout = RequestTimeout,

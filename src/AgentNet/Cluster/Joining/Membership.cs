@@ -11,7 +11,7 @@ namespace AgentNet.Joining;
 /// <see cref="DownedExitCode"/>, so that systemd or Kubernetes restarts it. So does one that can neither join nor wait for the store.
 /// </summary>
 internal sealed class Membership(
-    ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, ProcessLock processLock, NetworkJoiner joiner,
+    [OfNode] ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, ProcessLock processLock, NetworkJoiner joiner,
     StoreWaiter waiter, SidecarDetector sidecar, DiscoveryStatus discovery, ReleaseProbe releases, StoreProbe probe, IHostApplicationLifetime host,
     ILogger<Membership> logger) : BackgroundService
 {

@@ -1,11 +1,12 @@
 using System.Diagnostics;
+using AgentNet.Common;
 using AgentNet.Storage;
 
 namespace AgentNet.Joining;
 
 /// <summary>Decides which nodes a new one tries to join, and when it may form the network instead.</summary>
 internal sealed class NetworkJoiner(
-    ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, CertificateList certificates, ReleaseProbe releases)
+    [OfNode] ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, CertificateList certificates, ReleaseProbe releases)
 {
     // The seeds need time to answer: a node that uses the wrong store by mistake sees no network there, and must not form a second one.
     private static readonly TimeSpan FirstSeedFormsAfter = TimeSpan.FromSeconds(3);

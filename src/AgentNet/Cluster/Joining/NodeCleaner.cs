@@ -4,7 +4,7 @@ using AgentNet.Storage;
 namespace AgentNet.Joining;
 
 /// <summary>Deletes the rows of nodes that have ended without deleting them. Instances that get a new address at each start would leave ever more.</summary>
-internal sealed class NodeCleaner(ActorSystem system, NodeStore nodes, Database database) : ILeaderJob
+internal sealed class NodeCleaner([OfNode] ActorSystem system, NodeStore nodes, Database database) : ILeaderJob
 {
     private List<string> _absent = [];
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using AgentNet.Common;
 using AgentNet.Storage;
 
 namespace AgentNet.Joining;
@@ -8,7 +9,7 @@ namespace AgentNet.Joining;
 /// Finds out whether other nodes reach this one through a proxy. While that proxy restarts, the node may lose its port and its locks, and look like one
 /// whose process has ended.
 /// </summary>
-internal sealed class SidecarDetector(ActorSystem system, AgentNetOptions options, Database database)
+internal sealed class SidecarDetector([OfNode] ActorSystem system, AgentNetOptions options, Database database)
 {
     private readonly Cluster _cluster = Cluster.Get(system);
     private List<Address> _others = [];

@@ -12,7 +12,7 @@ using Akka.DistributedData;
 namespace AgentNet.Registry;
 
 /// <summary>The registry of all agents and their capabilities. Every node has it in memory.</summary>
-public sealed class AgentRegistry(ActorSystem system, AgentNetOptions options, TimeProvider clock)
+public sealed class AgentRegistry([OfNode] ActorSystem system, AgentNetOptions options, TimeProvider clock)
 {
     private static readonly TimeSpan TimeToAnswer = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TimeToJoin = TimeSpan.FromSeconds(10);
@@ -29,7 +29,7 @@ public sealed class AgentRegistry(ActorSystem system, AgentNetOptions options, T
     private volatile TaskCompletionSource _change = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Nodes _nodes = new(new ClusterEvent.CurrentClusterState(), [], []);
 
-    public AgentRegistry(ActorSystem system, AgentNetOptions options)
+    public AgentRegistry([OfNode] ActorSystem system, AgentNetOptions options)
         : this(system, options, TimeProvider.System)
     {
     }

@@ -11,7 +11,7 @@ namespace AgentNet.Resources;
 /// The resources that nodes declare. Those of a node that has left are kept for <see cref="HealthOptions.ForgetAfter"/>, since it may only be restarting.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DeclaredResources(ActorSystem system, AgentNetOptions options, SharedState state) : BackgroundService
+public sealed class DeclaredResources([OfNode] ActorSystem system, AgentNetOptions options, SharedState state) : BackgroundService
 {
     // All nodes have this map, and it survives when all of them stop.
     private const string Key = SystemNames.NodeResourcesKey;

@@ -13,7 +13,7 @@ namespace AgentNet.Agents;
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AgentRegions(
-    ActorSystem system,
+    [OfNode] ActorSystem system,
     AgentRegistry registry,
     AgentNetOptions options,
     IRequiredActor<AgentRegions.Pool> pool,

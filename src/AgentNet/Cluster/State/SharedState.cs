@@ -17,7 +17,7 @@ namespace AgentNet.State;
 /// lost when all nodes stop, except durable ones. A key stays durable once it was written with "durable".
 /// </summary>
 #pragma warning disable CS9113 // The constructor is released, so it keeps the parameter "format".
-public sealed partial class SharedState(ActorSystem system, StateStore store, StoreFormat format, TimeProvider clock)
+public sealed partial class SharedState([OfNode] ActorSystem system, StateStore store, StoreFormat format, TimeProvider clock)
 #pragma warning restore CS9113
 {
     private const int MaxValueSize = 16 << 10;

@@ -1,3 +1,4 @@
+using AgentNet.Common;
 using Akka.Event;
 using Akka.Hosting.Logging;
 
@@ -6,16 +7,22 @@ namespace AgentNet.Telemetry;
 /// <summary>Forwards the logs of actors to the host's logging, with the actor's class as the category, so that "Logging:LogLevel" filters them too.</summary>
 internal sealed class ActorLogger : LoggerFactoryLogger
 {
+    private const string PrivatePrefix = "AgentNet.";
+
     // Akka.NET logs these each time another node dies. MemberLog reports that already.
     private static readonly string[] RoutineErrors = ["Disassociated", "is irrecoverably failed"];
 
     private readonly ILoggerFactory _loggers = Context.System.Settings.Setup.Get<LoggerFactorySetup>().Value.LoggerFactory;
+    private readonly string _prefix = Context.System.Settings.Setup.Get<OwnCategories>().HasValue ? PrivatePrefix : "";
 
     /// <summary>Hides the warnings of Akka.NET, unless the settings say otherwise: many of them are normal while nodes start and stop.</summary>
-    public static void AddDefaultFilter(ILoggingBuilder logging, IConfiguration configuration)
-    {
-        if (configuration["akka:loglevel"] is null && configuration["Logging:LogLevel:Akka"] is null) logging.AddFilter("Akka", Microsoft.Extensions.Logging.LogLevel.Error);
-    }
+    public static void AddDefaultFilter(ILoggingBuilder logging, IConfiguration configuration) =>
+        logging.Services.AddOptions<LoggerFilterOptions>().Configure<NodeSystem>((filters, node) =>
+        {
+            var category = node.IsPrivate ? $"{PrivatePrefix}Akka" : "Akka";
+            if ((node.IsPrivate || configuration["akka:loglevel"] is null) && configuration[$"Logging:LogLevel:{category}"] is null)
+                filters.AddFilter(category, Microsoft.Extensions.Logging.LogLevel.Error);
+        });
 
     protected override void Log(LogEvent log, ActorPath path)
     {
@@ -23,6 +30,7 @@ internal sealed class ActorLogger : LoggerFactoryLogger
 
         // Agents may log with the actor system as the source. As a class of Akka.NET it would be filtered like Akka.NET's own logs.
         var name = log.LogClass.IsAssignableTo(typeof(ActorSystem)) ? "AgentNet.ActorSystem" : log.LogClass.FullName ?? log.LogClass.Name;
+        if (name.StartsWith("Akka.", StringComparison.Ordinal)) name = _prefix + name;
         _loggers.CreateLogger(name).Log(LevelOf(log), default, Describe(log), log.Cause, (_, _) => $"{log.Message}");
     }
 
@@ -43,4 +51,7 @@ internal sealed class ActorLogger : LoggerFactoryLogger
         Akka.Event.LogLevel.InfoLevel => Microsoft.Extensions.Logging.LogLevel.Information,
         _ => Microsoft.Extensions.Logging.LogLevel.Debug,
     };
+
+    /// <summary>Leaves the categories below "Akka" to the application's own actor system.</summary>
+    public sealed class OwnCategories : Akka.Actor.Setup.Setup;
 }

@@ -36,7 +36,7 @@ public sealed class AgentNetMetrics
     private readonly Counter<long> _deadLetters;
     private readonly Counter<double> _cost;
 
-    public AgentNetMetrics(IMeterFactory meters, ActorSystem system, AgentRegistry registry)
+    public AgentNetMetrics(IMeterFactory meters, [OfNode] ActorSystem system, AgentRegistry registry)
     {
         var meter = meters.Create(Name);
         _taskDuration = meter.CreateHistogram("agentnet.task.duration", "s", "From the submission of a task to its end, without the time that people took to answer.", advice: Durations);

@@ -5,7 +5,7 @@ namespace AgentNet.Telemetry;
 
 /// <summary>Reads the latest log lines of all nodes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogClient(ActorSystem system)
+public sealed class LogClient([OfNode] ActorSystem system)
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(3);
 

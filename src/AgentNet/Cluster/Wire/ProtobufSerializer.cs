@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using AgentNet.Registry;
 using AgentNet.State;
 using Akka.Serialization;
+using Google.Protobuf.Reflection;
 
 namespace AgentNet.Messages;
 
@@ -16,11 +17,17 @@ public sealed class ProtobufSerializer(ExtendedActorSystem system) : SerializerW
     private const string AgentBucketManifest = "AgentBucket";
     private const string StateBucketManifest = "StateBucket";
 
-    private static readonly Dictionary<string, MessageParser> Parsers =
+    private static readonly List<MessageDescriptor> Types =
         AgentnetReflection.Descriptor.Dependencies
             .Concat([AdmissionReflection.Descriptor, AnswersReflection.Descriptor, CostsReflection.Descriptor, FitnessReflection.Descriptor,
                 PoolsReflection.Descriptor, RelaysReflection.Descriptor, UndoReflection.Descriptor, VersionsReflection.Descriptor])
-            .SelectMany(file => file.MessageTypes).ToDictionary(type => type.Name, type => type.Parser);
+            .SelectMany(file => file.MessageTypes).ToList();
+
+    private static readonly Dictionary<string, MessageParser> Parsers = Types.ToDictionary(type => type.Name, type => type.Parser);
+
+    /// <summary>The HOCON that binds the node's messages, and leaves those of the application to the Protobuf serializer of Akka.NET.</summary>
+    internal static string Bindings =>
+        $"akka.actor.serialization-bindings {{\n{string.Concat(Types.Select(type => $"\"{type.ClrType.FullName}, AgentNet.Rules\" = agentnet\n"))}}}";
 
     public override int Identifier => Id;
 

@@ -153,4 +153,18 @@ internal sealed partial class Change
         Before = "the log has an error if the framework's version is not supported",
         After = "that stops the start. Each factory is called once, and the log warns if it throws",
     };
+
+    public static readonly Change OwnActorsStayApart = new("0.5", "deploy/akka.md#actors-in-the-nodes-system")
+    {
+        When = "the program calls `ConfigureAkka`, or has settings for the journal `sql`",
+        Before = "its actors get the node's timers, log level and sharding settings, and agents use its default journal",
+        After = "its actors keep the defaults of Akka.NET, and agents use the journal `agentnet`. A setting that the node relies on cannot be changed",
+    };
+
+    public static readonly Change SelectionKeepsOrder = new("0.5", "deploy/akka.md#order")
+    {
+        When = "an actor sends several messages to one agent by `ActorSelection`",
+        Before = "they start in any order",
+        After = "each starts after the one before, so synchronous handlers run one at a time",
+    };
 }

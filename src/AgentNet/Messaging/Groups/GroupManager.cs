@@ -33,6 +33,7 @@ public sealed partial class GroupManager : ReceivePersistentActor, IWithTimers
     public GroupManager(AgentRegistry registry, MessageClient messages, AgentNetOptions options, TimeProvider clock)
     {
         (_registry, _messages, _clock) = (registry, messages, clock);
+        (JournalPluginId, SnapshotPluginId) = AgentPlugins.Of(Context.System);
 
         Recover<SnapshotOffer>(offer =>
         {

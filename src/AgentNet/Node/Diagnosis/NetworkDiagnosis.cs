@@ -14,7 +14,7 @@ namespace AgentNet.Diagnosis;
 
 /// <summary>Finds what is wrong with the network. It counts the tasks all the time, and so notices capabilities that have begun to fail.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry, TaskClient tasks, ScheduleClient? schedules, TimeProvider clock) : BackgroundService
+public sealed class NetworkDiagnosis([OfNode] ActorSystem system, AgentRegistry registry, TaskClient tasks, ScheduleClient? schedules, TimeProvider clock) : BackgroundService
 {
     private const int MaxSamples = 120;
     private const int MaxFailures = 20;
@@ -29,14 +29,14 @@ public sealed class NetworkDiagnosis(ActorSystem system, AgentRegistry registry,
     private long _searchedFailures = -1;
     private NetworkHealth _last = NetworkHealth.Unknown;
 
-    public NetworkDiagnosis(ActorSystem system, AgentRegistry registry, TaskClient tasks, TimeProvider clock)
+    public NetworkDiagnosis([OfNode] ActorSystem system, AgentRegistry registry, TaskClient tasks, TimeProvider clock)
         : this(system, registry, tasks, schedules: null, clock)
     {
     }
 
     /// <summary>Creates a diagnosis that includes the replicas of this database in its checks.</summary>
     internal NetworkDiagnosis(
-        ActorSystem system, AgentRegistry registry, TaskClient tasks, TimeProvider clock, Database database, ScheduleClient? schedules = null)
+        [OfNode] ActorSystem system, AgentRegistry registry, TaskClient tasks, TimeProvider clock, Database database, ScheduleClient? schedules = null)
         : this(system, registry, tasks, schedules, clock) => _database = database;
 
     /// <summary>Returns the worst findings first; none when nothing is wrong.</summary>

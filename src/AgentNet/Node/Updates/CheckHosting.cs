@@ -1,5 +1,6 @@
 using AgentNet.Agents;
 using AgentNet.Agents.Running;
+using AgentNet.Common;
 using AgentNet.Groups;
 using AgentNet.Messaging;
 using AgentNet.Node.Isolation;
@@ -18,12 +19,13 @@ internal static class CheckHosting
     public static IServiceCollection AddUpdateCheck(this IServiceCollection services)
     {
         foreach (var hosted in services.Where(service => service.ServiceType == typeof(IHostedService)).ToList()) services.Remove(hosted);
+
+        // The application's own system would join its cluster as soon as an agent asks for it.
+        NodeSystem.Replace(services, SharedSystem.StartAsync().GetAwaiter().GetResult(), keepsOwn: false);
         return services
             // The warnings of a replay are in the report, and must not raise alerts about the live network.
             .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
-            .AddSingleton(SharedSystem.StartAsync().GetAwaiter().GetResult())
-            .AddSingleton(new AkkaConfigurationBuilder(new ServiceCollection(), "agentnet"))
             .AddSingleton(provider => Database.CreateForReading(
                 provider.GetRequiredService<AgentNetOptions>(), provider.GetRequiredService<PostgresSetup>()))
             .AddSingleton<CoordinatorStandIn>()
@@ -48,5 +50,5 @@ internal static class CheckHosting
 
     private static IServiceCollection AddStandIn<TActor>(
         this IServiceCollection services, Func<IServiceProvider, Action<object, Action<object>>> receiver) =>
-        services.AddSingleton<IRequiredActor<TActor>>(provider => new InlineActor<TActor>(provider.GetRequiredService<ActorSystem>(), receiver(provider)));
+        services.AddSingleton<IRequiredActor<TActor>>(provider => new InlineActor<TActor>(NodeSystem.In(provider), receiver(provider)));
 }

@@ -1,4 +1,5 @@
 using AgentNet.Agents;
+using AgentNet.Common;
 using AgentNet.Durable.Operations;
 using AgentNet.Durable.Replay;
 using AgentNet.Durable.Warnings;
@@ -11,7 +12,7 @@ namespace AgentNet.Node.Updates;
 
 /// <summary>Runs the next attempt of a task as a <see cref="DryRun"/>, with the runner of real attempts, and says how it has ended.</summary>
 internal sealed class DryRunner(
-    AgentRunner runner, AttemptWatcher watcher, CoordinatorStandIn coordinator, ILiveNetwork network, TaskClient tasks, PayloadSeal seal, ActorSystem system)
+    AgentRunner runner, AttemptWatcher watcher, CoordinatorStandIn coordinator, ILiveNetwork network, TaskClient tasks, PayloadSeal seal, [OfNode] ActorSystem system)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(5);

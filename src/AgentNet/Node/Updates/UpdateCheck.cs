@@ -107,7 +107,7 @@ internal sealed class UpdateCheck(
         database.OpenForReading();
         services.GetRequiredService<DefaultsStore>().Read();
         services.GetRequiredService<SealKeyStore>().Open();
-        var state = new InlineActor<SharedState>(services.GetRequiredService<ActorSystem>(), Refusals.RefuseState);
+        var state = new InlineActor<SharedState>(NodeSystem.In(services), Refusals.RefuseState);
         services.GetRequiredService<SharedState>().StandAlone(new Lazy<IActorRef>(state));
         Refusals.WatchHttp();
 

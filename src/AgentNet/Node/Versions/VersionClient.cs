@@ -7,7 +7,7 @@ using Semver;
 namespace AgentNet.Node.Versions;
 
 /// <summary>Reads the versions of programs from the coordinator, and changes which of them get work.</summary>
-internal sealed class VersionClient(TaskClient tasks, AgentRegistry registry, ActorSystem system)
+internal sealed class VersionClient(TaskClient tasks, AgentRegistry registry, [OfNode] ActorSystem system)
 {
     private const int MaxVersionLength = 100;
 

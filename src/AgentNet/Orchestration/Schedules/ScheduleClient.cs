@@ -11,7 +11,8 @@ namespace AgentNet.Schedules;
 /// <summary>Creates, lists and changes the schedules of the network, on any node. Refused requests throw an <see cref="AgentNetException"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 #pragma warning disable CS9113 // The constructor is released, so it keeps the parameter "format".
-public sealed class ScheduleClient(ScheduleStore store, TaskClient tasks, TaskAdmission admission, PayloadStore payloads, StoreFormat format, ActorSystem system, TimeProvider clock)
+public sealed class ScheduleClient(
+    ScheduleStore store, TaskClient tasks, TaskAdmission admission, PayloadStore payloads, StoreFormat format, [OfNode] ActorSystem system, TimeProvider clock)
 #pragma warning restore CS9113
 {
     /// <summary>The maximum number of schedules of each tenant, and of those without a tenant.</summary>

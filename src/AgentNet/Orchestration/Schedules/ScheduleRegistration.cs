@@ -13,7 +13,7 @@ namespace AgentNet.Orchestration.Schedules;
 /// of the program: the oldest one with the newest version. So schedules of a newer version disappear when it is rolled back.
 /// </summary>
 internal sealed class ScheduleRegistration(
-    AgentCatalog catalog, AgentNetOptions options, ScheduleClient schedules, ScheduleStore store, ActorSystem system,
+    AgentCatalog catalog, AgentNetOptions options, ScheduleClient schedules, ScheduleStore store, [OfNode] ActorSystem system,
     AgentRegistry registry, TimeProvider clock,
     ILogger<ScheduleRegistration> log) : BackgroundService
 {

@@ -12,7 +12,7 @@ internal static class AuditHosting
         .AddHostedService(provider =>
         {
             // A program that joins a network learns from it where the store is. It has joined once it has an actor system.
-            var system = provider.GetRequiredService<ActorSystem>();
+            var system = NodeSystem.In(provider);
             var log = provider.GetRequiredService<AuditLog>();
             log.Writers = NodeFitness.Of(system).Writers;
             return log;

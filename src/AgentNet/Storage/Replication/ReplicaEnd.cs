@@ -1,7 +1,9 @@
+using AgentNet.Common;
+
 namespace AgentNet.Storage.Replication;
 
 /// <summary>Ends this process, to be restarted, when its replica can store nothing more.</summary>
-internal sealed class ReplicaEnd(ActorSystem system, Database database, ILogger<ReplicaEnd> log) : BackgroundService
+internal sealed class ReplicaEnd([OfNode] ActorSystem system, Database database, ILogger<ReplicaEnd> log) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stop)
     {

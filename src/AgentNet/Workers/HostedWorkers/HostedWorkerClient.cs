@@ -7,7 +7,7 @@ namespace AgentNet.HostedWorkers;
 
 /// <summary>Shows the hosted workers of all nodes, and what their programs print.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HostedWorkerClient(ActorSystem system)
+public sealed class HostedWorkerClient([OfNode] ActorSystem system)
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(3);
 

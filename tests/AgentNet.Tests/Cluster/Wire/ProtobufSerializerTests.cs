@@ -91,6 +91,6 @@ public sealed class ProtobufSerializerTests : IDisposable
     {
         using var file = typeof(AgentBucket).Assembly.GetManifestResourceStream("node.conf")!;
         using var reader = new StreamReader(file);
-        return ConfigurationFactory.ParseString(reader.ReadToEnd());
+        return ConfigurationFactory.ParseString(reader.ReadToEnd()).WithFallback(ProtobufSerializer.Bindings);
     }
 }

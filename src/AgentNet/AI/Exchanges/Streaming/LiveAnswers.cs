@@ -10,7 +10,7 @@ namespace AgentNet.AI.Exchanges.Streaming;
 /// Carries each token from its writer to its readers on any node, without the coordinator and the store. Pieces can be lost: the stored parts and the
 /// transcript have the same text. A test network has only those.
 /// </summary>
-internal sealed class LiveAnswers(ActorSystem system)
+internal sealed class LiveAnswers([OfNode] ActorSystem system)
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(3);
 
