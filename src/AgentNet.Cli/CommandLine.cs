@@ -29,7 +29,7 @@ internal static class CommandLine
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, TextWriter output, TextWriter error, CancellationToken cancellationToken = default, int? width = null)
     {
         // @FILE is an input, and not a file with more arguments.
-        var typed = Root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var typed = Root.Parse(PbmCommand.MoveHost(arguments), new ParserConfiguration { ResponseFileTokenReplacer = null });
         var invocation = new Invocation { Width = width, Output = output, Error = error, EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
         if (typed.Action is ParseErrorAction wrong)
         {

@@ -6,9 +6,15 @@ namespace AgentNet.Cli.Commands;
 /// <summary>The commands of Petabridge's `pbm`, with the same output, for people who are used to them.</summary>
 internal static class PbmCommand
 {
+    private const int PetabridgePort = 9110, UsualPort = 8080;
+
     public static CliCommand Create()
     {
-        var address = new Argument<string>("ADDRESS") { Description = "The address of the node, such as akka.tcp://agentnet@10.0.0.7:4053, or its name" };
+        var address = new Argument<string?>("ADDRESS")
+        {
+            Description = "The address of the node, such as akka.tcp://agentnet@10.0.0.7:4053, or its name", Arity = ArgumentArity.ZeroOrOne,
+        };
+        var named = new Option<string?>("-a", "--address") { HelpName = "ADDRESS", Description = "The same as the argument, as pbm writes it" };
         var region = new Option<string>("-r", "--region") { HelpName = "NAME", Description = "The region, as `cluster-sharding regions` lists it", Required = true };
         var entity = new Option<string>("-e", "--entity") { HelpName = "ID", Description = "An agent, such as writer-1 or writer@alice", Required = true };
         var path = new Option<string?>("-s", "--start") { HelpName = "PATH", Description = "The path to begin at, such as /user" };
@@ -24,8 +30,16 @@ internal static class PbmCommand
                     var self = cluster.Members.Single(member => member.Node == cluster.Self);
                     context.Print(self, Describe(self));
                 }),
-                Create("leave", "Lets a member finish its tasks and stop", "cluster leave n2", context => TellAsync(context, context.Get(address), "leave"), address),
-                Create("down", "Removes a member that the others cannot reach", "cluster down n2", context => TellAsync(context, context.Get(address), "down"), address),
+                Create("leader", "Shows the leader of the cluster", "cluster leader", async context =>
+                {
+                    var cluster = await GetClusterAsync(context);
+                    var leader = cluster.Members.FirstOrDefault(member => member.Address == cluster.Leader);
+                    context.Print(leader, leader is null ? "The cluster has no leader." : Describe(leader));
+                }),
+                Create("leave", "Lets a member finish its tasks and stop; by default the one that answers", "cluster leave n2", async context =>
+                    await TellAsync(context, FindAddress(context) ?? await FindOwnAddressAsync(context), "leave"), address, named),
+                Create("down", "Removes a member that the others cannot reach", "cluster down n2", context =>
+                    TellAsync(context, RequireAddress(context), "down"), address, named),
                 Create("down-unreachable", "Removes all members that the others cannot reach", "cluster down-unreachable", async context =>
                 {
                     var unreachable = (await GetClusterAsync(context)).Members.Where(member => !member.IsReachable).ToList();
@@ -34,9 +48,9 @@ internal static class PbmCommand
                 }),
                 Create("join", "Makes a node that reached none of its seeds join a cluster", "cluster join akka.tcp://agentnet@10.0.0.7:4053", async context =>
                 {
-                    var told = await context.PostAsync<MemberCommandResource>($"/v1/cluster/join?address={context.GetId(address)}");
+                    var told = await context.PostAsync<MemberCommandResource>($"/v1/cluster/join?address={Uri.EscapeDataString(RequireAddress(context))}");
                     context.Print(told, $"Joining {told.Name}.");
-                }, address),
+                }, address, named),
             },
             new CliCommand("cluster-sharding", "Shows where agents live", "agentnet pbm cluster-sharding regions")
             {
@@ -48,15 +62,15 @@ internal static class PbmCommand
                 Create("region-stats", "Counts the shards and agents of a region on each node", "cluster-sharding region-stats -r agentnet", async context =>
                 {
                     var hosts = (await context.GetAsync<RegionResource>(PathOf(context.Get(region)!))).Hosts;
-                    var members = (await GetClusterAsync(context)).Members.ToDictionary(member => member.Name);
+                    var members = (await GetClusterAsync(context)).Members;
                     context.Print(hosts, string.Join('\n', hosts.Select(host =>
-                        $"{Describe(members[host.Name])} {(host.IsCoordinator ? "[coordinator]" : "")}({context.Get(region)}) | shards: {host.Shards} | entities: {host.Entities}")));
+                        $"{Describe(members, host.Name)} {(host.IsCoordinator ? "[coordinator]" : "")}({context.Get(region)}) | shards: {host.Shards} | entities: {host.Entities}")));
                 }, region),
                 Create("locate-entity", "Finds the node where an agent is awake", "cluster-sharding locate-entity -r agentnet -e writer-1", async context =>
                 {
                     var found = await context.GetAsync<EntityResource>($"{PathOf(context.Get(region)!)}/entities/{Uri.EscapeDataString(context.Get(entity)!)}");
-                    var host = (await GetClusterAsync(context)).Members.Single(member => member.Name == found.Name);
-                    context.Print(found, $"{Describe(host)} | shard: {found.Shard} | entity: {found.Id}");
+                    var host = Describe((await GetClusterAsync(context)).Members, found.Name);
+                    context.Print(found, $"{host} | shard: {found.Shard} | entity: {found.Id}");
                 }, region, entity),
             },
             new CliCommand("actor", "Shows the actors of a node", "agentnet pbm actor hierarchy")
@@ -68,6 +82,25 @@ internal static class PbmCommand
                 }, path, depth),
             },
         };
+
+        // An empty variable in a script must not stop the node that answers.
+        string? FindAddress(CommandContext context) => (context.Get(named) ?? context.Get(address)) is var given && given?.Trim() is not "" ? given : throw NoAddress();
+
+        string RequireAddress(CommandContext context) => FindAddress(context) ?? throw NoAddress();
+    }
+
+    /// <summary>Turns `pbm HOST:PORT ...` into the option --url. The port of Petabridge's own server stands for the usual one of the HTTP API.</summary>
+    public static IReadOnlyList<string> MoveHost(IReadOnlyList<string> arguments) =>
+        arguments is ["pbm", var host, ..] && host.Contains(':') && Uri.TryCreate(host.Contains("://") ? host : $"http://{host}", UriKind.Absolute, out var url)
+            ? ["pbm", .. arguments.Skip(2), "--url", $"{new UriBuilder(url) { Port = url.Port == PetabridgePort ? UsualPort : url.Port }.Uri}"]
+            : arguments;
+
+    private static AgentNetException NoAddress() => new("invalid-request", "Name the node by its address or name. `agentnet pbm cluster show` lists them.");
+
+    private static async Task<string> FindOwnAddressAsync(CommandContext context)
+    {
+        var cluster = await GetClusterAsync(context);
+        return cluster.Members.Single(member => member.Node == cluster.Self).Address;
     }
 
     private static CliCommand Create(string name, string description, string example, Func<CommandContext, Task> run, params Symbol[] symbols)
@@ -92,6 +125,10 @@ internal static class PbmCommand
 
     private static void PrintMembers(CommandContext context, IReadOnlyList<MemberResource> members) =>
         context.Print(members, string.Join('\n', members.Select(Describe).Append($"Count: {members.Count} nodes")));
+
+    /// <summary>A member of the application's own cluster has only its address as a name.</summary>
+    private static string Describe(IEnumerable<MemberResource> members, string name) =>
+        members.FirstOrDefault(member => member.Name == name) is { } known ? Describe(known) : name;
 
     private static string Describe(MemberResource member) =>
         $"{member.Address} | [{member.Service},{NodeId.RoleOf(member.Name)}] | {member.Status} | {(member.IsReachable ? "" : "unreachable")} | {member.Version}";

@@ -1,3 +1,5 @@
+using AgentNet.Cli.Commands;
+
 namespace AgentNet.Cli.Tests.Commands;
 
 [Collection(nameof(TestNode))]
@@ -7,6 +9,7 @@ public sealed class PbmCommandTests(TestNode node)
     [Theory]
     [InlineData("cluster show", @"^akka\.tcp://agentnet@127\.0\.0\.1:\d+ \| \[\S+,node-n1\] \| up \|  \| \S+\nCount: 1 nodes\n$")]
     [InlineData("cluster status", @"node-n1\] \| up ")]
+    [InlineData("cluster leader", @"node-n1\] \| up ")]
     [InlineData("cluster down-unreachable", "^Count: 0 nodes\n$")]
     [InlineData("actor hierarchy -s /user/agents -d 1", "^/user/agents\n(/user/agents/.+\n)*/user/agents/tester-1\n")]
     [InlineData("actor hierarchy -d 1", "^/\n/system\n/user\n$")]
@@ -16,6 +19,12 @@ public sealed class PbmCommandTests(TestNode node)
 
         (await node.RunAsync(["pbm", .. command.Split(' ')])).Output.ShouldMatch(expected);
     }
+
+    [Theory]
+    [InlineData("10.0.0.7:9110", "http://10.0.0.7:8080/")]
+    [InlineData("shop:5000", "http://shop:5000/")]
+    public void A_leading_host_is_the_node_to_ask(string host, string url) =>
+        PbmCommand.MoveHost(["pbm", host, "cluster", "show"]).ShouldBe(["pbm", "cluster", "show", "--url", url]);
 
     [Fact]
     public async Task Shard_regions_are_counted_and_their_agents_found()
@@ -36,6 +45,9 @@ public sealed class PbmCommandTests(TestNode node)
     [InlineData("cluster-sharding region-stats -r x", "(unknown-region)")]
     [InlineData("actor hierarchy -s /user/nobody", "(unknown-actor)")]
     [InlineData("cluster leave n7", "(unknown-member)")]
+    [InlineData("cluster down -a akka.tcp://agentnet@10.0.0.7:4053", "(unknown-member)")]
+    [InlineData("cluster down", "(invalid-request)")]
+    [InlineData("cluster leave ", "(invalid-request)")]
     [InlineData("cluster join akka.tcp://agentnet@10.0.0.7:4053", "(already-member)")]
     public async Task What_does_not_exist_is_refused(string command, string code) =>
         (await node.RunAsync(["pbm", .. command.Split(' ')])).Error.ShouldContain(code);
