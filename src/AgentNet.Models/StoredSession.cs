@@ -87,9 +87,7 @@ internal sealed class StoredSession(AIAgent agent, AgentSession session, TeamMem
         if (IsOvertaken && context.Session is { } newer)
         {
             var late = UnfinishedExchanges.MessagesOf(context.Exchange!);
-            var author = late.FindLast(message => message.Role == ChatRole.Assistant && message.Text == answer)?.AuthorName;
-            var said = new ChatMessage(ChatRole.Assistant, answer == "" ? "[Done.]" : answer) { AuthorName = author };
-            context.Session = TeamSession.AddMissed(newer, [.. input, ExchangeNotes.OfLate(late), said]);
+            context.Session = TeamSession.AddMissed(newer, [.. input, ExchangeNotes.OfLate(late), .. ExchangeNotes.SplitByAuthor(answer, late)]);
             return;
         }
 

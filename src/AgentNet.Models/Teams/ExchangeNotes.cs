@@ -26,6 +26,18 @@ internal static class ExchangeNotes
     public static ChatMessage OfLate(IReadOnlyList<ChatMessage> exchange) =>
         ToMessage($"[This earlier request has ended meanwhile. Do not repeat it.\n{Describe(exchange, withRequests: false)}]");
 
+    /// <summary>Returns an answer as the messages of its members. A member reads any text without its name as the user's.</summary>
+    public static IEnumerable<ChatMessage> SplitByAuthor(string answer, List<ChatMessage> exchange)
+    {
+        var parts = exchange.FindAll(message => message is { Text: not "" } && message.Role == ChatRole.Assistant && answer.Contains(message.Text));
+        if (parts.FindLast(part => part.Text == answer) is { } whole) parts = [whole];
+        return answer != "" && WithoutSpace(parts.Select(part => part.Text)) == WithoutSpace([answer])
+            ? parts.Select(part => new ChatMessage(ChatRole.Assistant, part.Text) { AuthorName = part.AuthorName })
+            : [new ChatMessage(ChatRole.Assistant, answer == "" ? "[Done.]" : answer)];
+
+        static string WithoutSpace(IEnumerable<string> texts) => string.Concat(texts.SelectMany(text => text).Where(letter => !char.IsWhiteSpace(letter)));
+    }
+
     /// <summary>Describes the calls of an answer that an earlier version of the agent has begun. Null if there are none.</summary>
     public static string? OfBegun(IEnumerable<(FunctionCallContent Call, object? Result, bool IsEdited)> calls)
     {

@@ -5,6 +5,7 @@ using AgentNet.Retries;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
 using Microsoft.Agents.AI;
+using Microsoft.Agents.AI.Workflows;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -118,6 +119,31 @@ public sealed class NetworkTeamTests
         _shop.Requests.Last().ShouldContain("assistant: manager(One.)");
         _shop.Requests.Last().ShouldContain("assistant: manager(Two.)");
         _shop.Requests.Last().ShouldNotContain("user: manager(");
+    }
+
+    [Fact]
+    public async Task Each_member_gets_its_part_of_an_overtaken_answer_as_its_own()
+    {
+        var writer = new ScriptedModel().Reply("Draft one.").Reply("Draft two.").Reply("Draft three.");
+        var editor = new ScriptedModel().CallTool("print").CallTool("print").Reply("Printed one.").Reply("Printed two.").Reply("Not printed.");
+        var print = AIFunctionFactory.Create(() => "Done.", "print").ApprovedBy(Addressee.Role("staff"));
+        await using var network = await TestNetwork.StartAsync(net => net.AddAgent(
+            "press", _ => AgentWorkflowBuilder.BuildSequential(writer.AsAIAgent(name: "writer"), editor.AsAIAgent(name: "editor", tools: [print])).AsAIAgent()));
+        await SayAsync("One.");
+        await SayAsync("Two.");
+        await network.AnswerAsync("yes");
+        await network.AnswerAsync("yes");
+
+        await SayAsync("Three.");
+
+        writer.Requests[^1].Where(message => message.Text.Contains("Draft")).Select(message => $"{message.Role}: {message.Text}")
+            .ShouldBe(["assistant: Draft one.", "assistant: Draft two."], ignoreOrder: true);
+
+        async Task SayAsync(string message)
+        {
+            await network.SubmitAsync<string>("press", message, task => task.Agent = "press@ada");
+            await network.AdvanceAsync(TimeSpan.FromMinutes(5));
+        }
     }
 
     [Fact]
