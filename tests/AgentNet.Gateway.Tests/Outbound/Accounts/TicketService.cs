@@ -80,6 +80,10 @@ internal sealed class TicketService : IAsyncDisposable
         _app.MapMcp("/mcp");
         await RegisterShopAsync();
         await _app.StartAsync();
+
+        // The first request creates the provider's keys, which can take longer than a node waits.
+        using var http = new HttpClient();
+        await http.GetStringAsync($"{Url}/.well-known/openid-configuration");
     }
 
     /// <summary>Revokes the access tokens of a user, or all of their tokens.</summary>
