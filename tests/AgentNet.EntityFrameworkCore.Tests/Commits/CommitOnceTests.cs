@@ -245,7 +245,7 @@ public sealed class CommitOnceTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task The_row_of_a_deleted_task_does_not_count_for_a_new_one_with_its_id()
     {
-        await StartAsync(async (db, _) =>
+        await StartAsync((db, context) => context.Steps.OnceAsync("pay", async () =>
         {
             await db.CommitOnceAsync("book", () => db.BookAsync(5));
             if (++_runs > 1) return _runs;
@@ -253,7 +253,7 @@ public sealed class CommitOnceTests : IAsyncLifetime, IDisposable
             // From now on, the row is older than the first attempt of this task.
             await CommitRow.In(db).ExecuteUpdateAsync(set => set.SetProperty(row => row.Epoch, row => row.Epoch - 1));
             throw new IOException("It runs again.");
-        });
+        }));
 
         await RunAsync();
 
@@ -285,11 +285,11 @@ public sealed class CommitOnceTests : IAsyncLifetime, IDisposable
     public async Task The_result_is_sealed()
     {
         _options.Settings["AgentNet:Seal:Keys:0"] = Convert.ToBase64String(new byte[32].Select((_, index) => (byte)(index * 7)).ToArray());
-        await StartAsync(async (db, _) =>
+        await StartAsync((db, context) => context.Steps.OnceAsync("pay", async () =>
         {
             var secret = await db.CommitOnceAsync("book", () => Task.FromResult($"secret {++_runs}"));
             return _runs++ == 1 ? throw new IOException("It runs again.") : secret.Length;
-        });
+        }));
 
         (await RunAsync()).ShouldBe(8);
 

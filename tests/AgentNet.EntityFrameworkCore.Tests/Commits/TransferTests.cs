@@ -48,7 +48,7 @@ public sealed class TransferTests(ITestOutputHelper output) : IDisposable
 
     private async Task<(List<Booking> Bookings, string[] Answers)> TransferAsync(string way)
     {
-        using var timeout = new CancellationTokenSource(3 * Patience);
+        using var timeout = new CancellationTokenSource(Patience);
         await using var db = BankDb.Open(_database.ConnectionString);
         await db.Database.EnsureCreatedAsync();
         var builder = TestHost.CreateBuilder(_folder.Path);
@@ -69,8 +69,8 @@ public sealed class TransferTests(ITestOutputHelper output) : IDisposable
         Start(way, $"{seed.Host}:{seed.Port}", "none", at: 0);
         if (!frozen.HasExited)
         {
-            // On SQLite it has the lock of the whole database, so the next attempt can only wait for it.
-            await Task.WhenAny(answers!, Task.Delay(ShopDatabase.IsPostgres || way == "plain" ? Patience : TimeSpan.FromMinutes(1)));
+            // By then another node has taken over, unless the frozen one holds the lock of a SQLite file.
+            await Task.WhenAny(answers!, Task.Delay(TimeSpan.FromSeconds(45)));
             Teller.Signal(frozen.Id, "CONT");
         }
 

@@ -14,7 +14,7 @@ public sealed class TaskShapeTests(GatewayNode node)
     private static readonly string[] SetByNetwork =
     [
         "batch_id", "parent_id", "trace_parent", "client", "may", "retry_of", "retry_from", "addressee", "answer_schema", "inherits_region", "has_undo",
-        "is_of_undo", "parent_pool", "takes_back", "caller", "caller_node",
+        "is_of_undo", "parent_pool", "takes_back", "caller", "caller_node", "is_of_message",
     ];
 
     private static readonly RemoteTaskOptions AllOptions = new()

@@ -22,7 +22,8 @@ public sealed class LeaderJobTests
         using var system = ActorSystem.Create("jobs", OneNode);
         var cluster = Cluster.Get(system);
         await using var services = new ServiceCollection()
-            .AddLogging().AddMetrics().AddSingleton(system).AddSingleton(TimeProvider.System).AddLeaderJob<FailsOnce>().BuildServiceProvider();
+            .AddLogging().AddMetrics().AddSingleton(system).AddKeyedSingleton(OfNodeAttribute.NodeKey, system)
+            .AddSingleton(TimeProvider.System).AddLeaderJob<FailsOnce>().BuildServiceProvider();
         var runs = new ConcurrentQueue<string>();
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, _) =>
@@ -51,7 +52,8 @@ public sealed class LeaderJobTests
         var (cluster, clock) = (Cluster.Get(system), new FakeTimeProvider());
         await cluster.JoinAsync(cluster.SelfAddress);
         await using var services = new ServiceCollection()
-            .AddLogging().AddMetrics().AddSingleton(system).AddSingleton<TimeProvider>(clock).AddLeaderJob<Monthly>().BuildServiceProvider();
+            .AddLogging().AddMetrics().AddSingleton(system).AddKeyedSingleton(OfNodeAttribute.NodeKey, system)
+            .AddSingleton<TimeProvider>(clock).AddLeaderJob<Monthly>().BuildServiceProvider();
         var (job, runner) = (services.GetRequiredService<Monthly>(), services.GetRequiredService<IHostedService>());
         await runner.StartAsync(default);
 
