@@ -60,7 +60,6 @@ internal sealed class Teller(bool commitsOnce, string accident, int at) : IChatC
 
     private async Task<int> TransferAsync(IDbContextFactory<BankDb> contexts, int amount)
     {
-        var isVictim = Interlocked.Increment(ref _transfers) == at;
         await using var db = await contexts.CreateDbContextAsync();
         var booking = await (commitsOnce ? db.CommitOnceAsync("transfer", BookAsync) : BookAsync());
         Suffer("after");
@@ -76,7 +75,8 @@ internal sealed class Teller(bool commitsOnce, string accident, int at) : IChatC
 
         void Suffer(string place)
         {
-            if (!isVictim || !accident.EndsWith(place)) return;
+            // A transfer that is committed already does not reach all places.
+            if (!accident.EndsWith(place) || Interlocked.Increment(ref _transfers) != at) return;
 
             Console.WriteLine(accident);
             if (accident.StartsWith("kill")) Process.GetCurrentProcess().Kill();

@@ -57,24 +57,26 @@ public sealed class TransferTests(ITestOutputHelper output) : IDisposable
         await host.StartAsync();
         var seed = Akka.Cluster.Cluster.Get(host.Services.GetRequiredService<ActorSystem>()).SelfAddress;
 
-        Task<string[]>? answers = null;
+        // Each teller gets a batch of its own, so that it reaches its accident.
+        var batches = new Queue<int[]>(Enumerable.Range(1, Transfers).Chunk(Transfers / Accidents.Length + 1));
+        List<Task<string[]>> submitted = [];
         foreach (var accident in Accidents)
         {
             var teller = Start(way, $"{seed.Host}:{seed.Port}", accident, at: Random.Shared.Next(100, 180));
-            answers ??= SubmitAsync(host.Services, timeout.Token);
+            submitted.Add(SubmitAsync(host.Services, batches.Dequeue(), timeout.Token));
             (await teller.StandardOutput.ReadLineAsync(timeout.Token)).ShouldBe(accident);
         }
 
-        var frozen = _tellers[^1];
+        var (frozen, answers) = (_tellers[^1], Task.WhenAll(submitted));
         Start(way, $"{seed.Host}:{seed.Port}", "none", at: 0);
         if (!frozen.HasExited)
         {
             // By then another node has taken over, unless the frozen one holds the lock of a SQLite file.
-            await Task.WhenAny(answers!, Task.Delay(TimeSpan.FromSeconds(45)));
+            await Task.WhenAny(answers, Task.Delay(TimeSpan.FromSeconds(45)));
             Teller.Signal(frozen.Id, "CONT");
         }
 
-        var all = await answers!;
+        var all = (await answers).SelectMany(batch => batch).ToArray();
         await Task.Delay(TimeSpan.FromSeconds(5));
         var bookings = await db.Bookings.ToListAsync();
         output.WriteLine($"{bookings.Count} bookings for {Transfers} transfers, after: {string.Join(", ", Accidents)}.");
@@ -82,11 +84,11 @@ public sealed class TransferTests(ITestOutputHelper output) : IDisposable
         return (bookings, all);
     }
 
-    private static async Task<string[]> SubmitAsync(IServiceProvider services, CancellationToken stop)
+    private static async Task<string[]> SubmitAsync(IServiceProvider services, int[] amounts, CancellationToken stop)
     {
         var client = services.GetRequiredService<TaskClient>();
         while (!services.GetRequiredService<AgentRegistry>().View.Agents.Any(agent => agent.Name == "teller")) await Task.Delay(200, stop);
-        return await Task.WhenAll(Enumerable.Range(1, Transfers).Select(async amount =>
+        return await Task.WhenAll(amounts.Select(async amount =>
             (await client.CallAsync<string>("teller", $"{amount}", new TaskCallOptions { Id = $"transfer-{amount}", MaxRetries = 10 }, stop))!));
     }
 
