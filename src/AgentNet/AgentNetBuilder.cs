@@ -178,7 +178,7 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
         return this;
     }
 
-    /// <summary>Adds actors and extensions of your own to the node's actor system. An application that calls AddAkka keeps its own. See docs/deploy/akka.md.</summary>
+    /// <summary>Adds actors and extensions of your own to the node's actor system. See docs/deploy/akka.md.</summary>
     public AgentNetBuilder ConfigureAkka(Action<AkkaConfigurationBuilder, IServiceProvider> configure)
     {
         AkkaConfigurations.Add(configure);

@@ -12,7 +12,8 @@ namespace AgentNet.Dashboard.Network;
 
 /// <summary>Reads what all pages show, once for all of them: every second while a page is open, and every five otherwise.</summary>
 internal sealed class NetworkMonitor(
-    [OfNode] ActorSystem system, AgentRegistry registry, NetworkDiagnosis diagnosis, AgentNetOptions node, NodeReleases nodes, ClusterLog log, TimeProvider clock,
+    [OfNode] ActorSystem system,
+    AgentRegistry registry, NetworkDiagnosis diagnosis, AgentNetOptions node, NodeReleases nodes, ClusterLog log, TimeProvider clock,
     ILogger<NetworkMonitor> logger)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);

@@ -52,7 +52,7 @@ internal sealed class Commit<T>(DbContext db, TaskContext task, string name, Fun
         {
             CommitRow.RequireTable(db);
 
-            // Without it, the results of a forgotten person would stay for ever.
+            // Only the cleaner erases stored results when a person is forgotten.
             if (!task.Services.GetServices<ITaskEraser>().OfType<ICommitCleaner>().Any(cleaner => cleaner.Serves(db)))
                 throw new InvalidOperationException($"Nothing cleans the commit log. Call AddCommitLog<{db.GetType().Name}>() in AddAgentNet.");
         }

@@ -87,7 +87,8 @@ internal sealed class CommitLog
         if (row.Writer.Equals(_task.Token)) return false;
 
         using var allTenants = Tenant.UseTrusted("");
-        var first = await _task.Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { Ids = { _firstTaskId }, Limit = 1 }, _task.CancellationToken);
+        var first = await _task.Services.GetRequiredService<TaskClient>()
+            .FindAsync(new FindTasks { Ids = { _firstTaskId }, Limit = 1 }, _task.CancellationToken);
         return first is [{ Attempts: [var attempt, ..] }] && attempt.Token.IsNewerThan(row.Writer);
     }
 

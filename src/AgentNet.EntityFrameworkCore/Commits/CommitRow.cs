@@ -24,7 +24,7 @@ public class CommitRow
     /// <summary>As it is stored, with its tenant. Retries have the id of the first task. It is empty when the task has been forgotten.</summary>
     internal string TaskId { get; set; } = "";
 
-    /// <summary>With <see cref="Number"/>, the token of the attempt that has written the row.</summary>
+    /// <summary>This and <see cref="Number"/> are the token of the attempt that wrote the row.</summary>
     internal long Epoch { get; set; }
 
     internal long Number { get; set; }

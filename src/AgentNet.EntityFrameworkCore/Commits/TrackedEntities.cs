@@ -29,7 +29,8 @@ internal sealed class TrackedEntities(DbContext db)
         }
     }
 
-    private sealed record Snapshot(EntityEntry Entry, PropertyValues Values, List<(NavigationEntry Navigation, bool IsLoaded, List<object> Targets)> Navigations)
+    private sealed record Snapshot(
+        EntityEntry Entry, PropertyValues Values, List<(NavigationEntry Navigation, bool IsLoaded, List<object> Targets)> Navigations)
     {
         public static Snapshot Of(EntityEntry entry) =>
             new(entry, entry.OriginalValues.Clone(), [.. entry.Navigations.Select(navigation => (navigation, navigation.IsLoaded, TargetsOf(navigation)))]);

@@ -15,7 +15,8 @@ public sealed partial class TaskQueue
     public long SleeperCount => _sleepers.Count + _limits.StoredSleeperCount;
 
     /// <summary>How many sleeping tasks may wake now. They were accepted before new tasks, so they may exceed the limits of open tasks by half.</summary>
-    public int RoomToWake => OpenBytes > 1.5 * options.OpenBytesLimit ? 0 : (int)Math.Clamp((1.5 * options.MaxOpen) - _open.Count + _limits.OpenEvents, 0, int.MaxValue);
+    public int RoomToWake =>
+        OpenBytes > 1.5 * options.OpenBytesLimit ? 0 : (int)Math.Clamp((1.5 * options.MaxOpen) - _open.Count + _limits.OpenEvents, 0, int.MaxValue);
 
     /// <summary>The sleeping tasks that <see cref="TakeSlept"/> will return.</summary>
     public IEnumerable<TaskInfo> JustSlept => _justSlept.Where(task => !task.IsInMemory && IsElsewhere(task.Request.Id));

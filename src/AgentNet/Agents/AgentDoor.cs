@@ -15,7 +15,7 @@ internal sealed class AgentDoor(MessageClient messages)
 
     public void Forward(string agent, object sent, IActorRef sender, IActorRef self)
     {
-        // Answering an answer could go on for ever.
+        // Replies get no answer, since two actors could then answer each other endlessly.
         if (sent is Status or Akka.Done or AgentReply) return;
 
         var line = LineOf(sender);

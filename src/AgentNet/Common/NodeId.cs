@@ -52,10 +52,11 @@ public static class NodeId
     /// <summary>The program that a member runs.</summary>
     public static string ServiceOf(Member member) =>
         member.Roles.FirstOrDefault(role => role.StartsWith(ServicePrefix, StringComparison.Ordinal))?[ServicePrefix.Length..]
-        ?? member.Roles.FirstOrDefault(role => !role.StartsWith(RolePrefix, StringComparison.Ordinal) && !role.StartsWith(FormatPrefix, StringComparison.Ordinal))
+        ?? member.Roles.FirstOrDefault(role =>
+            !role.StartsWith(RolePrefix, StringComparison.Ordinal) && !role.StartsWith(FormatPrefix, StringComparison.Ordinal))
         ?? "";
 
-    /// <summary>Tells the role of the program from those that the application adds. Other nodes do not have it, since earlier versions would misread it.</summary>
+    /// <summary>Names the program on a node that also has roles of the application. Earlier versions would misread it, so no other node has it.</summary>
     internal static string ServiceRoleOf(string service) => ServicePrefix + service;
 
     internal static bool IsReserved(string role) => role.StartsWith(RolePrefix, StringComparison.Ordinal) || role.StartsWith("agentnet-", StringComparison.Ordinal);

@@ -63,7 +63,8 @@ internal static class ActorEndpoints
         })));
     }
 
-    private static async Task<EntityResource> LocateAsync(string region, string id, HttpContext http, [FromKeyedServices(NodeKey)] ActorSystem system, CancellationToken stop)
+    private static async Task<EntityResource> LocateAsync(
+        string region, string id, HttpContext http, [FromKeyedServices(NodeKey)] ActorSystem system, CancellationToken stop)
     {
         if (FindOfApplication(region, http, system) is { } own) return await own.LocateAsync(id, stop);
 

@@ -93,7 +93,8 @@ internal static class ClusterEndpoints
     }
 
     private static async Task<ClusterResource> ReadClusterAsync(
-        [FromKeyedServices(NodeKey)] ActorSystem system, AgentRegistry registry, TaskClient tasks, Database database, NodeReleases nodes, CancellationToken stop)
+        [FromKeyedServices(NodeKey)] ActorSystem system,
+        AgentRegistry registry, TaskClient tasks, Database database, NodeReleases nodes, CancellationToken stop)
     {
         var earliest = FindEarliestReleaseAsync(database, stop);
         var asking = nodes.FindAsync(ReleaseTimeout, stop);

@@ -14,7 +14,8 @@ namespace AgentNet.Gateway.Api.Management;
 /// Serves what probes and other nodes need without signing in, at <see cref="AgentNetOptions.ManagementPort"/>. It is a separate server,
 /// so that nothing else can ever be reached there.
 /// </summary>
-internal sealed class ManagementServer([OfNode] ActorSystem system, AgentNetOptions options, HealthCheckService health, ReadinessFilter readiness, MetricsEndpoint metrics)
+internal sealed class ManagementServer(
+    [OfNode] ActorSystem system, AgentNetOptions options, HealthCheckService health, ReadinessFilter readiness, MetricsEndpoint metrics)
     : IHostedService, IAsyncDisposable
 {
     private WebApplication? _app;

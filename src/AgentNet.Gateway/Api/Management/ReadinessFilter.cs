@@ -6,7 +6,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace AgentNet.Gateway.Api.Management;
 
 /// <summary>Answers probes that find the node starting, waiting, resting or leaving. That is normal, but ASP.NET Core would log an error for each.</summary>
-internal sealed class ReadinessFilter([OfNode] ActorSystem system, NodeHealthCheck node, CoordinatorHealthCheck coordinator, TimeProvider clock) : IEndpointFilter
+internal sealed class ReadinessFilter(
+    [OfNode] ActorSystem system, NodeHealthCheck node, CoordinatorHealthCheck coordinator, TimeProvider clock) : IEndpointFilter
 {
     private static readonly TimeSpan TimeToStart = TimeSpan.FromMinutes(1);
 

@@ -6,7 +6,8 @@ namespace AgentNet.Joining;
 
 /// <summary>Begins, reports and ends the <see cref="NodeWait"/> of a node whose actor system runs.</summary>
 internal sealed class StoreWaiter(
-    [OfNode] ActorSystem system, AgentNetOptions options, NodeWait wait, NetworkJoiner joiner, Database database, SealKeyStore keys, ILogger<StoreWaiter> logger)
+    [OfNode] ActorSystem system,
+    AgentNetOptions options, NodeWait wait, NetworkJoiner joiner, Database database, SealKeyStore keys, ILogger<StoreWaiter> logger)
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(5);
 

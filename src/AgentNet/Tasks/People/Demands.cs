@@ -20,7 +20,7 @@ internal sealed class Demands
 
     public IReadOnlyList<string> ApprovedBy => _approvedBy;
 
-    /// <summary>The demands that are met, whoever has answered after a time limit.</summary>
+    /// <summary>The demands that are met, without their time limits. A yes of a fallback counts for the original addressee.</summary>
     public Addressee?[] Met => [.. _met.Select(met => met?.WithoutLimit())];
 
     /// <summary>Replaces the open demands by those of these that are not met.</summary>
