@@ -95,6 +95,11 @@ internal sealed class Coordinator
         var running = Tasks.OpenTasks.Where(task => task.TakesPlace).CountBy(task => task.Attempt!.AgentId).ToDictionary();
         foreach (var agentId in _world.Registry.Agents.Select(agent => agent.Id).Union(running.Keys))
             World.Require("counters-match", Tasks.Agents.AttemptsOf(agentId) == running.GetValueOrDefault(agentId), $"Those of {agentId} do not.");
+
+        var work = Tasks.OpenTasks.Where(task => !task.IsAsleep).CountBy(WorkKind.Of).ToHashSet();
+        World.Require("counters-match", work.SetEquals(Tasks.Index.Work), "Those of the statistics do not.");
+        foreach (var task in Tasks.OpenTasks)
+            World.Require("index-is-current", task.Filed == OpenTaskIndex.Entry.Of(task), $"{task.Id} has changed since it was filed.");
     }
 
     private void CheckThatSleepingTreesHaveLeft()

@@ -55,6 +55,7 @@ internal sealed class CommitLog
             TaskId = _firstTaskId,
             Epoch = _task.Token.Epoch,
             Number = _task.Token.Number,
+            Tree = _task.TreeNumber,
             IsFence = result is null,
             Result = result is null ? null : _task.Services.GetRequiredService<PayloadSeal>().TrySeal(Id, result) ?? result,
             CheckAt = (_task.Clock.GetUtcNow() + FirstCheck).ToUnixTimeMilliseconds(),
@@ -84,7 +85,8 @@ internal sealed class CommitLog
     /// <summary>Whether the row is left from a deleted task, whose id this one has got.</summary>
     private async Task<bool> IsOfEarlierTaskAsync(CommitRow row)
     {
-        if (row.Writer.Equals(_task.Token)) return false;
+        // A store that was restored from a backup has lost attempts, so the tokens alone would mislead.
+        if (row.Writer.Equals(_task.Token) || (row.Tree != 0 && row.Tree == _task.TreeNumber)) return false;
 
         using var allTenants = Tenant.UseTrusted("");
         var first = await _task.Services.GetRequiredService<TaskClient>()

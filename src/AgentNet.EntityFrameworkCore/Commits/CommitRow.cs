@@ -29,6 +29,9 @@ public class CommitRow
 
     internal long Number { get; set; }
 
+    /// <summary>The <see cref="TaskContext.TreeNumber"/> of that attempt.</summary>
+    internal long Tree { get; set; }
+
     internal bool IsFence { get; set; }
 
     /// <summary>The JSON of the result, which is encrypted if the network has seal keys. Null in a fence, and when the task has been forgotten.</summary>
@@ -57,6 +60,7 @@ public class CommitRow
         table.Property(row => row.TaskId).HasMaxLength(TenantId.MaxLength + 1 + TaskRequestRules.MaxIdLength);
         table.Property(row => row.Epoch);
         table.Property(row => row.Number);
+        table.Property(row => row.Tree);
         table.Property(row => row.IsFence);
         table.Property(row => row.Result);
         table.Property(row => row.CheckAt);

@@ -106,7 +106,7 @@ internal sealed class ModelGate(TaskLimits limits)
     public void Count(long counted, TaskStep step, long now)
     {
         var usage = step.Usage ?? new Usage();
-        _window.Correct(counted, usage.Tokens, now - (step.EndedAt - step.StartedAt), now);
+        _window.Correct(counted, usage.Tokens - (Model.HasFreeCacheReads ? usage.CachedTokens : 0), now - (step.EndedAt - step.StartedAt), now);
         if (usage.OutputTokens > 0) _usualOutput += (usage.OutputTokens - _usualOutput) / 10;
     }
 

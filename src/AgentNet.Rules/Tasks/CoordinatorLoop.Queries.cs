@@ -2,7 +2,7 @@ using AgentNet.Messages;
 
 namespace AgentNet.Tasks;
 
-/// <summary>Finds the tasks that the store does not have yet. Running tasks ask by id or by parent, so these queries read no other tasks.</summary>
+/// <summary>Finds the tasks that the store does not have yet. Only a query that names no task, agent, user, capability or batch visits the backlog.</summary>
 public sealed partial class CoordinatorLoop
 {
     // While a turn is being written, the tasks that end or fall asleep wait for the next one.
@@ -13,7 +13,7 @@ public sealed partial class CoordinatorLoop
         var found = query.Ids.Count > 0 ? FindByIds(query.Ids)
             : query.ParentId != "" && query.BelowIds.Count == 0 ? FindSubTasks([query.ParentId], atAnyDepth: false)
             : query.BelowIds.Count > 0 ? FindSubTasks(query.BelowIds, atAnyDepth: true)
-            : tasks.OpenTasks.Select(task => task.Info).Concat(FindUnstored(Leaving, unstored.All));
+            : tasks.Index.FindCandidates(query).Select(task => task.Info).Concat(FindUnstored(Leaving, unstored.All));
         var answer = TasksFound.Of([.. query.KeepBelow(found).Where(query.Fits)], query);
         answer.StoredTurn = unstored.StoredTurn;
         if (query.States.Count > 0 || query.Held) answer.OutdatedNumbers.Add(unstored.Recalled.Concat(tasks.JustRecalled).Distinct());

@@ -143,6 +143,9 @@ public sealed class OpenTask(TaskInfo info)
     /// <summary>The number of its first ancestor, or its own. Sub-tasks come before tasks that were submitted after that one.</summary>
     internal long RootNumber => field != 0 ? field : field = Parent?.RootNumber ?? Info.Number;
 
+    /// <summary>The number of its first ancestor, or a higher one once an ancestor has started over.</summary>
+    internal long TreeNumber => Parent is { } parent ? Math.Max(parent.TreeNumber, parent.Info.RoundAfterNumber) : Info.Number;
+
     /// <summary>Its first ancestor, or the task itself.</summary>
     internal OpenTask Root => Parent?.Root ?? this;
 
@@ -180,6 +183,12 @@ public sealed class OpenTask(TaskInfo info)
 
     /// <summary>Whether the task waits for a time or a signal, and no agent works on it.</summary>
     public bool IsAsleep => Info.AsleepSince > 0;
+
+    /// <summary>How the <see cref="OpenTaskIndex"/> has filed the task, or null.</summary>
+    internal OpenTaskIndex.Entry? Filed { get; set; }
+
+    /// <summary>Whether that index must look at the task again.</summary>
+    internal bool IsChanged { get; set; }
 
     /// <summary>Stops the time of the task until the last question is answered.</summary>
     public void BeginQuestion(long now)

@@ -176,7 +176,8 @@ public sealed partial class TaskQueue
     {
         if (_gates.Count == 0) return [];
 
-        var waiting = _open.Values.Where(task => task.WaitsForModel).SelectMany(task => task.Info.ModelWait.Models).CountBy(model => model.Key).ToDictionary();
+        var waiting = Index.PostponedForModels.Where(task => task.WaitsForModel).SelectMany(task => task.Info.ModelWait.Models)
+            .CountBy(model => model.Key).ToDictionary();
         return _gates.Values.Select(gate => new ModelState
         {
             Name = gate.Model.Name,

@@ -34,13 +34,16 @@ public sealed partial class TaskQueue
     public void Apply(TaskEvent happened)
     {
         _lastEventAt = happened.At;
-        _statistics.Count(happened, happened.Step is null ? null : _open.GetValueOrDefault(happened.TaskId));
+        var task = _open.GetValueOrDefault(happened.TaskId);
+        Index.Trim();
+        Index.Touch(task);
+        _statistics.Count(happened, happened.Step is null ? null : task);
         if (happened.CoordinatorStarted is { } started) ApplyEpoch(started);
         else if (happened.Submitted is { } request) ApplySubmitted(request, happened.Origin, happened.At);
         else if (happened.LateResult is not null) KeepLateResult(happened);
         else if (happened.Woken is { } woken) ApplyWoken(happened.TaskId, woken, happened.At);
         else if (happened.Step is not null) ApplyStep(happened);
-        else ApplyToTask(happened, _open[happened.TaskId]);
+        else ApplyToTask(happened, task ?? _open[happened.TaskId]);
         if (happened.Undo is { } undo) ApplyUndo(_open[happened.TaskId], undo.Clone());
         if (happened.Mark is { } mark) ApplyMark(_open[happened.TaskId].Info, mark);
     }
@@ -102,6 +105,7 @@ public sealed partial class TaskQueue
         _open.Add(task.Id, task);
 
         var parent = task.Parent = request.ParentId == "" ? null : _open.GetValueOrDefault(request.ParentId);
+        Index.Touch(task);
         CountOpen(task, 1);
         SetPriority(task);
         task.Budget = Budget.Narrow(request.Budget ?? (parent is null ? options.Budget?.ToMessage() : null), info.Origin?.Budget);
@@ -238,14 +242,20 @@ public sealed partial class TaskQueue
         if (task.Parent is { } parent) RemoveSubTask(parent, task);
         if (task.IsQuestion)
             foreach (var asking in task.Ancestors) asking.EndQuestion(happened.At);
-        if (task.HasDependants)
-            foreach (var dependant in task.Dependants)
-                if (IsOpen(dependant) && --dependant.OpenDependencies == 0) dependant.Info.State = TaskState.Pending;
+        if (task.HasDependants) task.Dependants.ForEach(EndDependency);
 
         _statistics.CountEnded(info, attempt);
         if (attempt is not null) _byVersion.Count(info, attempt);
         _justEnded.Add(info);
         RememberEnded(EndedTask.Of(info));
+    }
+
+    private void EndDependency(OpenTask dependant)
+    {
+        if (!IsOpen(dependant) || --dependant.OpenDependencies > 0) return;
+
+        dependant.Info.State = TaskState.Pending;
+        Index.Touch(dependant);
     }
 
     private void OpenAttempt(OpenTask task, Attempt attempt, long now)

@@ -86,6 +86,7 @@ public sealed partial class TaskQueue
     {
         _sleepers.Remove(task.Info.Number);
         _open.Remove(task.Id);
+        Index.Touch(task);
         CountOpen(task, -1);
         CountStored(task, 1);
         _justSlept.Add(task.Info);

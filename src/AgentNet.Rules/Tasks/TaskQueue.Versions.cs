@@ -32,7 +32,7 @@ public sealed partial class TaskQueue
     /// <summary>Returns the versions that run, keep tasks, or have a rollout that an operator should know of.</summary>
     private IEnumerable<VersionStatus> FindVersions()
     {
-        var kept = _open.Values.Select(task => task.KeptBy).OfType<ProgramVersion>().Select(version => (Version: version, Count: 1L))
+        var kept = Index.Kept.Select(some => (Version: some.Key, Count: (long)some.Value))
             .Concat(_byVersion.StoredSleepers).AggregateBy(some => some.Version, 0L, (sum, some) => sum + some.Count).ToDictionary();
         var running = Versions.Services.SelectMany(Versions.VersionsOf).Select(one => new ProgramVersion(one.Service, one.Version));
         var newest = Versions.Rollouts.All.Reverse().DistinctBy(rollout => rollout.Service).Where(rollout => rollout.IsInProgress || rollout.Reason != "");

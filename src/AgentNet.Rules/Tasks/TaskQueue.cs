@@ -45,6 +45,8 @@ public sealed partial class TaskQueue(
 
     public long Epoch => _epoch;
 
+    internal OpenTaskIndex Index => field ??= new(_open);
+
     internal AgentBalancer Agents => _agents;
 
     internal PoolDemandMeter Pools => field ??= new(agents, _agents, Versions, _limits, Waiting);
@@ -157,7 +159,7 @@ public sealed partial class TaskQueue(
 
     public Statistics GetStatistics()
     {
-        var statistics = _statistics.Summarize(OpenTasks, Now);
+        var statistics = _statistics.Summarize(Index.Work, Now);
         statistics.Epoch = _epoch;
         statistics.MaxOpen = options.MaxOpen;
         statistics.OpenBytes = OpenBytes;

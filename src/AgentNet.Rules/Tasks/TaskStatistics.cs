@@ -64,7 +64,11 @@ public sealed class TaskStatistics
         if (task.Attempts is [.., var last]) _byAgent.Count(CountedAs(last.AgentId), isCompleted, runTime);
     }
 
-    public Statistics Summarize(IReadOnlyCollection<OpenTask> open, long now)
+    public Statistics Summarize(IReadOnlyCollection<OpenTask> open, long now) =>
+        Summarize(open.Where(task => !task.IsAsleep).CountBy(WorkKind.Of).ToDictionary(), now);
+
+    /// <param name="awake">The number of open tasks of each kind that do not sleep.</param>
+    internal Statistics Summarize(IReadOnlyDictionary<WorkKind, int> awake, long now)
     {
         MoveTo(now / 1000);
         var statistics = new Statistics
@@ -77,14 +81,13 @@ public sealed class TaskStatistics
             AnsweredAt = { _answeredAt },
         };
         statistics.FailedFunctions.Add(_failedFunctions.Where(function => !function.IsExpired(now)));
-        var awake = open.Where(task => !task.IsAsleep).ToList();
-        var states = awake.CountBy(task => task.Info.State).ToDictionary();
+        var states = awake.AggregateBy(work => work.Key.State, 0, (sum, work) => sum + work.Value).ToDictionary();
         statistics.Pending = states.GetValueOrDefault(TaskState.Pending);
         statistics.Waiting = states.GetValueOrDefault(TaskState.Waiting);
         statistics.Assigned = states.GetValueOrDefault(TaskState.Assigned);
         statistics.InProgress = states.GetValueOrDefault(TaskState.InProgress);
-        statistics.Capabilities.Add(_byCapability.Summarize(awake, task => task.Request.Capability));
-        statistics.Agents.Add(_byAgent.Summarize(awake, task => task.Attempt is { } attempt ? CountedAs(attempt.AgentId) : ""));
+        statistics.Capabilities.Add(_byCapability.Summarize(awake, work => work.Capability));
+        statistics.Agents.Add(_byAgent.Summarize(awake, work => work.Agent));
         return statistics;
     }
 
@@ -156,5 +159,5 @@ public sealed class TaskStatistics
     }
 
     // Conversations are counted together under their agent, since there can be millions of them.
-    private static string CountedAs(string agentId) => AgentId.IsConversation(agentId) ? AgentId.PoolOf(agentId) : agentId;
+    internal static string CountedAs(string agentId) => AgentId.IsConversation(agentId) ? AgentId.PoolOf(agentId) : agentId;
 }

@@ -28,18 +28,18 @@ internal sealed class WorkTable
         (row.Execution ??= new LatencyHistogram()).Add(milliseconds);
     }
 
-    /// <param name="awake">The open tasks that do not sleep.</param>
-    public IEnumerable<WorkStatistics> Summarize(IEnumerable<OpenTask> awake, Func<OpenTask, string> nameOf)
+    /// <param name="awake">The number of open tasks of each kind that do not sleep.</param>
+    public IEnumerable<WorkStatistics> Summarize(IReadOnlyDictionary<WorkKind, int> awake, Func<WorkKind, string?> nameOf)
     {
         var all = _rows.ToDictionary(row => row.Key, row => row.Value.Describe(row.Key));
-        foreach (var task in awake)
+        foreach (var (kind, count) in awake)
         {
-            if (nameOf(task) is not { Length: > 0 } name) continue;
+            if (nameOf(kind) is not { Length: > 0 } name) continue;
             if (!all.TryGetValue(name, out var work)) all[name] = work = new Row().Describe(name);
 
-            var waiting = task.Info.IsWaiting ? 1 : 0;
-            if (task.Attempt is null) (work.Queued, work.WaitingQueued) = (work.Queued + 1, work.WaitingQueued + waiting);
-            else (work.Running, work.WaitingRunning) = (work.Running + 1, work.WaitingRunning + waiting);
+            var waiting = kind.IsWaiting ? count : 0;
+            if (kind.Agent is null) (work.Queued, work.WaitingQueued) = (work.Queued + count, work.WaitingQueued + waiting);
+            else (work.Running, work.WaitingRunning) = (work.Running + count, work.WaitingRunning + waiting);
         }
 
         return all.Values.OrderByDescending(work => work.Running + work.Queued).Take(MaxRows).OrderBy(work => work.Name, StringComparer.Ordinal);

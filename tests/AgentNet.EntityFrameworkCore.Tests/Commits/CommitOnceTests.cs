@@ -242,8 +242,10 @@ public sealed class CommitOnceTests : IAsyncLifetime, IDisposable
         await host.StopAsync();
     }
 
-    [Fact]
-    public async Task The_row_of_a_deleted_task_does_not_count_for_a_new_one_with_its_id()
+    [Theory]
+    [InlineData("a deleted task", 2)]
+    [InlineData("an attempt that a restored store has lost", 1)]
+    public async Task A_row_from_before_the_first_attempt_counts_only_for_the_same_task(string writer, int bookings)
     {
         await StartAsync((db, context) => context.Steps.OnceAsync("pay", async () =>
         {
@@ -252,12 +254,13 @@ public sealed class CommitOnceTests : IAsyncLifetime, IDisposable
 
             // From now on, the row is older than the first attempt of this task.
             await CommitRow.In(db).ExecuteUpdateAsync(set => set.SetProperty(row => row.Epoch, row => row.Epoch - 1));
+            if (writer == "a deleted task") await CommitRow.In(db).ExecuteUpdateAsync(set => set.SetProperty(row => row.Tree, -1));
             throw new IOException("It runs again.");
         }));
 
         await RunAsync();
 
-        (await AmountsAsync()).ShouldBe([5, 5]);
+        (await AmountsAsync()).ShouldBe(Enumerable.Repeat(5, bookings));
     }
 
     [Fact]

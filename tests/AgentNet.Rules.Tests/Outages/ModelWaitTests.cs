@@ -188,6 +188,17 @@ public sealed class ModelWaitTests : TaskQueueTest
     }
 
     [Fact]
+    public void Tokens_from_the_cache_leave_room_in_the_quota_if_the_provider_does_not_count_them()
+    {
+        (_model.TokensPerMinute, _model.HasFreeCacheReads) = (60_000, true);
+        SubmitMany(250);
+
+        Work(120);
+
+        CountBetween(60, 120).ShouldBeInRange(95, 120);
+    }
+
+    [Fact]
     public void A_request_above_the_whole_quota_gets_an_empty_minute()
     {
         _model.TokensPerMinute = 800;
@@ -275,7 +286,7 @@ public sealed class ModelWaitTests : TaskQueueTest
         {
             _requests.Add((Second, attempt.TaskId));
             result = _answer(attempt.TaskId);
-            var usage = result == ModelResult.Answered ? new Usage { InputTokens = 500, OutputTokens = 500 } : new Usage();
+            var usage = result == ModelResult.Answered ? new Usage { InputTokens = 500, CachedTokens = 500, OutputTokens = 500 } : new Usage();
             delay = Queue.Record(new RecordStep
             {
                 Attempt = attempt,

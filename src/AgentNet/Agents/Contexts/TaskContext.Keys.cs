@@ -29,6 +29,9 @@ public sealed partial class TaskContext
     /// <summary>The token of this attempt.</summary>
     internal Token Token => _run.Attempt.Token;
 
+    /// <summary>Tells this task from a deleted one that had its id. It is 0 if the coordinator runs a release before 0.5.</summary>
+    internal long TreeNumber => _run.TreeNumber;
+
     /// <summary>Gives the rest of the calling async method a key of its own, although it is no step.</summary>
     internal void NameWork(string name) => NamedWork.Value = (TaskHistory?.CurrentStep, name);
 }

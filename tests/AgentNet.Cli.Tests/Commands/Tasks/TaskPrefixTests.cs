@@ -83,7 +83,7 @@ public sealed class TaskPrefixTests(TestNode node)
     {
         await node.RunAsync("ask", "fail", "--id", $"logged-{Hash}a");
         await node.RunUntilAsync($"logged-{Hash}a", "logs", "--task", "logged-5f0c12");
-        (await node.RunAsync("logs", "--task", "logged-5")).ShouldBe(new Outcome(0, "", "No lines match.\n"));
+        (await node.RunAsync("logs", "--task", "logged-5")).Error.ShouldStartWith("No lines match. Only running nodes");
 
         await AskAsync($"logged-{Hash}b", "Bob");
         (await node.RunAsync("logs", "--task", "logged-5f0c12")).Error.ShouldContain("ambiguous-task");
