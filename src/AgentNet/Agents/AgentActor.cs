@@ -43,6 +43,7 @@ public sealed class AgentActor : ReceivePersistentActor
     private readonly AgentState _state = new();
     private readonly IActorRef? _monitor;
     private readonly InstanceRange? _range;
+    private readonly bool _followsNodes;
     private CancellationTokenRegistration _serverWatch;
     private bool _isHealthy = true;
     private AttemptId? _newest;
@@ -61,7 +62,12 @@ public sealed class AgentActor : ReceivePersistentActor
         IRequiredActor<Attempts> attempts)
     {
         (_id, _agent, _registry, _regions, _attempts, _store) = (id, catalog.Find(id), registry, regions, attempts.ActorRef, conversations);
-        if (_agent?.FirstId == id) _range = DependencyResolver.For(Context.System).Resolver.GetService<AgentNetOptions>().RangeOf(_agent.Name);
+        if (_agent?.FirstId == id)
+        {
+            var options = DependencyResolver.For(Context.System).Resolver.GetService<AgentNetOptions>();
+            (_range, _followsNodes) = (options.RangeOf(_agent.Name), PoolScaler.FollowsNodes(_agent, options));
+        }
+
 
         (JournalPluginId, SnapshotPluginId) = AgentPlugins.Of(Context.System);
         RecoverState();
@@ -215,7 +221,8 @@ public sealed class AgentActor : ReceivePersistentActor
         var status = _state.Status.Status == AgentStatus.Active && !_isHealthy ? AgentStatus.Unhealthy : _state.Status.Status;
 
         // The first agent stores the size of the pool.
-        var poolSize = _id != _agent.FirstId ? 0 : _range?.Clamp(_state.PoolSize) ?? (_state.PoolSize > 0 ? _state.PoolSize : _agent.Identity.Instances);
+        var usualSize = Math.Max(_agent.Identity.Instances, _followsNodes ? _state.PoolSizeForNodes : 0);
+        var poolSize = _id != _agent.FirstId ? 0 : _range?.Clamp(_state.PoolSize) ?? (_state.PoolSize > 0 ? _state.PoolSize : usualSize);
         _registry.Publish(_id, _agent, status, poolSize, _state.Status.Place, hasChanged);
     }
 
@@ -223,8 +230,10 @@ public sealed class AgentActor : ReceivePersistentActor
     {
         if (_range is { } range && range.Clamp(scale.Size) != scale.Size)
             Sender.Tell(new Problem("invalid-request", $"AgentNet:Pools:{_agent!.Name}:Instances is {range}. For {scale.Size} agents, change that setting."));
+        else if (scale.IsForNodes && _state.PoolSize > 0)
+            Sender.Tell(new Problem("invalid-request", $"An operator has given {_agent!.Name} the size {_state.PoolSize}."));
         else
-            PersistAndReply(new PoolScaled { Size = scale.Size }, PublishChange);
+            PersistAndReply(scale.IsForNodes ? new PoolScaled { SizeForNodes = scale.Size } : new PoolScaled { Size = scale.Size }, PublishChange);
     }
 
     private void Run(IEnumerable<RunAttempt> runs)

@@ -106,9 +106,14 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
             throw new AgentNetException("invalid-request", $"A pool has at most {AgentDefinition.MaxPoolSize} agents, each of which can do many tasks at a time.");
 
         if (size > registry.View.SizeOf(pool)) await Resolve<AgentAdmission>().AdmitPoolAsync(pool, size, minSize: size, cancellationToken);
+        if (await TryScaleAsync(pool, size, isForNodes: false, cancellationToken) is { } refusal) throw new AgentNetException(refusal);
+    }
+
+    /// <summary>Gives a pool a size for which there is room. Returns the refusal of its first agent, or null.</summary>
+    internal async Task<Problem?> TryScaleAsync(string pool, int size, bool isForNodes, CancellationToken cancellationToken)
+    {
         await SetStatusOfNewAsync(pool, size, cancellationToken);
-        if (await regions.CommandAsync<IMessage>(new ScalePool { AgentId = $"{pool}-1", Size = size }, cancellationToken) is Problem refusal)
-            throw new AgentNetException(refusal);
+        return await regions.CommandAsync<IMessage>(new ScalePool { AgentId = $"{pool}-1", Size = size, IsForNodes = isForNodes }, cancellationToken) as Problem;
     }
 
     /// <summary>Returns the nodes that get no new tasks until they are started again.</summary>

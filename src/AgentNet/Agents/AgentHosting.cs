@@ -1,4 +1,5 @@
 using AgentNet.Common;
+using AgentNet.Common.Compatibility;
 using AgentNet.Messaging;
 using AgentNet.Registry;
 using AgentNet.Routing;
@@ -38,7 +39,10 @@ internal static class AgentHosting
             ConfigurationFactory.ParseString($"rebalance-interval = {checkInterval}ms").WithFallback(configured),
             system.Settings.Config.GetConfig(configured.GetString("coordinator-singleton"))).WithRole(options.Service);
 
-        var pools = new PoolAllocationStrategy(resolver.GetService<AgentRegistry>(), resolver.GetService<AgentCatalog>(), CreateEven(), versions);
+        var pools = new PoolAllocationStrategy(resolver.GetService<AgentRegistry>(), resolver.GetService<AgentCatalog>(), CreateEven(), versions)
+        {
+            SpreadsEachPool = options.Has(Change.PoolsFollowCluster),
+        };
         actors.Register<AgentRegions.Pool>(
             await StartAsync(options.Service, settings.WithPassivateIdleAfter(TimeSpan.Zero), new(pools, interval, versions: null)));
         actors.Register<AgentRegions.Conversations>(

@@ -15,6 +15,9 @@ internal sealed class AgentState
     /// <summary>The size of the agent's pool; 0 for the number that its class names.</summary>
     public int PoolSize { get; private set; }
 
+    /// <summary>The size to which the pool has grown with the cluster, or 0.</summary>
+    public int PoolSizeForNodes { get; private set; }
+
     public IReadOnlyList<ConversationTurn> History => _history;
 
     /// <summary>The untrusted sources that the conversation has read, or null.</summary>
@@ -33,7 +36,7 @@ internal sealed class AgentState
     {
         Payload? replaced = null;
         if (happened is AgentStatusSet status) Status = status;
-        else if (happened is PoolScaled scaled) PoolSize = scaled.Size;
+        else if (happened is PoolScaled scaled) (PoolSize, PoolSizeForNodes) = (scaled.Size, scaled.SizeForNodes);
         else if (happened is ValueRemembered value) replaced = Replace(value);
         else if (happened is ConversationTurn turn) replaced = Add(turn);
 
@@ -61,12 +64,14 @@ internal sealed class AgentState
         Values = { _values.Select(value => new ValueRemembered { Key = value.Key, Value = value.Value }) },
         Turns = { _history },
         PoolSize = PoolSize,
+        PoolSizeForNodes = PoolSizeForNodes,
     };
 
     public void Restore(AgentSnapshot snapshot)
     {
         Status = snapshot.Status ?? new AgentStatusSet();
         PoolSize = snapshot.PoolSize;
+        PoolSizeForNodes = snapshot.PoolSizeForNodes;
         foreach (var value in snapshot.Values) Apply(value);
         _history.AddRange(snapshot.Turns);
     }

@@ -13,8 +13,12 @@ public sealed class AgentAttribute(string name) : Attribute
 
     public string[] Tags { get; init; } = [];
 
-    /// <summary>The number of agents in the whole cluster, until `agentnet scale` changes it.</summary>
-    public int Instances { get; init; } = 4;
+    /// <summary>The number of agents in the whole cluster, until `agentnet scale` changes it. By default 4, or one for each node if there are more.</summary>
+    public int Instances
+    {
+        get;
+        init => (field, StatesInstances) = (value, true);
+    } = 4;
 
     /// <summary>The maximum number of tasks that one agent does at the same time.</summary>
     public int MaxConcurrency { get; init; } = 256;
@@ -26,4 +30,6 @@ public sealed class AgentAttribute(string name) : Attribute
 
     /// <summary>The share of tasks that each agent gets under the strategies weighted-random and weighted-round-robin, compared to others.</summary>
     public int Weight { get; init; } = 1;
+
+    internal bool StatesInstances { get; private init; }
 }

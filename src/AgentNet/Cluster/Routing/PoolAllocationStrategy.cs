@@ -17,6 +17,9 @@ internal sealed class PoolAllocationStrategy(
 {
     private Cluster _cluster = null!;
 
+    /// <summary>Otherwise all agents are spread together, unless the nodes are in several zones.</summary>
+    public bool SpreadsEachPool { get; init; }
+
     public void Start(ActorSystem system)
     {
         _cluster = Cluster.Get(system);
@@ -28,7 +31,7 @@ internal sealed class PoolAllocationStrategy(
         var places = FindPlaces(regions);
         if (places.TryGetValue(agentId, out var place)) return Task.FromResult(place);
 
-        return ZoneAllocation.Find(_cluster.State, regions, _cluster.AddressOf, catalog, versions) is { } zones
+        return ZoneAllocation.Find(_cluster.State, regions, _cluster.AddressOf, catalog, versions, needsZones: !SpreadsEachPool) is { } zones
             ? Task.FromResult(zones.Choose(agentId))
             : even.AllocateShard(requester, agentId, versions.Filter(_cluster, FindPeers(AgentId.PoolOf(agentId), Without(places.Keys, regions))));
     }
@@ -42,7 +45,7 @@ internal sealed class PoolAllocationStrategy(
         if (misplaced.Count > 0) return misplaced;
 
         // A move needs an answer from every node.
-        if (ZoneAllocation.Find(_cluster.State, regions, _cluster.AddressOf, catalog, versions) is { } zones)
+        if (ZoneAllocation.Find(_cluster.State, regions, _cluster.AddressOf, catalog, versions, needsZones: !SpreadsEachPool) is { } zones)
             return moving.Count > 0 || _cluster.State.Unreachable.Count > 0 ? [] : zones.FindMoves(places.Keys);
 
         // Agents with needs are spread on their own, pool by pool. Otherwise the others would move to make up for them.

@@ -5,7 +5,7 @@ using AgentNet.Zones;
 
 namespace AgentNet.Routing;
 
-/// <summary>Applies <see cref="PoolSpread"/> to the shard regions of a program that runs in several zones.</summary>
+/// <summary>Applies <see cref="PoolSpread"/> to the shard regions of a program.</summary>
 internal sealed class ZoneAllocation
 {
     private const int MaxMoves = 100;
@@ -23,12 +23,13 @@ internal sealed class ZoneAllocation
             (node, pool) => !needs.TryGetValue(pool, out var needed) || ResourceAmount.Cover(NodeId.ResourcesOf(_hosts[node].Member), needed));
     }
 
-    /// <summary>Returns null unless the nodes that can take agents are in several zones.</summary>
+    /// <summary>Returns null if no node can take agents.</summary>
+    /// <param name="needsZones">Whether to return null also if these nodes are all in one zone.</param>
     public static ZoneAllocation? Find(
         ClusterEvent.CurrentClusterState cluster, IImmutableDictionary<IActorRef, IImmutableList<string>> regions, Func<IActorRef, Address> addressOf,
-        AgentCatalog catalog, VersionPreference versions)
+        AgentCatalog catalog, VersionPreference versions, bool needsZones)
     {
-        if (cluster.Members.All(member => NodeId.LocationOf(member) == Location.Unknown)) return null;
+        if (needsZones && cluster.Members.All(member => NodeId.LocationOf(member) == Location.Unknown)) return null;
 
         List<Host> hosts =
         [
@@ -37,7 +38,7 @@ internal sealed class ZoneAllocation
                join region in regions on member.Address equals addressOf(region.Key)
                select new Host(member, NodeId.LocationOf(member), region.Key, region.Value),
         ];
-        return hosts.Exists(host => host.Location != hosts[0].Location) ? new ZoneAllocation(hosts, catalog, versions) : null;
+        return hosts.Exists(host => !needsZones || host.Location != hosts[0].Location) ? new ZoneAllocation(hosts, catalog, versions) : null;
     }
 
     public IActorRef Choose(string agentId) => _hosts[_spread.Choose(AgentId.PoolOf(agentId))].ShardRegion;

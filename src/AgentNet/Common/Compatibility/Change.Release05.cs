@@ -167,4 +167,25 @@ internal sealed partial class Change
         Before = "they start in any order",
         After = "each starts after the one before, so synchronous handlers run one at a time",
     };
+
+    public static readonly Change MethodsGetProviderLayer = new("0.5", "ai/costs.md#prompt-caching")
+    {
+        When = "a method calls a model, or runs an agent that was not added",
+        Before = "nothing asks for caching unless `PromptCaching` is set. Its own client for an unknown server may end a stream without a reason",
+        After = "its requests are cached like those of added agents, and such a stream fails like a broken connection",
+    };
+
+    public static readonly Change CacheReadsAreFree = new("0.5", "ai/outages.md")
+    {
+        When = "Claude has a `TokensPerMinute`",
+        Before = "all tokens count",
+        After = "tokens from the cache do not count, as in Anthropic's own limit",
+    };
+
+    public static readonly Change PoolsFollowCluster = new("0.5", "reference/semantics/agents.md#pools-follow-the-cluster")
+    {
+        When = "nodes join",
+        Before = "a pool keeps its 4 agents, which may share a node while others have none",
+        After = "each pool is spread over the nodes, and one without a stated size gets an agent for each node",
+    };
 }
