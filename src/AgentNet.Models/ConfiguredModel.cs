@@ -1,3 +1,4 @@
+using AgentNet.AI.Metering;
 using AgentNet.Models.Servers;
 using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
@@ -24,7 +25,8 @@ internal sealed class ConfiguredModel(IChatClient client, ModelOptions settings,
 
     public override Task<ChatResponse> GetResponseAsync(
         IEnumerable<ChatMessage> messages, ChatOptions? options = null, CancellationToken cancellationToken = default) => _mustStream
-        ? GetStreamingResponseAsync(messages, options, cancellationToken).ToChatResponseAsync(cancellationToken)
+        ? StreamEnd.Over(InnerClient, mayBeRewritten: true).GetStreamingResponseAsync(messages, Apply(options), cancellationToken)
+            .ToChatResponseAsync(cancellationToken)
         : base.GetResponseAsync(messages, Apply(options), cancellationToken);
 
     public override IAsyncEnumerable<ChatResponseUpdate> GetStreamingResponseAsync(

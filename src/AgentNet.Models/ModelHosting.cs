@@ -67,6 +67,8 @@ internal static class ModelHosting
         {
             var entry = configuration.GetSection($"{ModelOptions.Section}:{name}");
             model.SetsPromptCaching = entry[nameof(model.PromptCaching)] is not null;
+            if (!model.CachesForAnHour && model.PromptCacheLifetime != TimeSpan.FromMinutes(5))
+                throw new AgentNetException("invalid-setting", $"'{entry.Path}:PromptCacheLifetime' must be 5m or 1h, which are the lifetimes that Anthropic offers.");
             if (entry[nameof(model.Headers)] is { Length: > 0 })
             {
                 throw new AgentNetException(
@@ -90,7 +92,8 @@ internal static class ModelHosting
         var client = protocol?.CreateClient(options, key, fields.AddTo(new IdleTimeout(options.Timeout, network)))
             ?? CreateOpenAIClient(options, key, fields.AddTo(new ServerHandler(ServerDialect.Of(options.Endpoint!), network)), tokens);
         var window = new ContextWindow(options, tokens is null && protocol is null ? network : null, key);
-        return new ConfiguredModel(new TracedChatClient(client) { IsAlwaysMeasured = true }, options, window) { OutputTokens = fields.OutputTokens };
+        var traced = new TracedChatClient(StreamEnd.Over(client)) { IsAlwaysMeasured = true };
+        return new ConfiguredModel(traced, options, window) { OutputTokens = fields.OutputTokens };
     }
 
     /// <summary>A redirect would take the headers, and the keys among them, to another server.</summary>
@@ -114,7 +117,7 @@ internal static class ModelHosting
             throw new AgentNetException(
                 "invalid-setting",
                 options is { HasProviderProtocol: true, Name: "" }
-                    ? $"A model needs Models:{name}:Name, such as {(options.Protocol == ModelOptions.Gemini ? "gemini-2.5-flash" : "claude-sonnet-4-6")}."
+                    ? $"A model needs Models:{name}:Name, such as {(options.Protocol == ModelOptions.Gemini ? "gemini-3.7-flash" : "claude-sonnet-4-6")}."
                     : $"A model needs Models:{name}:Endpoint, such as http://localhost:11434/v1, with its scheme, and Models:{name}:Name.");
         }
 

@@ -78,8 +78,13 @@ public sealed class ModelOptions
     [Range(1000, int.MaxValue)]
     public int? ContextTokens { get; set; }
 
-    /// <summary>Whether the requests of agents get what their provider needs to cache them: marks for Anthropic, and a key for OpenAI.</summary>
+    /// <summary>Whether the requests of tasks get what their provider needs to cache them: marks for Anthropic, and a key for OpenAI.</summary>
     public bool PromptCaching { get; set; } = true;
+
+    /// <summary>How long Anthropic keeps a cached prompt: 5m, or 1h for threads that wait for people. Writing to the cache costs more with 1h.</summary>
+    public TimeSpan PromptCacheLifetime { get; set; } = TimeSpan.FromMinutes(5);
+
+    internal bool CachesForAnHour => PromptCacheLifetime == TimeSpan.FromHours(1);
 
     /// <summary>Whether the protocol is a provider's own, and none of OpenAI's.</summary>
     internal bool HasProviderProtocol => Protocol is Anthropic or Gemini;
@@ -116,7 +121,10 @@ public sealed class ModelOptions
     /// <summary>The price of a million input tokens that the provider reads from its cache. The default is <see cref="InputPrice"/>.</summary>
     public double? CachedInputPrice { get; set; }
 
-    /// <summary>The price of a million input tokens that the provider writes to its cache. The default is 1.25 times <see cref="InputPrice"/>.</summary>
+    /// <summary>
+    /// The price of a million input tokens that the provider writes to its cache. The default is 1.25 times <see cref="InputPrice"/>, or twice that price
+    /// with a <see cref="PromptCacheLifetime"/> of 1h.
+    /// </summary>
     public double? CacheWritePrice { get; set; }
 
     /// <summary>The price of a million output tokens in which the model thinks. The default is <see cref="OutputPrice"/>.</summary>

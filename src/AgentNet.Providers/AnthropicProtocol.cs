@@ -21,7 +21,7 @@ internal sealed class AnthropicProtocol : ProviderProtocol
         {
             BaseUrl = SplitEndpoint(model).Root,
             ApiKey = key,
-            HttpClient = new HttpClient(new RetryAfterHandler(network)) { Timeout = Timeout.InfiniteTimeSpan },
+            HttpClient = new HttpClient(new RetryAfterHandler(new Efforts(network))) { Timeout = Timeout.InfiniteTimeSpan },
 
             // The node retries the task, and its handler limits the time.
             MaxRetries = 0,
@@ -42,6 +42,28 @@ internal sealed class AnthropicProtocol : ProviderProtocol
         {
             Headers = { { "x-api-key", key }, { "anthropic-version", "2023-06-01" } },
         };
+
+    /// <summary>Models before 4.6 need a budget of tokens instead of adaptive thinking, and some newer ones cannot be told not to think.</summary>
+    private sealed class Efforts(HttpMessageHandler network) : EffortForms(network)
+    {
+        private const int SmallestBudget = 1024;
+
+        protected override string? FormOf(JsonObject request) => $"{request["thinking"]?["type"]}" is ("adaptive" or "disabled") and var form ? form : null;
+
+        protected override void Replace(JsonObject request)
+        {
+            var isAdaptive = FormOf(request) == "adaptive";
+            var output = request["output_config"] as JsonObject;
+
+            // The budget is a part of the answer's limit.
+            var budget = Math.Min(BudgetOf($"{output?["effort"]}"), (int)request["max_tokens"]! * 3 / 4);
+            request.Remove("thinking");
+            if (!isAdaptive) return;
+
+            if (budget >= SmallestBudget) request["thinking"] = new JsonObject { ["type"] = "enabled", ["budget_tokens"] = budget };
+            if (output?.Remove("effort") == true && output.Count == 0) request.Remove("output_config");
+        }
+    }
 
     /// <summary>The library's exceptions have no headers, so the wait moves into the body, where the node also finds that of Gemini.</summary>
     private sealed class RetryAfterHandler(HttpMessageHandler network) : DelegatingHandler(network)

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using AgentNet.Models.Clients;
 using AgentNet.ReadyAgents.Models;
 using Google.GenAI.Types;
@@ -20,7 +21,7 @@ internal sealed class GeminiProtocol : ProviderProtocol
             vertexAI: false,
             apiKey: key,
             httpOptions: new HttpOptions { BaseUrl = root, ApiVersion = version ?? DefaultVersion, RetryOptions = new HttpRetryOptions { Attempts = 1 } },
-            clientOptions: new ClientOptions { HttpClientFactory = () => new HttpClient(network) { Timeout = Timeout.InfiniteTimeSpan } });
+            clientOptions: new ClientOptions { HttpClientFactory = () => new HttpClient(new Efforts(network)) { Timeout = Timeout.InfiniteTimeSpan } });
         return client.AsIChatClient(model.Name);
     }
 
@@ -29,5 +30,24 @@ internal sealed class GeminiProtocol : ProviderProtocol
         var (root, version) = SplitEndpoint(model);
         var name = Uri.EscapeDataString(model.Name.Split('/')[^1]);
         return new HttpRequestMessage(HttpMethod.Get, $"{root}/{version ?? DefaultVersion}/models/{name}") { Headers = { { "x-goog-api-key", key } } };
+    }
+
+    /// <summary>Gemini 2.5 needs a budget of tokens instead of a level, and some models cannot be told not to think.</summary>
+    private sealed class Efforts(HttpMessageHandler network) : EffortForms(network)
+    {
+        private const string Level = "thinkingLevel";
+        private const string Budget = "thinkingBudget";
+
+        protected override string? FormOf(JsonObject request) =>
+            ThinkingOf(request)?[Level] is { } level ? $"{level}" : (int?)ThinkingOf(request)?[Budget] == 0 ? "none" : null;
+
+        protected override void Replace(JsonObject request)
+        {
+            var thinking = ThinkingOf(request)!;
+            if (thinking.Remove(Level, out var level)) thinking[Budget] = BudgetOf($"{level}");
+            else thinking.Remove(Budget);
+        }
+
+        private static JsonObject? ThinkingOf(JsonObject request) => request["generationConfig"]?["thinkingConfig"] as JsonObject;
     }
 }

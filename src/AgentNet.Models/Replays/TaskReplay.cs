@@ -85,7 +85,7 @@ internal sealed class TaskReplay(ReplayPlan plan, ReplayableAgent source, IServi
             try
             {
                 _answers.Add(await SendAsync(client, messages, options));
-                ModelFailure.Check(_answers[^1], endsWithReason: false, mayBeEmpty: EmptyAnswers.IsEnding(_answers[^1], messages, options));
+                ModelFailure.Check(_answers[^1], mayBeEmpty: EmptyAnswers.IsEnding(_answers[^1], messages, options));
             }
             catch (Exception error) when (!EndsReplay(error) && !_stop.IsCancellationRequested)
             {

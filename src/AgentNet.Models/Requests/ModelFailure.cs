@@ -45,14 +45,13 @@ internal static class ModelFailure
     /// <summary>Throws if an answer is cut off, declined or empty.</summary>
     /// <param name="isOfMember">Whether other agents go on from the answer, which may then be short or empty.</param>
     /// <param name="mayContinue">Whether a later message can ask for the rest of a text that is cut off.</param>
-    public static void Check(ChatResponse answer, bool endsWithReason, bool isOfMember = false, bool mayContinue = false, bool mayBeEmpty = false)
+    public static void Check(ChatResponse answer, bool isOfMember = false, bool mayContinue = false, bool mayBeEmpty = false)
     {
         // A call in such an answer may lack a part of its arguments.
         var isUsable = isOfMember || (mayContinue && answer.Text != "" && !ContentsOf(answer).Any(content => content is FunctionCallContent));
         if (answer.FinishReason == ChatFinishReason.Length && !isUsable)
             throw new PermanentTaskException("answer-cut-off", "The language model's answer was cut off: it is longer than the model may write. Ask for a shorter one, or raise the limit.");
         if (FindDeclined(answer) is { } declined) throw declined;
-        if (answer.FinishReason is null && endsWithReason) throw Temporary("the connection broke before its answer was complete");
         if (!isOfMember && !mayBeEmpty && EmptyAnswers.Is(answer)) throw Temporary("its answer was empty");
     }
 
@@ -68,6 +67,8 @@ internal static class ModelFailure
         OperationCanceledException or TimeoutException => "it did not answer in time (a model that thinks for long needs a larger Timeout)",
         HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError } away =>
             $"it cannot be reached: {away.Message}",
+        HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } => "the connection broke before its answer was complete",
+        HttpIOException { HttpRequestError: HttpRequestError.InvalidResponse } => "it has given up its answer",
         HttpRequestException or IOException or ClientResultException => "it cannot be reached, or the connection broke",
         JsonException or FormatException => "its answer does not follow the protocol",
         _ => null,

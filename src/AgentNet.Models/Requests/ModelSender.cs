@@ -121,12 +121,9 @@ internal sealed class ModelSender(TaskContext context, ModelHost host, HostedRun
             var model = meter.Fallback ?? request.Client;
             if (GeminiModel.HasBrokenCall(model, answer)) throw ModelFailure.Temporary("it wrote a call that cannot be read");
 
-            // These providers always say why an answer ends.
-            var endsWithReason = model.GetService<ChatClientMetadata>()?.ProviderName is "openai" or "anthropic";
             var mayContinue = AgentId.IsConversation(context.AgentId) && request.Options?.ResponseFormat is not ChatResponseFormatJson;
             var mayBeEmpty = EmptyAnswers.IsEnding(answer, _conversation, request.Options, _ending);
-            ModelFailure.Check(
-                answer, endsWithReason && (Policy.AnswersTask || request.IsStreaming), isOfMember: !Policy.AnswersTask, mayContinue, mayBeEmpty);
+            ModelFailure.Check(answer, isOfMember: !Policy.AnswersTask, mayContinue, mayBeEmpty);
         }
         catch (Exception error)
         {

@@ -5,7 +5,6 @@ using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
 using AgentNet.Exchanges;
 using AgentNet.Models.Servers;
-using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.Models.Requests;
@@ -44,7 +43,7 @@ internal sealed class RecordedRequest(TaskContext context, StoredRequest request
     private static IChatClient Adapt(IChatClient model, StoredRequest request, TaskContext context)
     {
         model = new CallIds(AnswerReader.Over(PacedTokens.Over(GeminiModel.Over(model))));
-        model = PromptCache.Over(model, model.GetService<ModelOptions>() ?? request.Client.Pipeline.GetService<ModelOptions>(), context);
+        model = ProviderLayer.Current.Over(model, request.Client.Pipeline, context, isOfAddedAgent: true);
         return request.Run.Policy.AnswersTask && context.Exchange?.Input.ResultSchema is not null ? new StructuredOutput(model) : model;
     }
 

@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Runtime.CompilerServices;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Metering;
@@ -31,7 +30,7 @@ internal sealed class GeminiModel : DelegatingChatClient
         var response = await base.GetResponseAsync(messages.Where(HasParts), options, cancellationToken);
         HashSet<Uri> cited = [];
         foreach (var message in response.Messages) Complete(message.Contents, cited);
-        response.FinishReason ??= FindReason(response.RawRepresentation);
+        response.FinishReason = FindReason(response.RawRepresentation, response.FinishReason);
         return response;
     }
 
@@ -41,13 +40,13 @@ internal sealed class GeminiModel : DelegatingChatClient
         HashSet<Uri> cited = [];
         await foreach (var update in base.GetStreamingResponseAsync(messages.Where(HasParts), options, cancellationToken))
         {
-            if (update.Contents is [] or [ErrorContent]) update.FinishReason ??= FindReason(update.RawRepresentation);
-            else Complete(update.Contents, cited);
+            update.FinishReason = FindReason(update.RawRepresentation, update.FinishReason);
+            Complete(update.Contents, cited);
             yield return update;
         }
     }
 
-    private static bool Is(IChatClient model) => model.GetService<ChatClientMetadata>()?.ProviderName == "gcp.gen_ai";
+    private static bool Is(IChatClient model) => model.GetService<ChatClientMetadata>()?.ProviderName == StreamEnd.Gemini;
 
     private static bool HasParts(ChatMessage message) => message.Role != ChatRole.Assistant || message.Contents.Any(
         content => content is TextContent { Text: not "" } or DataContent or UriContent or FunctionCallContent or FunctionResultContent);
@@ -70,23 +69,16 @@ internal sealed class GeminiModel : DelegatingChatClient
            select new CitationAnnotation { Url = page.Uri, Title = page.AdditionalProperties?.GetValueOrDefault("title") as string },
     ];
 
-    /// <summary>Google's client drops the reason of an answer without content, as when a filter has stopped it or its prompt.</summary>
-    private static ChatFinishReason? FindReason(object? response)
+    /// <summary>Google's client drops the reason of an answer without content, and takes each reason that it does not know for a filter.</summary>
+    /// <exception cref="HttpIOException">The model has given up for a reason that may pass, such as OTHER or MALFORMED_RESPONSE.</exception>
+    private static ChatFinishReason? FindReason(object? response, ChatFinishReason? ofClient) => StreamEnd.FindGeminiReason(response) switch
     {
-        if (Read(Read(response, "PromptFeedback"), "BlockReason") is not null) return ChatFinishReason.ContentFilter;
-        if (Read(response, "Candidates") is not IList { Count: > 0 } candidates) return null;
-
-        return $"{Read(candidates[0], "FinishReason")}" switch
-        {
-            "" => null,
-            "STOP" => ChatFinishReason.Stop,
-            "MAX_TOKENS" => ChatFinishReason.Length,
-            "MALFORMED_FUNCTION_CALL" or "UNEXPECTED_TOOL_CALL" => ChatFinishReason.ToolCalls,
-            "SAFETY" or "RECITATION" or "BLOCKLIST" or "PROHIBITED_CONTENT" or "SPII" or "IMAGE_SAFETY" => ChatFinishReason.ContentFilter,
-            _ => (ChatFinishReason?)null,
-        };
-
-        // This package does not reference Google's library.
-        static object? Read(object? owner, string name) => owner?.GetType().GetProperty(name)?.GetValue(owner);
-    }
+        "" => ofClient,
+        "STOP" => ofClient ?? ChatFinishReason.Stop,
+        "MAX_TOKENS" => ChatFinishReason.Length,
+        "MALFORMED_FUNCTION_CALL" or "UNEXPECTED_TOOL_CALL" => ChatFinishReason.ToolCalls,
+        "SAFETY" or "RECITATION" or "LANGUAGE" or "BLOCKLIST" or "PROHIBITED_CONTENT" or "SPII"
+            or "IMAGE_SAFETY" or "IMAGE_PROHIBITED_CONTENT" or "IMAGE_RECITATION" => ChatFinishReason.ContentFilter,
+        var other => throw new HttpIOException(HttpRequestError.InvalidResponse, $"Gemini has given up its answer, with the reason {other}."),
+    };
 }

@@ -2,13 +2,10 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using AgentNet.Agents;
 using AgentNet.AI.Exchanges.Files;
 using AgentNet.AI.Metering;
 using AgentNet.AI.Requests;
-using AgentNet.Common.Compatibility;
 using AgentNet.Durable.Recording;
-using AgentNet.ReadyAgents.Models;
 using Microsoft.Extensions.AI;
 using OpenAI.Chat;
 using OpenAI.Responses;
@@ -27,8 +24,7 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
     private const string MarkPropertyOfTool = "CacheControl";
 
     // This package does not reference Anthropic's library.
-    private static readonly Lazy<object?> Mark =
-        new(() => Type.GetType("Anthropic.Models.Messages.CacheControlEphemeral, Anthropic") is { } type ? Activator.CreateInstance(type) : null);
+    private static readonly Lazy<Type?> MarkType = new(() => Type.GetType("Anthropic.Models.Messages.CacheControlEphemeral, Anthropic"));
 
     private static readonly ConditionalWeakTable<ChatClientMetadata, object> Refusing = [];
 
@@ -39,20 +35,8 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
     /// <summary>Whether Claude also gets <see cref="CacheMarks"/> through chat completions.</summary>
     public bool MarksForGateways { get; init; }
 
-    /// <summary>Adds this layer unless the settings or the program's defaults forbid it.</summary>
-    public static IChatClient Over(IChatClient model, ModelOptions? settings, TaskContext context)
-    {
-        // Anthropic charges more for marked text, so the bill of a program for an earlier release would rise if its requests are rare.
-        var isAsked = settings is { SetsPromptCaching: true };
-        var mayRaiseBill = model.GetService<ChatClientMetadata>()?.ProviderName == "anthropic"
-            && !isAsked && !context.Options.Has(Change.AnthropicGetsCacheMarks);
-        if (settings is { PromptCaching: false } || mayRaiseBill) return model;
-
-        return new PromptCache(model, AgentId.IsConversation(context.AgentId) ? context.AgentId : null)
-        {
-            MarksForGateways = isAsked || context.Options.Has(Change.GatewaysGetCacheMarks),
-        };
-    }
+    /// <summary>Whether Anthropic keeps the prompt for an hour instead of five minutes.</summary>
+    public bool LastsAnHour { get; init; }
 
     public static bool IsAboutCache(Refusal refusal) =>
         refusal.Kind == RefusalKind.Invalid && refusal.Mentions("cache_control", "prompt_cache_key", "prompt caching");
@@ -74,7 +58,7 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
     }
 
     /// <summary>Marks the last content in a copy, since the session must not store the mark.</summary>
-    private static ChatMessage AddMark(ChatMessage message)
+    private ChatMessage AddMark(ChatMessage message)
     {
         AIContent? last = message.Contents.LastOrDefault() switch
         {
@@ -87,7 +71,7 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
 
         last.RawRepresentation = message.Contents[^1].RawRepresentation;
         last.AdditionalProperties = message.Contents[^1].AdditionalProperties?.Clone() ?? [];
-        last.AdditionalProperties[MarkProperty] = Mark.Value;
+        last.AdditionalProperties[MarkProperty] = CacheMarks.Create(LastsAnHour).Deserialize(MarkType.Value!);
         var marked = message.Clone();
         marked.Contents = [.. message.Contents.SkipLast(1), last];
         return marked;
@@ -106,7 +90,7 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
         var mayMark = !_wasRefused && _metadata is not null && !Refusing.TryGetValue(_metadata, out _) && options?.RawRepresentationFactory is null;
         var marked = !mayMark ? null : _metadata!.ProviderName switch
         {
-            "anthropic" when Mark.Value is not null && !HasMarks(sent, options) => AddMarks(sent, options?.Clone() ?? new ChatOptions()),
+            "anthropic" when MarkType.Value is not null && !HasMarks(sent, options) => AddMarks(sent, options?.Clone() ?? new ChatOptions()),
             "openai" when MarksForGateways && CacheMarks.AreNeededBy(InnerClient) => AskForMarks(options?.Clone() ?? new ChatOptions()),
             "openai" when conversation is not null => AddKey(options?.Clone() ?? new ChatOptions()),
             _ => null,
@@ -138,7 +122,7 @@ internal sealed class PromptCache(IChatClient model, string? conversation) : Del
     private ChatOptions AskForMarks(ChatOptions options)
     {
         var mayContinue = MayContinue(options);
-        options.RawRepresentationFactory = client => client.GetService<ResponsesClient>() is null ? CacheMarks.Request(mayContinue) : null;
+        options.RawRepresentationFactory = client => client.GetService<ResponsesClient>() is null ? CacheMarks.Request(mayContinue, LastsAnHour) : null;
         return options;
     }
 

@@ -20,7 +20,7 @@ namespace AgentNet.Models.Servers;
 internal sealed class ResponsesProtocol(OpenAIClient server, string model)
 {
     /// <summary>The error code with which Microsoft.Extensions.AI marks that a model declines to answer.</summary>
-    public const string Declined = "Refusal";
+    public const string Declined = StreamEnd.Declined;
 
     private readonly IChatClient _client = server.GetResponsesClient().AsIChatClient(model);
 

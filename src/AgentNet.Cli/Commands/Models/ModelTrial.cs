@@ -88,7 +88,7 @@ internal sealed class ModelTrial : IDisposable
     private async Task<TrialStep> AnswerAsync(string check, CancellationToken cancellationToken)
     {
         var answer = await _client.GetResponseAsync(Greeting, cancellationToken: cancellationToken);
-        Keep(answer, isStreamed: false);
+        Keep(answer);
         return new TrialStep(TrialStep.Ok, check, $"{Count(answer.Text.Length, "character")} in one piece");
     }
 
@@ -164,13 +164,13 @@ internal sealed class ModelTrial : IDisposable
         // As in a node, since some servers give each word an id of its own.
         foreach (var update in updates) (update.Role, update.MessageId) = (ChatRole.Assistant, $"answer-{_answers.Count}");
         var answer = updates.ToChatResponse();
-        Keep(answer, isStreamed: true);
+        Keep(answer);
         return (answer, updates.Count(update => update.Text != ""));
     }
 
-    private void Keep(ChatResponse answer, bool isStreamed)
+    private void Keep(ChatResponse answer)
     {
-        ModelFailure.Check(answer, endsWithReason: isStreamed && _model.Protocol != ModelOptions.Gemini);
+        ModelFailure.Check(answer);
         _answers.Add(answer);
     }
 

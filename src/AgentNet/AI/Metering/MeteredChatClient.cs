@@ -46,6 +46,6 @@ internal class MeteredChatClient(IChatClient client, ModelPrice? entry, bool own
     }
 
     private PlainSender CreateSender(TaskContext context, List<ChatMessage> messages, ChatOptions? options, bool isStreaming) =>
-        new(InnerClient, messages, options, isStreaming,
+        new(context, InnerClient, pipeline: InnerClient, messages, options, isStreaming,
             () => new(new ModelMeter(context, InnerClient, entry, messages, options) { MayFallBack = MayFallBack }));
 }

@@ -13,6 +13,7 @@ internal sealed partial class ModelPrices(IConfiguration configuration)
 
     // What Anthropic charges for an entry of five minutes.
     private const double UsualWriteFactor = 1.25;
+    private const double HourWriteFactor = 2;
 
     private readonly List<ModelPrice> _all = [.. configuration.GetSection(Section).GetChildren().Select(Read)];
     private readonly ConcurrentDictionary<string, bool> _warned = [];
@@ -52,13 +53,15 @@ internal sealed partial class ModelPrices(IConfiguration configuration)
     {
         var (input, output) = (ReadPrice("InputPrice"), ReadPrice("OutputPrice"));
         var (cached, reasoning) = (ReadPrice("CachedInputPrice") ?? input, ReadPrice("ReasoningPrice") ?? output);
-        var written = ReadPrice("CacheWritePrice") ?? (input * UsualWriteFactor);
+        var written = ReadPrice("CacheWritePrice") ?? (input * (CachesForAnHour() ? HourWriteFactor : UsualWriteFactor));
         return new ModelPrice(
             entry.Key, entry["Name"] ?? "", (input ?? output) is not null, input ?? 0, cached ?? 0, written ?? 0, output ?? 0, reasoning ?? 0)
         {
             Search = ReadPrice("WebSearchPrice", isOfCall: true),
             OtherTool = ReadPrice("HostedToolPrice", isOfCall: true),
         };
+
+        bool CachesForAnHour() => Duration.TryParse(entry["PromptCacheLifetime"] ?? "", out var lifetime) && lifetime == TimeSpan.FromHours(1);
 
         double? ReadPrice(string name, bool isOfCall = false) => entry[name] is not { Length: > 0 } text ? null
             : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var price) && double.IsFinite(price) && price >= 0 ? price

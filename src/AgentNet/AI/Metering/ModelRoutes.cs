@@ -102,6 +102,7 @@ internal sealed class ModelRoutes
             Key = $"{entry?.Key.ToLowerInvariant()} {server} {model}",
             Name = entry?.Key ?? model ?? ModelPrices.Default,
             TokensPerMinute = SettingsOf(entry).TokensPerMinute,
+            HasFreeCacheReads = _options.Has(Change.CacheReadsAreFree) && Provider.Of(metadata)?.HasFreeCacheReads == true,
         };
     }
 

@@ -4,9 +4,14 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.AI.Metering;
 
 /// <summary>Sends a request of the program's own code, which gets the answers and exceptions of its client as they are.</summary>
+/// <param name="pipeline">The outermost known layer of the client.</param>
 internal sealed class PlainSender(
-    IChatClient model, IReadOnlyList<ChatMessage> messages, ChatOptions? options, bool isStreaming, Func<ValueTask<ModelMeter>> prepare) : RequestSender
+    TaskContext context, IChatClient model, IChatClient pipeline, IReadOnlyList<ChatMessage> messages, ChatOptions? options, bool isStreaming,
+    Func<ValueTask<ModelMeter>> prepare) : RequestSender
 {
+    // The client of an agent may have this layer twice, and the outer one has prepared the request.
+    private readonly bool _isNested = ModelMeter.IsCounting(context);
+
     public override bool IsCounted => MeteredChatClient.CountedTask is not null;
 
     // Most models accept this limit for an answer, and Azure counts a limit against the tokens of a minute.
@@ -17,6 +22,9 @@ internal sealed class PlainSender(
     public override async IAsyncEnumerable<ChatResponseUpdate> SendAsync(
         ModelMeter? meter, int? limit, bool isNearlyUsed, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        var client = meter?.Route(model) ?? model;
+        if (!_isNested) client = ProviderLayer.Current.Over(client, pipeline, context, isOfAddedAgent: false);
+
         var answer = Send(limit);
         try
         {
@@ -39,8 +47,7 @@ internal sealed class PlainSender(
             await answer.DisposeAsync();
         }
 
-        IAsyncEnumerator<ChatResponseUpdate> Send(int? tokens) =>
-            ReadAsync(meter?.Route(model) ?? model, WithLimit(tokens), cancellationToken).GetAsyncEnumerator(cancellationToken);
+        IAsyncEnumerator<ChatResponseUpdate> Send(int? tokens) => ReadAsync(client, WithLimit(tokens), cancellationToken).GetAsyncEnumerator(cancellationToken);
     }
 
     /// <summary>Whether the server may have refused the limit of the budget, since its model cannot write so much.</summary>

@@ -45,7 +45,8 @@ internal sealed partial record Provider
         new("anthropic", "api.anthropic.com")
         {
             WrongKey = "authentication_error",
-            NoCredit = "credit balance is too low|billing_error|reached your specified [a-z ]*usage limits",
+            NoCredit = "credit balance is too low|billing_error|reached your specified [a-z ]*usage limits|enforced_spend_limit_reached",
+            HasFreeCacheReads = true,
             BeforeContextSize = "tokens > ",
             CacheReads = ["cache_read_input_tokens"],
             CacheWrites = ["cache_creation_input_tokens"],

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Metering;
 
@@ -14,6 +15,9 @@ internal sealed partial record Provider(string Name, params string[] Hosts)
     private static readonly ConcurrentDictionary<string, string[]> Paths = [];
 
     public RequestDialect Dialect { get; init; }
+
+    /// <summary>Whether its limit for the tokens of a minute leaves out those that it reads from its cache.</summary>
+    public bool HasFreeCacheReads { get; init; }
 
     // The words are regular expressions that ignore case. They get each text of an error as a line, after the line "code CODE".
 
@@ -66,6 +70,10 @@ internal sealed partial record Provider(string Name, params string[] Hosts)
 
         return null;
     }
+
+    /// <summary>Returns the provider of a client's host. Behind a proxy, it is the one whose own protocol the client speaks.</summary>
+    public static Provider? Of(ChatClientMetadata? client) =>
+        (client?.ProviderUri is { IsAbsoluteUri: true } address ? Of(address) : null) ?? Array.Find(All, provider => provider.Name == client?.ProviderName);
 
     /// <summary>Returns an expression that matches the words of any provider.</summary>
     public static Regex Join(Func<Provider, string?> words, string following = "") => new(

@@ -118,7 +118,7 @@ public sealed class OddAnswerTests
     [Fact]
     public async Task Incomplete_answers_and_errors_with_status_200_fail()
     {
-        (await AskAsync(FakeServer.Streaming(Say("Half of")))).FinishReason.ShouldBeNull();
+        await Should.ThrowAsync<HttpIOException>(() => AskAsync(FakeServer.Streaming(Say("Half of"))));
         var error = await Should.ThrowAsync<HttpRequestException>(() => AskAsync(FakeServer.Streaming("""{"error":{"code":429,"message":"Busy."}}""")));
         ModelFailure.Describe(error).ShouldContain("overloaded");
     }
