@@ -138,6 +138,7 @@ internal static class CommandLine
             BackupCommand.Create(),
             RestoreCommand.Create(),
             MoveCommand.Create(),
+            MigrateCommand.Create(),
             StandbyCommand.Create(),
             ExplainCommand.Create(),
         };

@@ -16,6 +16,7 @@ internal sealed class Run(IReadOnlyList<Story> stories, int seed, int? faults, s
     private static readonly Dictionary<Setup, EarlierBuild> EarlierBuilds = new()
     {
         [Setup.LastRelease] = EarlierBuild.Last,
+        [Setup.Managed] = EarlierBuild.Last,
         [Setup.PreviousRelease] = EarlierBuild.Previous,
         [Setup.WithoutMarks] = EarlierBuild.WithoutMarks,
         [Setup.Earlier] = EarlierBuild.Oldest,

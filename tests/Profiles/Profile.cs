@@ -26,4 +26,7 @@ internal enum Profile
 
     /// <summary>Nodes have the oldest defaults instead of the newest, see <see cref="TestDefaults"/>.</summary>
     Oldest = 64,
+
+    /// <summary>With <see cref="Postgres"/>: see <see cref="ManagedDatabase"/>.</summary>
+    Managed = 128,
 }

@@ -63,7 +63,11 @@ internal static class TestProfile
         if (settings["AgentNet:Join"] is null && settings["AgentNet:Database"] is null)
         {
             if (Has(Profile.Postgres))
-                settings.AddInMemoryCollection([new("AgentNet:Database", PostgresServer), new("AgentNet:DatabaseSchema", SchemaOf(folder))]);
+            {
+                var server = Has(Profile.Managed) ? ManagedDatabase.Prepare(StoreOptions(folder)) : PostgresServer;
+                settings.AddInMemoryCollection([new("AgentNet:Database", server), new("AgentNet:DatabaseSchema", SchemaOf(folder))]);
+            }
+
             if (Has(Profile.Replicated)) ReplicaSet.Of(folder).Add(builder);
         }
 
@@ -87,7 +91,7 @@ internal static class TestProfile
         if (string.IsNullOrEmpty(names)) return Profile.None;
         if (!Enum.TryParse<Profile>(names, ignoreCase: true, out var chosen) || chosen.HasFlag(Profile.Postgres | Profile.Replicated))
             throw new InvalidOperationException(
-                $"{Variable} cannot be '{names}'. List any of tenant, sealed, tight and oldest, and postgres or replicated, with commas.");
+                $"{Variable} cannot be '{names}'. List any of tenant, sealed, tight and oldest, and postgres with or without managed, or replicated, with commas.");
         return chosen.HasFlag(Profile.Tenant) ? chosen | Profile.SecondTenant : chosen;
     }
 }

@@ -7,6 +7,8 @@ namespace AgentNet.Cli.Commands;
 
 internal static class LogsCommand
 {
+    private const string NoMatch = "No lines match. Only running nodes keep their lines: those of a node that has left are in the log of your platform.";
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     public static CliCommand Create()
@@ -53,7 +55,7 @@ internal static class LogsCommand
             if (!context.Get(follow))
             {
                 context.Print(logs, () => Write(context, logs.Lines));
-                if (logs.Lines.Count == 0) context.Tell(filters.Any(filter => filter.Value is not null) ? "No lines match." : "Nothing was logged.");
+                if (logs.Lines.Count == 0) context.Tell(filters.Any(filter => filter.Value is not null) ? NoMatch : "Nothing was logged.");
                 return TellOfGaps(context, logs);
             }
 

@@ -122,7 +122,7 @@ internal static class NodeHosting
         if (services.GetRequiredService<AgentNetOptions>().IsReplicated) database.Connect(services.GetRequiredService<ReplicatedStore>(), stopping);
         database.WaitUntilAvailable(stopping);
         services.GetRequiredService<LeaseKeeper>().Acquire(stopping);
-        database.Initialize();
+        database.Initialize(stopping);
         services.GetRequiredService<DeploymentStore>().Open();
         services.GetRequiredService<SealKeyStore>().Open();
         return database;

@@ -17,7 +17,7 @@ public sealed partial class Database
     private static readonly TimeSpan TimeToAnswer = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>The id by which nodes know that they share a store. It is empty before <see cref="Initialize"/>.</summary>
+    /// <summary>The id by which nodes know that they share a store. It is empty before <see cref="Initialize()"/>.</summary>
     public string StoreId { get; private set; } = "";
 
     /// <summary>The format of the stored data. It stays below <see cref="NewestFormat"/> until a node needs the newer one.</summary>
@@ -54,11 +54,18 @@ public sealed partial class Database
     }
 
     /// <summary>Creates the tables that do not exist yet.</summary>
-    public void Initialize()
+    public void Initialize() => Initialize(CancellationToken.None);
+
+    /// <param name="cancellationToken">Ends the wait for a table that another session has locked.</param>
+    internal void Initialize(CancellationToken cancellationToken)
     {
         try
         {
-            StoreId = InitializeTables();
+            StoreId = InitializeTables(cancellationToken);
+        }
+        catch (DbException refused) when (refused.LacksPrivilege() && _postgres is not null)
+        {
+            throw new AgentNetException("store-unavailable", $"The database cannot be opened: {refused.Message}. {PostgresMigration.Advise(this)}", refused);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or DbException)
         {
@@ -110,12 +117,12 @@ public sealed partial class Database
         }
     }
 
-    private string InitializeTables()
+    private string InitializeTables(CancellationToken cancellationToken)
     {
         if (!IsPostgres && Replicas is null && _memory is null) PrepareFile();
 
         DefaultsStore.RecordRelease(this);
-        if (IsPostgres) UpdateSchema();
+        if (IsPostgres) UpdateSchema(cancellationToken);
         else Tables.Update(this);
         FindOrAddSetting(DefaultsStore.ReleaseSetting, EarlierRelease.None.Name);
         UseFormat(FindOrAddSetting("format", $"{Formats.Oldest}"));

@@ -65,17 +65,22 @@ public sealed partial class Database
         return new PostgresAccess(connector, schema, options, new PostgresWriter(connector, retry, Lease));
     }
 
-    private void UpdateSchema(int triesLeft = 3)
+    private void UpdateSchema(CancellationToken cancellationToken, int triesLeft = 3)
     {
         try
         {
-            using var db = Open();
-            _postgres = Postgres with { Schema = Schema.Update(db) };
+            SchemaLocks.Run(this, Update, wait => _log.LogWarning("This node cannot start yet. {Wait}", wait), cancellationToken);
         }
         catch (PostgresException slow) when (slow.SqlState == PostgresSessions.IdleTransactionEnded && triesLeft > 1)
         {
             // A process that starts on a busy machine can look frozen.
-            UpdateSchema(triesLeft - 1);
+            UpdateSchema(cancellationToken, triesLeft - 1);
+        }
+
+        void Update()
+        {
+            using var db = Open();
+            _postgres = Postgres with { Schema = Schema.Update(db) };
         }
     }
 

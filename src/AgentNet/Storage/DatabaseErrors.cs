@@ -20,6 +20,8 @@ internal static class DatabaseErrors
     public static bool IsDuplicate(this DbException error) =>
         error is SqliteException { SqliteErrorCode: raw.SQLITE_CONSTRAINT } or { SqlState: PostgresErrorCodes.UniqueViolation };
 
+    public static bool LacksPrivilege(this DbException error) => error.SqlState == PostgresErrorCodes.InsufficientPrivilege;
+
     /// <summary>Whether PostgreSQL or its pooler has refused the user name or the password.</summary>
     public static bool IsSignInRefused(this DbException error) =>
         error is PostgresException refused && (refused.SqlState.StartsWith("28", StringComparison.Ordinal) || PostgresPooler.IsSignInRefused(refused));

@@ -20,6 +20,17 @@ public sealed class DatabaseInspector(Database database)
         return database.Schema.Name;
     }
 
+    /// <summary>Describes what this release adds to an existing store in PostgreSQL, and what to do if its nodes may not. Null if that is nothing.</summary>
+    internal (string Pending, string? Advice)? FindPendingChanges()
+    {
+        if (!database.IsPostgres || !database.Schema.HasStore) return null;
+
+        var tables = Tables.FindMissing(database.Read(PostgresCatalog.Read), database.Schema.Name).Select(change => change.LockedTable ?? change.Relation);
+        return tables.Distinct().ToList() is [_, ..] changed
+            ? ($"This release needs changes of the tables {string.Join(", ", changed)}", PostgresMigration.IsAllowed(database) ? null : PostgresMigration.Advise(database))
+            : null;
+    }
+
     /// <summary>Whether the server is a copy of another one, so that nodes cannot write to it.</summary>
     public bool IsStandby() => database.Read(db => db.ReadValue<bool>($"SELECT pg_is_in_recovery()"));
 

@@ -56,7 +56,7 @@ internal sealed class DefaultsStore(Database database, AgentNetOptions options, 
             options.CompactConversations = true;
     }
 
-    private static EarlierRelease ReadRelease(Database database) => database.Read(db => db.FindSetting(ReleaseSetting) is { } name
+    public static EarlierRelease ReadRelease(Database database) => database.Read(db => db.FindSetting(ReleaseSetting) is { } name
         ? EarlierRelease.Parse(name)
         : EarlierRelease.OfSchema((table, column) => HasColumn(database, db, table, column)));
 

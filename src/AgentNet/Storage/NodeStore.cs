@@ -63,6 +63,10 @@ internal sealed class NodeStore(Database database)
         """,
         cancellationToken));
 
+    /// <summary>Whether a node holds the <see cref="StoreLock"/> in PostgreSQL.</summary>
+    public Task<bool> IsStoreLockedAsync() =>
+        database.ReadAsync(db => db.ReadValueAsync<bool>($"SELECT {database.LockKey(PostgresLock.Store)} IN ({Locks})", CancellationToken.None));
+
     /// <summary>Whether no node holds the <see cref="StoreLock"/> in PostgreSQL. If the store still has members, it must stay free for a time.</summary>
     public bool IsAbandoned(TimeSpan time) => database.Read(db =>
     {

@@ -6,9 +6,16 @@ namespace AgentNet.Storage;
 /// <param name="Sql">The statement for SQLite.</param>
 internal sealed record SchemaChange(string Relation, string? Column, string Sql)
 {
+    private const string FullIdentity = "REPLICA IDENTITY FULL";
+
     public bool CreatesTable => Sql.StartsWith("CREATE TABLE", StringComparison.Ordinal);
 
-    public bool CreatesIndex => Column is null && !CreatesTable;
+    public bool CreatesIndex => Column is null && !CreatesTable && !SetsIdentity;
+
+    public bool SetsIdentity => Sql.EndsWith(FullIdentity, StringComparison.Ordinal);
+
+    /// <summary>The existing table that PostgreSQL locks for this change; null if it creates one.</summary>
+    public string? LockedTable => CreatesTable ? null : CreatesIndex ? Sql.Split(" ON ")[1].Split('(')[0].Trim() : Relation;
 
     /// <summary>The table of an index that is not unique; null for other changes.</summary>
     public string? IndexedTable =>
@@ -22,6 +29,9 @@ internal sealed record SchemaChange(string Relation, string? Column, string Sql)
         var code = string.Join('\n', script.Split('\n').Select(line => line.Split("--")[0]));
         return [.. code.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(ParseStatement)];
     }
+
+    /// <summary>Under a publication, PostgreSQL refuses to delete from a table that has neither a primary key nor this.</summary>
+    public static SchemaChange IdentifyRowsOf(string table) => new(table, null, $"ALTER TABLE {table} {FullIdentity}");
 
     public Statement ToSqlite() => Statement.Create(Sql, [], [], isCondition: false);
 

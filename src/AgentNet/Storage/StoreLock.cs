@@ -62,6 +62,15 @@ public sealed class StoreLock(Database database) : IDisposable
         return true;
     }
 
+    /// <summary>Whether any node has the lock now, this one included. Not for a replicated store.</summary>
+    internal async Task<bool> IsInUseAsync()
+    {
+        if (database.IsPostgres) return await _nodes.IsStoreLockedAsync();
+
+        await using var free = TryOpen(database.Path, "lock", alone: true);
+        return free is null;
+    }
+
     public void Dispose() => _lock?.Dispose();
 
     private FileStream? TryTakeFile(bool formsNetwork)

@@ -10,6 +10,7 @@ internal static class SystemNames
 
     // Owners of payloads. They have a space, which the id of a task cannot have, and no '@', which the id of a conversation must have.
     public const string DashboardOwner = "system dashboard";
+    public const string KeyRingOwner = "system key ring";
     public const string ConnectionsOwner = "system connections";
     public const string CertificateOwnerPrefix = "system certificate ";
     public const string AccountOwnerPrefix = "accounts ";

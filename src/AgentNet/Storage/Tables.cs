@@ -64,11 +64,13 @@ internal static class Tables
         foreach (var change in FindMissing(db, [.. Changes, .. Journal])) db.Run(change.ToSqlite());
     }
 
-    /// <summary>Creates the tables, columns and indexes that do not exist yet in PostgreSQL, in the transaction of the caller.</summary>
-    public static void UpdatePostgres(DataConnection db, PostgresCatalog catalog, string schema)
+    /// <summary>Returns the changes that a schema of PostgreSQL lacks, apart from Akka's journal.</summary>
+    public static List<SchemaChange> FindMissing(PostgresCatalog catalog, string schema)
     {
+        var keyless = Changes.Where(change => change.CreatesTable && !change.Sql.Contains("PRIMARY KEY"));
+
         // Even for an index that exists, the statement locks its table. It would wait for a vacuum, and all writes would wait behind it.
-        foreach (var change in Changes.Where(change => !catalog.Has(schema, change) && !IndexBuilder.Takes(db, change))) db.Run(change.ToPostgres());
+        return [.. Changes.Concat(keyless.Select(table => SchemaChange.IdentifyRowsOf(table.Relation))).Where(change => !catalog.Has(schema, change))];
     }
 
     /// <summary>Whether Akka.Persistence.Sql has created all its tables and indexes.</summary>

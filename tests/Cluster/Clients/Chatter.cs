@@ -48,6 +48,9 @@ internal sealed class Chatter
 
     public bool IsWhole => Error is null && Answer == string.Concat(Enumerable.Repeat(Clinic.Word, Words));
 
+    public override string ToString() =>
+        $"{Id} from {SentAt:T} with {Answer.Length / Clinic.Word.Length} of {Words} words, {Breaks} breaks and the error '{Error}'";
+
     private async Task RunAsync(Ward ward)
     {
         for (; _clock.Elapsed < WaitLimit.Of(TimeSpan.FromMinutes(5)); Breaks++)

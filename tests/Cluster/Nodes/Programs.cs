@@ -6,6 +6,10 @@ namespace ClusterTests.Nodes;
 /// <summary>Starts the programs that a cluster consists of.</summary>
 internal static class Programs
 {
+    /// <summary>The command `agentnet`, in the folder in which it was built.</summary>
+    public static string Tool { get; } = Path.GetFullPath(
+        $"../../AgentNet.Cli/{new DirectoryInfo(AppContext.BaseDirectory).Name}/AgentNet.Cli.dll", AppContext.BaseDirectory);
+
     /// <summary>Starts a program whose output is appended to a file. Its standard input stays open as long as this process runs.</summary>
     public static Process Start(string log, params IEnumerable<string> command)
     {

@@ -60,9 +60,7 @@ internal sealed class TestRegion : IDisposable
     /// <param name="error">The code of the expected error.</param>
     public async Task<JsonElement> RunStandbyAsync(string arguments = "", int exitCode = 0, string error = "")
     {
-        var here = new DirectoryInfo(AppContext.BaseDirectory);
-        var program = Path.Combine(here.Parent!.Parent!.FullName, "AgentNet.Cli", here.Name, "AgentNet.Cli.dll");
-        var start = new ProcessStartInfo("dotnet", [program, "standby", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--json"])
+        var start = new ProcessStartInfo("dotnet", [Programs.Tool, "standby", .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries), "--json"])
         {
             Environment = { ["AgentNet__Database"] = Cluster.Store.Database },
         };

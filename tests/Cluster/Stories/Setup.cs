@@ -44,4 +44,7 @@ internal enum Setup
 
     /// <summary>The same with the last release.</summary>
     LastRelease,
+
+    /// <summary>The same for a story in which an administrator takes over the database.</summary>
+    Managed,
 }

@@ -90,7 +90,7 @@ internal static class SickNodeStory
             await ExpectOutcomeAsync(stage, ward, patient, sickness);
             var chats = await answered;
             Judge(stage, sickness, chats.FindAll(chat => chat.SentAt >= began), began);
-            stage.Expect(chats.TrueForAll(chat => chat.IsWhole), $"{sickness.Name}: {chats.Count(chat => !chat.IsWhole)} answers are not whole");
+            stage.Expect(chats.TrueForAll(chat => chat.IsWhole), $"{sickness.Name}: not whole are {string.Join("; ", chats.Where(chat => !chat.IsWhole))}");
 
             await cure.CancelAsync();
             await fault;

@@ -121,6 +121,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         ["upgrade"] =
         [
             new("upgrade", UpgradeStory.RunAsync, Setup.LastRelease),
+            new("upgrade-managed", ManagedUpgradeStory.RunAsync, Setup.Managed),
             new("upgrade-previous", UpgradeStory.RunAsync, Setup.PreviousRelease),
             new("upgrade-unmarked", UpgradeStory.RunWithoutMarksAsync, Setup.WithoutMarks),
             new("upgrade-oldest", OldReleaseStory.RunAsync, Setup.Earlier),

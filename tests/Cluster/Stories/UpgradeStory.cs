@@ -61,7 +61,7 @@ internal static class UpgradeStory
             (await Task.WhenAll(stage.Cluster.Nodes.Select(node => node.Http.GetStringAsync("/v1/state/note?consistency=local"))))
             .All(answer => answer.Contains(text)));
 
-    private static async Task ReplaceAsync(Stage stage, NodeProcess node, string build)
+    public static async Task ReplaceAsync(Stage stage, NodeProcess node, string build)
     {
         node.Stop();
         await stage.ExpectEndAsync(node, exitCode: 0);

@@ -36,6 +36,7 @@ internal static class CheckOutput
         if (groups.Count > MaxReasons) context.Out.WriteLine($"\nThere are {groups.Count - MaxReasons:N0} more reasons. --json lists all.");
         foreach (var gap in report.Unexamined.Take(MaxReasons))
             context.Out.WriteLine(SafeText.Of($"\nnot examined: {Count(gap.Count, gap.Kind)} of {gap.Name}, such as {gap.Example}\n  {gap.Reason}"));
+        if (report.Migration is { } migration) context.Out.WriteLine(SafeText.Of($"\n{migration}"));
         context.Out.WriteLine($"\n{Conclude(report)}");
     }
 

@@ -19,6 +19,7 @@ internal static class DatabaseChecks
             return
             [
                 .. database.IsPostgres ? CheckPostgres(inspector) : [CheckFile(inspector, database)],
+                .. inspector.FindPendingChanges() is var (pending, advice) ? [CheckSchema(pending, advice)] : (Finding[])[],
                 .. CheckMove(database, hasNode: NodeFile.FindRunning(options.DataFolder).Count > 0),
                 .. CheckPayloads(database, options),
             ];
@@ -74,6 +75,9 @@ internal static class DatabaseChecks
             : Finding.Ok("database", $"PostgreSQL answers, schema {schema}");
         return [state, .. Judge(database.GetSettings(), database.CountStandbys())];
     }
+
+    private static Finding CheckSchema(string pending, string? advice) =>
+        advice is null ? Finding.Ok("schema", $"{pending}, which its first node makes") : Finding.Warning("schema", pending, advice);
 
     /// <param name="hasNode">A node that runs on the folder may have other settings than this command, and reports an unused store itself.</param>
     private static IEnumerable<Finding> CheckMove(Database database, bool hasNode)

@@ -22,6 +22,9 @@ internal sealed record CheckReport(
     /// <summary>What has no forecast, and does not change the exit code.</summary>
     public IReadOnlyList<Gap> Unexamined { get; init; } = [];
 
+    /// <summary>The changes of the store's tables that this build needs, and who makes them. It does not change the exit code.</summary>
+    public string? Migration { get; init; }
+
     public int ExitCode => Tasks.Keys.Concat(Threads.Keys).Concat(Others.Keys).DefaultIfEmpty().Max() switch
     {
         < Forecast.Unknown => Safe,

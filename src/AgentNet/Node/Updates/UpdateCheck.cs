@@ -92,6 +92,7 @@ internal sealed class UpdateCheck(
         {
             Others = others.Where(verdict => !verdict.IsUnexamined).CountBy(verdict => verdict.Forecast).ToDictionary(),
             Unexamined = [.. _gaps.Values.OrderByDescending(gap => gap.Count)],
+            Migration = new DatabaseInspector(database).FindPendingChanges() is var (pending, advice) ? $"{pending}. {advice ?? "Its first node makes them."}" : null,
         };
 
         async Task StartAsync(Verdict unread, Func<Action, Task<Verdict?>> check)

@@ -21,11 +21,32 @@ internal sealed class IndexBuilder(Database database, ILogger<IndexBuilder> logg
     public static bool Takes(DataConnection db, SchemaChange change) =>
         change.IndexedTable is { } table && db.ReadValue<long>($"SELECT COALESCE(pg_relation_size(to_regclass({table})), 0)") > LargeTableBytes;
 
+    /// <summary>Returns the indexes that do not exist, or that no query uses because their build was interrupted.</summary>
+    public static List<SchemaChange> FindMissing(DataConnection db)
+    {
+        var valid = db.ReadList(
+            row => row.GetString(0),
+            $"""
+            SELECT relname::text FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid JOIN pg_namespace ON pg_namespace.oid = relnamespace
+            WHERE indisvalid AND nspname = current_schema()
+            """);
+        return [.. Tables.PlainIndexes.ExceptBy(valid, index => index.Relation)];
+    }
+
+    public static string CreateSql(SchemaChange index) => index.ToPostgres().Sql.Replace("CREATE INDEX", "CREATE INDEX CONCURRENTLY");
+
+    public static string[] RebuildSql(SchemaChange index) => [$"DROP INDEX CONCURRENTLY IF EXISTS {index.Relation}", CreateSql(index)];
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (_isDone) return;
 
-        if (await FindMissingAsync(cancellationToken) is [_, ..])
+        var isMissing = database.Read(FindMissing) is [_, ..];
+        if (isMissing && !PostgresMigration.IsAllowed(database))
+        {
+            logger.LogWarning("The store lacks an index, so some queries are slow. {Advice}", PostgresMigration.Advise(database));
+        }
+        else if (isMissing)
         {
             await using var session = database.CreateUnpooledConnection();
             await session.OpenAsync(cancellationToken);
@@ -34,28 +55,14 @@ internal sealed class IndexBuilder(Database database, ILogger<IndexBuilder> logg
             if (await RunAsync(session, $"SELECT pg_try_advisory_lock({database.LockKey(LockNumber)})", cancellationToken) is false) return;
 
             await RunAsync(session, "SET statement_timeout = 0; SET lock_timeout = 0", cancellationToken);
-            foreach (var index in await FindMissingAsync(cancellationToken))
+            foreach (var index in database.Read(FindMissing))
             {
                 logger.LogInformation("Building the index {Index}. Some queries of {Table} are slow meanwhile.", index.Relation, index.IndexedTable);
-
-                // A build that was interrupted leaves an index that no query uses.
-                await RunAsync(session, $"DROP INDEX CONCURRENTLY IF EXISTS {index.Relation}", cancellationToken);
-                await RunAsync(session, index.ToPostgres().Sql.Replace("CREATE INDEX", "CREATE INDEX CONCURRENTLY"), cancellationToken);
+                foreach (var sql in RebuildSql(index)) await RunAsync(session, sql, cancellationToken);
             }
         }
 
         _isDone = true;
-    }
-
-    private async Task<List<SchemaChange>> FindMissingAsync(CancellationToken cancellationToken)
-    {
-        var valid = await database.ReadAsync(db => db.ReadListAsync<string>(
-            $"""
-            SELECT relname::text FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid JOIN pg_namespace ON pg_namespace.oid = relnamespace
-            WHERE indisvalid AND nspname = current_schema()
-            """,
-            cancellationToken));
-        return [.. Tables.PlainIndexes.ExceptBy(valid, index => index.Relation)];
     }
 
     private static async Task<object?> RunAsync(NpgsqlConnection session, string sql, CancellationToken cancellationToken)

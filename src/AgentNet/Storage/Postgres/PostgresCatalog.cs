@@ -14,16 +14,19 @@ internal sealed record PostgresCatalog(
     /// <summary>The tables that every release creates, in one transaction.</summary>
     public static IReadOnlyList<string> FirstTables { get; } = ["settings", "descriptors", "payloads", "state"];
 
+    /// <summary>The tables whose rows are identified by all their columns in logical replication.</summary>
+    public IReadOnlyCollection<(string Schema, string Table)> FullIdentities { get; init; } = [];
+
     public static PostgresCatalog Read(DataConnection db)
     {
         // Unlike information_schema, these also list the tables that the user has no right to read.
         var columns = db.ReadList(
-            row => (Key: (row.GetString(0), row.GetString(1)), Name: row.GetString(2)),
+            row => (Key: (row.GetString(0), row.GetString(1)), Name: row.GetString(2), IsFull: row.GetBoolean(3)),
             $"""
-            SELECT nspname::text, relname::text, attname::text
+            SELECT nspname::text, relname::text, attname::text, relreplident = 'f'
             FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace JOIN pg_attribute ON attrelid = pg_class.oid
             WHERE relname::text IN ({NeededNames})
-            """).ToLookup(column => column.Key, column => column.Name);
+            """);
         var (current, hasSearchPath, mayCreate, schemas) = db.ReadList(
             row => (row.IsDBNull(0) ? null : row.GetString(0), row.GetBoolean(1), row.GetBoolean(2), (string[])row.GetValue(3)),
             $"""
@@ -31,7 +34,10 @@ internal sealed record PostgresCatalog(
                 ARRAY(SELECT nspname::text FROM pg_namespace)
             FROM pg_settings WHERE name = 'search_path'
             """).Single();
-        return new PostgresCatalog(current, hasSearchPath, mayCreate, schemas, columns);
+        return new PostgresCatalog(current, hasSearchPath, mayCreate, schemas, columns.ToLookup(column => column.Key, column => column.Name))
+        {
+            FullIdentities = columns.Where(column => column.IsFull).Select(column => column.Key).ToHashSet(),
+        };
     }
 
     private static IEnumerable<string> NeededNames => Tables.Names.Concat(Tables.IndexNames);
@@ -42,8 +48,9 @@ internal sealed record PostgresCatalog(
     public bool Has(string schema, string name) => Columns.Contains((schema, name));
 
     /// <summary>Whether a schema has what a change would add.</summary>
-    public bool Has(string schema, SchemaChange change) =>
-        change.Column is null ? Has(schema, change.Relation) : Columns[(schema, change.Relation)].Contains(change.Column);
+    public bool Has(string schema, SchemaChange change) => change.SetsIdentity ? FullIdentities.Contains((schema, change.Relation))
+        : change.Column is null ? Has(schema, change.Relation)
+        : Columns[(schema, change.Relation)].Contains(change.Column);
 
     /// <summary>Returns the names that a store needs, and that another program uses in this schema.</summary>
     public List<string> FindForeignNames(string schema) =>
@@ -73,7 +80,9 @@ internal sealed record PostgresCatalog(
         if (!Schemas.Contains(schema) && !MayCreateSchemas)
         {
             throw new AgentNetException(
-                "store-unavailable", $"The user of AgentNet:Database may not create the schema '{schema}'. An administrator can: CREATE SCHEMA {schema} AUTHORIZATION NAME");
+                "store-unavailable",
+                $"The user of AgentNet:Database may not create the schema '{schema}'. An administrator can: CREATE SCHEMA {schema} AUTHORIZATION NAME, "
+                + "or create all tables with `agentnet migrate --grant NAME`.");
         }
 
         var foreign = FindForeignNames(schema);

@@ -30,6 +30,7 @@ internal sealed class PostgresConnector : IDisposable
     private volatile CancellationTokenSource _serverChanged = new();
     private volatile string? _problem;
     private volatile bool _isSignInRefused;
+    private bool _hasReadOnlySessions;
     private DateTime? _primaryStartedAt;
     private long _rebuiltAt;
 
@@ -167,6 +168,10 @@ internal sealed class PostgresConnector : IDisposable
         var (before, isSame) = (_host, (_primaryStartedAt ?? primary.StartedAt) == primary.StartedAt);
         _primaryStartedAt = primary.StartedAt;
         if (!primary.IsReadOnly) _knowledge++;
+
+        // A session that began while the database was read-only stays so.
+        if (_hasReadOnlySessions && !primary.IsReadOnly) before.ClearPool();
+        _hasReadOnlySessions = primary.IsReadOnly;
         if (isSame && host == before) return;
 
         _sockets.ForEach(PostgresSocket.Cut);

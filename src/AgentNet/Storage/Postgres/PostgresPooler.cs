@@ -30,7 +30,8 @@ internal static class PostgresPooler
 
         // In transaction mode, one client gets several processes or both get the same, in whatever order the pooler reuses them.
         using var second = Open(host);
-        var other = GetProcess(second);
+        process = Pin(first);
+        var other = Pin(second);
         NpgsqlConnection[] order = [first, first, second, second];
         var asked = Enumerable.Repeat(order, Rounds).SelectMany(round => round);
         if (other != process && asked.All(connection => GetProcess(connection) == (connection == first ? process : other))) return true;
@@ -83,6 +84,14 @@ internal static class PostgresPooler
                 + "Set them with ALTER ROLE NAME SET instead.",
                 refused);
         }
+    }
+
+    /// <summary>RDS Proxy shares processes only until a session changes a setting, which all sessions of a node do. This one has no effect.</summary>
+    private static int Pin(NpgsqlConnection connection)
+    {
+        using var command = new NpgsqlCommand("SET agentnet.probe = on", connection);
+        command.ExecuteNonQuery();
+        return GetProcess(connection);
     }
 
     private static int GetProcess(NpgsqlConnection connection)

@@ -45,7 +45,9 @@ internal sealed partial record PostgresSchema(string Name, string ConnectionStri
             ? connectionString
             : new NpgsqlConnectionStringBuilder(connectionString) { SearchPath = name }.ConnectionString;
         var lockSpace = (hasStore ? FindLockSpace(db, name) : 0) ?? throw new AgentNetException(
-            "store-unavailable", $"The user of AgentNet:Database may not read the store in the schema '{name}'. For another network, set AgentNet:DatabaseSchema.");
+            "store-unavailable",
+            $"The user of AgentNet:Database may not read the store in the schema '{name}'. Its owner can run `agentnet migrate --grant NAME`. "
+            + "For another network, set AgentNet:DatabaseSchema.");
         return new PostgresSchema(name, path, hasStore, lockSpace);
     }
 
@@ -54,6 +56,7 @@ internal sealed partial record PostgresSchema(string Name, string ConnectionStri
 
     /// <summary>Creates the schema, tables, columns and indexes that do not exist yet.</summary>
     /// <param name="more">Runs at the end of the same transaction.</param>
+    /// <remarks>It fails soon if a table is locked, see <see cref="SchemaLocks"/>.</remarks>
     /// <exception cref="AgentNetException">The schema cannot be created, or another program has a table in it whose name the store needs.</exception>
     public PostgresSchema Update(DataConnection db, Action? more = null)
     {
@@ -63,7 +66,9 @@ internal sealed partial record PostgresSchema(string Name, string ConnectionStri
         var catalog = PostgresCatalog.Read(db);
         catalog.Check(Name);
         Create(db, catalog, Name);
-        Tables.UpdatePostgres(db, catalog, Name);
+        var missing = Tables.FindMissing(catalog, Name).FindAll(change => !IndexBuilder.Takes(db, change));
+        if (catalog.HasStore(Name) && missing.Count > 0) db.Run($"{SchemaLocks.Limit}");
+        foreach (var change in missing) db.Run(change.ToPostgres());
         if (!catalog.HasStore(Name)) AssignLockSpace(db, catalog, Name);
 
         // A backup by an earlier build must also contain the tables that it does not know.
@@ -88,7 +93,11 @@ internal sealed partial record PostgresSchema(string Name, string ConnectionStri
         // Even with IF NOT EXISTS, the statement needs the right to create schemas.
         if (!catalog.Schemas.Contains(name)) db.Run($"CREATE SCHEMA {new SqlName(name)}");
         if (db.ReadValue<string?>($"SELECT current_schema()::text") != name)
-            throw new AgentNetException("store-unavailable", $"The user of AgentNet:Database may not use the schema '{name}'. Grant USAGE and CREATE on it.");
+        {
+            throw new AgentNetException(
+                "store-unavailable",
+                $"The user of AgentNet:Database may not use the schema '{name}'. Grant USAGE and CREATE on it, or run `agentnet migrate --grant NAME`.");
+        }
     }
 
     /// <summary>Gives a store that was just created or restored its own advisory locks, if the database has another store.</summary>
