@@ -15,6 +15,7 @@ public sealed class JoinDecider(ActorSystem system, ClusterBootstrapSettings set
     private readonly StoreLock _store = DependencyResolver.For(system).Resolver.GetService<StoreLock>();
     private readonly DiscoveryStatus _status = DependencyResolver.For(system).Resolver.GetService<DiscoveryStatus>();
     private readonly ReleaseProbe _releases = DependencyResolver.For(system).Resolver.GetService<ReleaseProbe>();
+    private readonly CopyProbe _copies = DependencyResolver.For(system).Resolver.GetService<CopyProbe>();
     private readonly ActorSystem _system = system;
     private readonly Address _self = Cluster.Get(system).SelfAddress;
     private DateTimeOffset? _firstDecisionAt;
@@ -34,7 +35,7 @@ public sealed class JoinDecider(ActorSystem system, ClusterBootstrapSettings set
             : $" The nodes at {List(foreign.Select(node => node.ContactPoint))} were ignored: either all nodes have AgentNet:Certificate, or none.");
         if (decision is JoinOtherSeedNodes others)
         {
-            var joinable = await _releases.FindJoinableAsync(_system, [.. others.SeedNodes]);
+            var joinable = await _copies.FindJoinableAsync(_system, await _releases.FindJoinableAsync(_system, [.. others.SeedNodes]));
             decision = joinable.Count == 0 ? KeepProbing.Instance : new JoinOtherSeedNodes([.. joinable]);
         }
 

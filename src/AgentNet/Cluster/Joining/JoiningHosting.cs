@@ -11,6 +11,7 @@ internal static class JoiningHosting
         .AddSingleton<DiscoveryStatus>()
         .AddStartCheck(provider => DiscoveryHosting.Check(provider.GetRequiredService<AgentNetOptions>()))
         .AddSingleton<ReleaseProbe>()
+        .AddSingleton<CopyProbe>()
         .AddSingleton<NetworkJoiner>()
         .AddSingleton<StoreWaiter>()
         .AddSingleton<StoreProbe>()
@@ -22,6 +23,7 @@ internal static class JoiningHosting
         .AddHostedService<CertificateKeeper>()
         .AddLeaderJob<NodeCleaner>()
         .AddActor<ReleaseGuard>("release-guard")
+        .AddActor<StoreWitness>(StoreWitness.Name)
         .AddActor<MemberLog>("member-log");
 
     // Nodes on one machine have no certificate.

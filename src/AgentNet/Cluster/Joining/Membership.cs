@@ -12,8 +12,8 @@ namespace AgentNet.Joining;
 /// </summary>
 internal sealed class Membership(
     [OfNode] ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, ProcessLock processLock, NetworkJoiner joiner,
-    StoreWaiter waiter, SidecarDetector sidecar, DiscoveryStatus discovery, ReleaseProbe releases, StoreProbe probe, IHostApplicationLifetime host,
-    ILogger<Membership> logger) : BackgroundService
+    StoreWaiter waiter, SidecarDetector sidecar, DiscoveryStatus discovery, ReleaseProbe releases, CopyProbe copies, StoreProbe probe,
+    IHostApplicationLifetime host, ILogger<Membership> logger) : BackgroundService
 {
     public const int DownedExitCode = 75;
 
@@ -75,6 +75,7 @@ internal sealed class Membership(
             }
 
             if (releases.Refusal is { } refusal && !storeLock.IsTaken && !waiter.MayWait) await ExitAsync(system, logger, refusal);
+            if (copies.Refusal is { } mismatch) await ExitAsync(system, logger, mismatch);
 
             if (status is MemberStatus.Removed or MemberStatus.Joining or MemberStatus.WeaklyUp && _sinceStatus.Elapsed > JoinTimeout && !waiter.IsWaiting)
             {

@@ -6,7 +6,8 @@ namespace AgentNet.Joining;
 
 /// <summary>Decides which nodes a new one tries to join, and when it may form the network instead.</summary>
 internal sealed class NetworkJoiner(
-    [OfNode] ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, CertificateList certificates, ReleaseProbe releases)
+    [OfNode] ActorSystem system, AgentNetOptions options, NodeStore nodes, StoreLock storeLock, CertificateList certificates, ReleaseProbe releases,
+    CopyProbe copies)
 {
     // The seeds need time to answer: a node that uses the wrong store by mistake sees no network there, and must not form a second one.
     private static readonly TimeSpan FirstSeedFormsAfter = TimeSpan.FromSeconds(3);
@@ -45,6 +46,7 @@ internal sealed class NetworkJoiner(
             : options.Seeds.Concat(await nodes.FindAddressesAsync(cancellationToken));
         _contacts = places.Select(ToAddress).Distinct().Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
         var joinable = await releases.FindJoinableAsync(system, _contacts);
+        if (!options.UsesStoreDiscovery) joinable = await copies.FindJoinableAsync(system, joinable);
         if (joinable.SequenceEqual(_dialed)) return;
 
         _dialed = joinable;
@@ -52,7 +54,7 @@ internal sealed class NetworkJoiner(
     }
 
     /// <summary>Locks the store for a new network, if no other node uses it. The node must then join itself.</summary>
-    public bool TryTakeStore() => _sinceStart.Elapsed >= FormsAfter && storeLock.TryTake(formsNetwork: true);
+    public bool TryTakeStore() => copies.Refusal is null && _sinceStart.Elapsed >= FormsAfter && storeLock.TryTake(formsNetwork: true);
 
     // Rows alone are not enough: a copy of the database has those of the original, and the address of a dead node may be another program's by now.
     private async Task<IEnumerable<string>> FindRunningAsync(CancellationToken cancellationToken)

@@ -40,7 +40,7 @@ public sealed class JoinDeciderTests : IAsyncLifetime
         _system = ActorSystem.Create("agentnet", ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(config),
             DependencyResolverSetup.Create(new ServiceCollection().AddSingleton(_store).AddSingleton(_status)
-                .AddSingleton(new ReleaseProbe(_database)).BuildServiceProvider())));
+                .AddSingleton(new ReleaseProbe(_database)).AddSingleton(new CopyProbe(_database, _store)).BuildServiceProvider())));
         _decider = new JoinDecider(_system, ClusterBootstrapSettings.Create(config, _system.Log));
         _self = Answer("10.0.0.5", Cluster.Get(_system).SelfAddress);
     }
@@ -90,6 +90,9 @@ public sealed class JoinDeciderTests : IAsyncLifetime
     [Fact]
     public async Task A_running_network_is_joined_at_once()
     {
+        using var running = new StoreLock(_database);
+        running.Take(formsNetwork: true);
+
         (await DecideAsync(second: 0, [Answer("10.0.0.1", Other, Other)], "10.0.0.8")).ShouldBeOfType<JoinOtherSeedNodes>();
         _status.Advice.ShouldStartWith("It has found the network at 10.0.0.1:4053");
     }
