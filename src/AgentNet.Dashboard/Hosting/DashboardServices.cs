@@ -4,6 +4,7 @@ using AgentNet.Common;
 using AgentNet.Dashboard.Access;
 using AgentNet.Dashboard.Layout;
 using AgentNet.Dashboard.Network;
+using AgentNet.Gateway.Access.DataProtection;
 using AgentNet.Storage;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.DataProtection;
@@ -25,7 +26,7 @@ internal static class DashboardServices
     private static readonly Type[] OfHost =
     [
         typeof(IConfiguration), typeof(IWebHostEnvironment), typeof(IHostEnvironment), typeof(IHostApplicationLifetime), typeof(ILoggerFactory),
-        typeof(DiagnosticListener), typeof(DiagnosticSource), typeof(TimeProvider), typeof(Database),
+        typeof(DiagnosticListener), typeof(DiagnosticSource), typeof(TimeProvider),
     ];
 
     public static IServiceCollection Create(IServiceProvider node, DashboardOptions options, NetworkMonitor monitor)
@@ -54,8 +55,8 @@ internal static class DashboardServices
 
         // A session of one node is valid on the others.
         services.AddDataProtection().SetApplicationName("agentnet");
-        services.AddOptions<KeyManagementOptions>()
-            .Configure<Database>((keys, database) => keys.XmlRepository = new SharedKeys(new DashboardStore(database)));
+        var store = new DashboardStore(node.GetRequiredService<Database>());
+        services.Configure<KeyManagementOptions>(keys => keys.XmlRepository = new SharedKeys(store.GetKeys, store.AddKey));
 
         // A host with its own Blazor pages has services of Blazor too. Those must stay apart.
         var ours = FindInjected().Where(type => type.Namespace!.StartsWith(nameof(AgentNet), StringComparison.Ordinal));

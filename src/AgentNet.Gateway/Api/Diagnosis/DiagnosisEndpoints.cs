@@ -1,6 +1,7 @@
 using AgentNet.Common;
 using AgentNet.Diagnosis;
 using AgentNet.Gateway.Access;
+using AgentNet.Gateway.Access.DataProtection;
 using AgentNet.Gateway.Http;
 using AgentNet.Node.Diagnosis;
 
@@ -10,6 +11,7 @@ namespace AgentNet.Gateway.Api.Diagnosis;
 internal static class DiagnosisEndpoints
 {
     public static void AddFindings(this IServiceCollection services) => services
+        .AddSingleton<UnsharedKeys>()
         .AddWithInternalConstructor<NetworkDiagnosis>()
         .AddHostedService(node => node.GetRequiredService<NetworkDiagnosis>());
 
@@ -23,9 +25,9 @@ internal static class DiagnosisEndpoints
 
     // Settings are reported only on request, since monitors raise an alert for a list that is not empty.
     private static async Task<IReadOnlyList<Finding>> FindAsync(
-        HttpContext http, NetworkDiagnosis diagnosis, DefaultsCheck defaults, KeylessAccess keyless, RuleFindings rules)
+        HttpContext http, NetworkDiagnosis diagnosis, DefaultsCheck defaults, KeylessAccess keyless, UnsharedKeys cookies, RuleFindings rules)
     {
-        Finding?[] settings = Query.OfAny(http).Flag("settings") ? [keyless.Find(), defaults.Find(), .. rules.FindAll()] : [];
+        Finding?[] settings = Query.OfAny(http).Flag("settings") ? [keyless.Find(), cookies.Find(), defaults.Find(), .. rules.FindAll()] : [];
         var network = await diagnosis.FindAsync(http.RequestAborted);
         return [.. network.Concat(settings.OfType<Finding>()).OrderByDescending(finding => finding.Level)];
     }

@@ -28,7 +28,7 @@ internal sealed class OAuthClient
         _settings = settings;
         _logger = logger;
         _http = new OAuthHttp(name, settings, guard);
-        _metadata = new ProviderMetadata(_http, clock);
+        _metadata = new ProviderMetadata(_http, settings.Issuer?.OriginalString, clock);
         _discovery = new ServerDiscovery(name, settings, _http, _metadata, store, logger);
         _registration = new ClientRegistration(_http, RedirectUrl, clock);
         _defaultResource = node.Has(Change.OAuthNamesResource) || settings.ClientId is null
@@ -182,7 +182,9 @@ internal sealed class OAuthClient
 
     private async Task CheckIssuerAsync(GrantDetails details, string? issuer)
     {
-        if (details.Provider is not { Issuer: var expected }) return;
+        if (details.Provider is not { } provider) return;
+
+        var expected = _settings.Issuer?.OriginalString ?? provider.Issuer;
         if (issuer is null ? (await ReadMetadataAsync(details)).AuthorizationResponseIssParameterSupported : !ProviderMetadata.IsSameIssuer(issuer, expected))
             throw _http.Fail($"a person has returned from the issuer '{OAuthError.Clean(issuer)}' instead of '{OAuthError.Clean(expected)}'");
     }

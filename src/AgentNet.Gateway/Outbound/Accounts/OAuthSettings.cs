@@ -20,7 +20,7 @@ internal static class OAuthSettings
 
     private static string? FindProblem(string name, ConnectionOptions settings, AgentNetOptions node, bool hasSource)
     {
-        Uri[] addresses = [.. new[] { settings.Authority, settings.AuthorizeUrl, settings.TokenUrl, settings.RedirectUrl }.OfType<Uri>()];
+        Uri[] addresses = [.. new[] { settings.Authority, settings.Issuer, settings.AuthorizeUrl, settings.TokenUrl, settings.RedirectUrl }.OfType<Uri>()];
         var hasOAuth = addresses.Length > 0 || (settings.ClientId ?? settings.ClientSecret) is not null;
         if (settings.As != ConnectionIdentity.Person)
             return hasOAuth || settings.ListAs is not null ? "has settings for the accounts of people. Set As=person, or remove them." : null;

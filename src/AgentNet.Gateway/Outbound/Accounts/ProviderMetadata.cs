@@ -5,7 +5,8 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 namespace AgentNet.Gateway.Outbound.Accounts;
 
 /// <summary>Reads and caches the metadata of a connection's OAuth provider, by RFC 8414 or OpenID discovery.</summary>
-internal sealed class ProviderMetadata(OAuthHttp http, TimeProvider clock)
+/// <param name="expectedIssuer">The issuer that the settings demand instead of the address of the metadata.</param>
+internal sealed class ProviderMetadata(OAuthHttp http, string? expectedIssuer, TimeProvider clock)
 {
     private static readonly TimeSpan CacheLifetime = TimeSpan.FromHours(1);
 
@@ -28,11 +29,11 @@ internal sealed class ProviderMetadata(OAuthHttp http, TimeProvider clock)
         foreach (var address in addresses.Distinct())
         {
             if (await FindDocumentAsync(address, Parse, limit.Token) is not { } metadata) continue;
-            if (!(isConfigured && address == openId) && !IsSameIssuer(metadata.Issuer, issuer))
+            if (!(isConfigured && address == openId && expectedIssuer is null) && !IsSameIssuer(metadata.Issuer, expectedIssuer ?? issuer))
             {
                 throw http.Fail(
                     $"the metadata of {origin}{path} names the issuer '{OAuthError.Clean(metadata.Issuer)}'",
-                    $"If that is right, set AuthorizeUrl and TokenUrl in {http.Section}.");
+                    $"If that is right, set {http.Section}:Issuer to it.");
             }
 
             _cached = new Entry(issuer, metadata, clock.GetUtcNow() + CacheLifetime);

@@ -18,6 +18,9 @@ public sealed class ConnectionOptions
     /// <summary>The OAuth provider at which people consent, such as https://login.example.com. Without it, the MCP server names its provider.</summary>
     public Uri? Authority { get; set; }
 
+    /// <summary>The issuer that the provider's metadata names, if that is not the address at which it is published.</summary>
+    public Uri? Issuer { get; set; }
+
     /// <summary>The page at which people consent, instead of the one in the provider's metadata. It may have parameters.</summary>
     public Uri? AuthorizeUrl { get; set; }
 

@@ -191,6 +191,18 @@ public sealed class OAuthClientTests(AccountNode node) : IClassFixture<AccountNo
     }
 
     [Fact]
+    public async Task The_settings_can_name_an_issuer_that_differs_from_the_address_of_its_metadata()
+    {
+        _provider.Metadata["issuer"] = $"{Url}/other";
+        (await Should.ThrowAsync<HttpRequestException>(() => ConsentAsync())).Message.ShouldContain($"set Connections:{_name}:Issuer");
+
+        _settings.Issuer = new Uri($"{Url}/other");
+
+        (await ConsentAsync(issuer: $"{Url}/other")).Tokens.AccessToken.ShouldNotBeNull();
+        (await Should.ThrowAsync<HttpRequestException>(() => ConsentAsync(issuer: $"{Url}/login"))).Message.ShouldContain("has returned from the issuer");
+    }
+
+    [Fact]
     public async Task A_server_cannot_name_another_private_host()
     {
         var issuer = $"{Url.Replace("127.0.0.1", "localhost")}/login";
