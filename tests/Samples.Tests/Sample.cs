@@ -6,6 +6,8 @@ internal static class Sample
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
+    public static string PathOf(string name) => Path.Combine(AppContext.BaseDirectory.Replace("Samples.Tests", name), $"{name}.dll");
+
     /// <summary>Runs a sample to its end, as a newcomer would in an empty folder, and returns the lines it prints.</summary>
     public static async Task<List<string>> RunAsync(string name, params string[] arguments)
     {
@@ -16,7 +18,7 @@ internal static class Sample
     /// <summary>Runs a sample in a folder, to its end or until it prints a line that begins with this text. Then it is killed.</summary>
     public static async Task<List<string>> RunInAsync(TemporaryFolder folder, string name, string? killAt, params string[] arguments)
     {
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory.Replace("Samples.Tests", name), $"{name}.dll"), .. arguments])
+        var start = new ProcessStartInfo("dotnet", [PathOf(name), .. arguments])
         {
             WorkingDirectory = folder.Path,
             RedirectStandardOutput = true,
