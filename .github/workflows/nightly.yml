@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(inputs.parts || '["gate", "slow", "random", "updates", "profiles", "newest", "outside", "containers", "site", "packages", "stories-1", "stories-2", "stories-3", "stories-4", "stories-5", "stories-10", "aged", "upgrade"]') }}
+        part: ${{ fromJSON(inputs.parts || '["gate", "slow", "random", "updates", "profiles", "newest", "outside", "kubernetes", "containers", "site", "packages", "stories-1", "stories-2", "stories-3", "stories-4", "stories-5", "stories-10", "aged", "upgrade"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -44,7 +44,7 @@ jobs:
           name: logs-${{ matrix.part }}
           path: logs.tar.gz
 
-  # The part "outside" plays the kubelet itself. Here a real one runs the real image.
+  # The part "kubernetes" makes its images of local files. Here the real image runs.
   kind:
     if: ${{ !inputs.parts }}
     runs-on: ubuntu-latest

@@ -1,77 +1,71 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
+using k8s;
+using k8s.Models;
 
 namespace KubernetesTests;
 
-/// <summary>
-/// The machine on which Kubernetes runs: networks, files and processes that only this process and its children see. All of them disappear
-/// with this process, however it ends. It has no connection to any other machine.
-/// </summary>
+/// <summary>The Kubernetes and the database that the scripts in the folder `machine` have started around this process.</summary>
 internal static class Machine
 {
-    public const string Folder = "/run/machine";
+    public const string Namespace = "agentnet";
     public const string Address = "10.244.0.1";
     public const string AddressV6 = "fd00:244::1";
+    public const string DatabaseHost = "db.example.com";
+
+    // Without a version, the watch fails while no pod has ever existed.
+    private const string WatchQuery = "watch=true&resourceVersion=0&timeoutSeconds=7200";
+
+    private static readonly ConcurrentDictionary<string, Pod> Seen = [];
+    private static Process? _kubelet;
+
+    public static string Folder { get; } = Environment.CurrentDirectory;
 
     /// <summary>The authority of the API server and the database, which pods trust as they would a public one.</summary>
-    public const string Authority = $"{Folder}/authority/ca.crt";
-    public const string Certificate = $"{Folder}/tls.crt";
-    public const string Key = $"{Folder}/tls.key";
+    public static string Authority => $"{Folder}/ca.crt";
 
-    private const string Bridge = "pods";
+    public static Kubernetes Api { get; } = new(KubernetesClientConfiguration.BuildConfigFromConfigFile($"{Folder}/kubeconfig"));
 
-    /// <summary>Runs this program again, as root on a new machine of this kind.</summary>
-    public static async Task<int> EnterAsync(IEnumerable<string> arguments, CancellationToken stop)
+    /// <summary>All pods so far, the oldest first.</summary>
+    public static IReadOnlyList<Pod> Pods => [.. Seen.Values.OrderBy(pod => pod.Description.CreationTimestamp())];
+
+    public static IReadOnlyList<Pod> PodsOf(string program) => [.. Pods.Where(pod => !pod.IsDeleted && pod.Program == program)];
+
+    public static async Task StartAsync()
     {
-        string[] namespaces = ["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
-        using var process = Process.Start(
-            new ProcessStartInfo("unshare", [.. namespaces, "dotnet", typeof(Machine).Assembly.Location, .. arguments]) { RedirectStandardInput = true })!;
-        using var stopping = stop.Register(process.StandardInput.Close);
-        await process.WaitForExitAsync(CancellationToken.None);
-        return process.ExitCode;
+        var watch = Process.Start(
+            new ProcessStartInfo("kubectl", ["get", "--raw", $"/api/v1/namespaces/{Namespace}/pods?{WatchQuery}"]) { RedirectStandardOutput = true })!;
+        watch.OutputDataReceived += (_, line) => See(line.Data ?? throw new CheckFailedException("The watch of the pods has ended."));
+        watch.BeginOutputReadLine();
+        await StartKubeletAsync(Address, AddressV6);
     }
 
-    public static async Task SetUpAsync()
+    /// <summary>Pods have both kinds of addresses. Their main one is of the same kind as the machine's first.</summary>
+    public static async Task StartKubeletAsync(params string[] addresses)
     {
-        // The input ends when the process outside does, even if that is killed.
-        new Thread(() =>
-        {
-            Console.OpenStandardInput().ReadByte();
-            Environment.Exit(1);
-        })
-        { IsBackground = true }.Start();
-
-        // `ip netns` stores its names in /run too.
-        await Shell.RunScriptAsync($"""
-            mount -t tmpfs run /run
-            mkdir -p {Folder}/authority
-            cd {Folder}
-            ip link set lo up
-            ip link add {Bridge} address 02:00:00:00:00:01 type bridge
-            ip address add {Address}/24 dev {Bridge}
-            ip address add {AddressV6}/64 dev {Bridge} nodad
-            ip link set {Bridge} up
-            printf '127.0.0.1 localhost\n{Address} {Postgres.Host}\n' > hosts
-            mount --bind hosts /etc/hosts
-
-            openssl req -x509 -newkey rsa:2048 -nodes -days 2 -keyout ca.key -out {Authority} -subj /CN=authority
-            openssl req -x509 -newkey rsa:2048 -nodes -days 2 -keyout {Key} -out {Certificate} -subj /CN=machine -CA {Authority} -CAkey ca.key \
-              -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=serverAuth -addext subjectAltName=IP:{Address},IP:{AddressV6},DNS:{Postgres.Host}
-            """);
+        _kubelet?.Kill();
+        await (_kubelet?.WaitForExitAsync() ?? Task.CompletedTask);
+        _kubelet = Shell.Start(
+            $"{Folder}/log/kubelet.log", "kubelet", "--kubeconfig=kubeconfig", "--config=kubelet.yaml", $"--node-ip={string.Join(',', addresses)}");
+        await Wait.UntilAsync(
+            async () => (await Api.CoreV1.ListNodeAsync()).Items is [{ Status: var node }]
+                && node.Addresses?[0].Address == addresses[0] && node.Conditions.Any(condition => condition is { Type: "Ready", Status: "True" }),
+            () => "the kubelet is not ready");
     }
 
-    /// <summary>Adds the network of a pod, and returns its two addresses.</summary>
-    public static async Task<(string V4, string V6)> AddNetworkAsync(string pod, int number)
+    /// <summary>Creates a user, and a database of the same name.</summary>
+    public static Task CreateDatabaseAsync(string name, string password) =>
+        RunSqlAsync($"CREATE USER {name} PASSWORD '{password}'", $"CREATE DATABASE {name} OWNER {name}");
+
+    public static Task RunSqlAsync(params string[] statements) =>
+        Shell.RunAsync(["psql", "-U", "postgres", "-v", "ON_ERROR_STOP=1", .. statements.SelectMany(statement => (string[])["-c", statement])]);
+
+    private static void See(string line)
     {
-        var addresses = (V4: $"10.244.0.{10 + number}", V6: $"fd00:244::{10 + number}");
-        await Shell.RunScriptAsync($"""
-            ip netns add {pod}
-            ip link add pod{number} master {Bridge} type veth peer name eth0 netns {pod}
-            ip link set pod{number} up
-            ip -n {pod} address add {addresses.V4}/24 dev eth0
-            ip -n {pod} address add {addresses.V6}/64 dev eth0 nodad
-            ip -n {pod} link set eth0 up
-            ip -n {pod} link set lo up
-            """);
-        return addresses;
+        var change = KubernetesJson.Deserialize<Watcher<V1Pod>.WatchEvent>(line);
+        var pod = Seen.GetOrAdd(change.Object.Uid(), new Pod(change.Object));
+        pod.Description = change.Object;
+        _ = pod.Log;
+        pod.IsDeleted = change.Type == WatchEventType.Deleted;
     }
 }

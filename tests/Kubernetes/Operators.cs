@@ -30,11 +30,11 @@ internal static class Operators
     public static async Task CreateDatabaseAsync()
     {
         const string Password = "password-of-the-operator";
-        await Postgres.CreateDatabaseAsync("app", Password);
+        await Machine.CreateDatabaseAsync("app", Password);
         await Shell.RunScriptAsync($$"""
             name=$(kubectl -n agentnet get clusters.postgresql.cnpg.io -o 'jsonpath={.items[0].metadata.name}')
             kubectl -n agentnet create secret generic "$name-app" --from-literal=password={{Password}} \
-              --from-literal=uri=postgresql://app:{{Password}}@{{Postgres.Host}}:5432/app
+              --from-literal=uri=postgresql://app:{{Password}}@{{Machine.DatabaseHost}}:5432/app
             kubectl -n agentnet create secret generic "$name-ca" --from-file={{Machine.Authority}}
             """);
     }

@@ -1,33 +1,44 @@
-using System.Runtime.InteropServices;
+using System.Diagnostics;
 using System.Text.Json;
 using KubernetesTests;
+using Support;
 
-// Types k8s/README.md against a real Kubernetes API server. This program plays the kubelet, so it needs no container engine.
-if (args is ["machine", var published])
+// Follows the manual on a real Kubernetes, with a new machine for each story: dotnet run -- [readme] [program]
+if (args is ["shop"]) return await Shop.RunAsync();
+if (args is ["inside", var inside, var published])
 {
-    await Machine.SetUpAsync();
-    return await new Checks(JsonSerializer.Deserialize<Image>(published)!).RunAsync();
+    // The input ends when the process outside does, even if that is killed.
+    new Thread(() => Environment.Exit(Console.OpenStandardInput().ReadByte())) { IsBackground = true }.Start();
+    var tool = JsonSerializer.Deserialize<Image>(published)!;
+    return await (inside == "readme" ? (Story)new ReadmeStory(tool) : new ProgramStory(tool)).RunAsync();
 }
 
+string[] stories = ["readme", "program"];
+if (args.Except(stories).Any()) throw new ArgumentException($"The stories are {string.Join(" and ", stories)}.");
 if (!Environment.IsPrivilegedProcess) throw new InvalidOperationException("Pods need networks and users of their own. Run this as root.");
-await ControlPlane.CheckInstalledAsync();
 
-using var stop = new CancellationTokenSource();
-using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-var folder = Directory.CreateTempSubdirectory("agentnet-kubernetes-");
-try
+// The machine's root is another user, who may not be able to read the repository.
+var folder = Directory.CreateTempSubdirectory("agentnet-kubernetes-").FullName;
+var tools = Environment.GetEnvironmentVariable("AGENTNET_KUBERNETES") ?? $"{folder}/tools";
+var image = await Image.PublishAsync($"{folder}/agentnet");
+await Shell.RunScriptAsync($"""
+    cd '{RepositoryRoot.Find("")}'
+    [ -d '{tools}/conda' ] || tests/Kubernetes/machine/download '{tools}'
+    cp -r k8s docs/deploy/production.md tests/Kubernetes/machine {folder}
+    cp -r '{AppContext.BaseDirectory}' {folder}/shop
+    cp -r '{AppContext.BaseDirectory}/../../ActorSelection/{new DirectoryInfo(AppContext.BaseDirectory).Name}' {folder}/visitor
+    chmod -R a+rX {folder}
+    """);
+
+var exitCode = 0;
+foreach (var story in args is [] ? stories : args)
 {
-    var image = await Image.PublishAsync(Path.Combine(folder.FullName, "published"));
-    return await Machine.EnterAsync(["machine", JsonSerializer.Serialize(image)], stop.Token);
-}
-finally
-{
-    folder.Delete(recursive: true);
+    string[] command = ["dotnet", $"{folder}/shop/Kubernetes.dll", "inside", story, JsonSerializer.Serialize(image)];
+    using var machine = Process.Start(new ProcessStartInfo($"{folder}/machine/enter", [tools, $"{folder}/{story}", .. command]) { RedirectStandardInput = true })!;
+    await machine.WaitForExitAsync();
+    exitCode |= machine.ExitCode;
 }
 
-void Stop(PosixSignalContext signal)
-{
-    signal.Cancel = true;
-    stop.Cancel();
-}
+if (exitCode == 0) Directory.Delete(folder, recursive: true);
+else Console.WriteLine($"The logs are kept in {folder}");
+return exitCode;

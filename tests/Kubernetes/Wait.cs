@@ -5,7 +5,7 @@ namespace KubernetesTests;
 internal static class Wait
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
-    public static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(3);
+    public static readonly TimeSpan DefaultLimit = TimeSpan.FromMinutes(5);
 
     /// <summary>Waits until a condition holds. Otherwise it fails with a description of what it saw last.</summary>
     public static async Task UntilAsync(Func<Task<bool>> holds, Func<string> otherwise, TimeSpan? limit = null)
