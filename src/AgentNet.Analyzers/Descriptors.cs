@@ -48,7 +48,7 @@ internal static class Descriptors
 
     public static readonly DiagnosticDescriptor LostScope = Create(
         "AGN008",
-        "The scope of a person or tenant does not reach into a stream",
+        "The scope of a user or tenant does not reach into a stream",
         "{0} no longer holds for what runs after this. Open the scope in a middleware, or around the loop that reads the stream.",
         category: "AgentNet.People");
 

@@ -8,7 +8,7 @@ public static class AgentNetResourceBuilderExtensions
 {
     private const string NodeEndpoint = "node";
 
-    /// <summary>Adds a project whose replicas are nodes of one network.</summary>
+    /// <summary>Adds a project whose replicas are nodes of one cluster.</summary>
     /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource.</param>
     /// <returns>The project, for further calls such as WithReplicas and WithReference.</returns>
@@ -16,7 +16,7 @@ public static class AgentNetResourceBuilderExtensions
         where TProject : IProjectMetadata, new() => builder.AddProject<TProject>(name).WithAgentNet();
 
     /// <summary>
-    /// Makes the replicas of a project nodes of one network. They use the PostgreSQL database that the project references, or else its data
+    /// Makes the replicas of a project nodes of one cluster. They use the PostgreSQL database that the project references, or else its data
     /// folder. Published applications are not changed: configure them where they are deployed.
     /// </summary>
     public static IResourceBuilder<ProjectResource> WithAgentNet(this IResourceBuilder<ProjectResource> project)

@@ -24,7 +24,7 @@ internal static class GlobalOptions
     public static Option<bool> Json { get; } = new("--json") { Description = "Print JSON, for programs", Recursive = true };
 
     /// <summary>Only for commands that run a node.</summary>
-    public static Option<string?> Join { get; } = new("--join") { HelpName = "URL", Description = "Any node of a network to join; without URL, the program of yours that runs on this machine", Arity = ArgumentArity.ZeroOrOne };
+    public static Option<string?> Join { get; } = new("--join") { HelpName = "URL", Description = "Any node of a cluster to join; without URL, the program of yours that runs on this machine", Arity = ArgumentArity.ZeroOrOne };
 
     /// <summary>Refuses --url for commands that start a node instead of using one.</summary>
     public static void RefuseUrl(CommandResult typed)

@@ -31,8 +31,8 @@ public sealed partial class AgentNetHttpClient
     public IAsyncEnumerable<RemoteTaskEvent> ReadEventsAsync(string? after = null, CancellationToken cancellationToken = default) => ReadAsync(
         new NodeRequest(HttpMethod.Get, "/v1/events") { Headers = after is null ? [] : new Dictionary<string, string?> { ["Last-Event-ID"] = after } }, begin: null, cancellationToken);
 
-    /// <summary>Sends a message to an agent that remembers the conversation, and returns the answer while it is written.</summary>
-    /// <param name="conversation">An agent and the name of the person who talks to it, such as writer@alice.</param>
+    /// <summary>Sends a message to an agent that remembers the thread, and returns the answer while it is written.</summary>
+    /// <param name="conversation">An agent and the name of the user who talks to it, such as writer@alice.</param>
     /// <param name="capability">The capability to use, if the agent has several.</param>
     public async IAsyncEnumerable<ChatPart> ChatAsync(
         string conversation, string message, string? capability = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)

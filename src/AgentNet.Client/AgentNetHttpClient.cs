@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace AgentNet;
 
 /// <summary>
-/// Uses a network of agents by HTTP. When a node dies, requests, waits and streams continue at another one, and nothing is done twice.
+/// Uses a cluster by HTTP. When a node dies, requests, waits and streams continue at another one, and nothing is done twice.
 /// One client is enough for a program, and all threads can use it. Failures are thrown as <see cref="AgentNetHttpException"/>.
 /// </summary>
 public sealed partial class AgentNetHttpClient : IDisposable
@@ -58,7 +58,7 @@ public sealed partial class AgentNetHttpClient : IDisposable
     public Task<T?> AskAsync<T>(string capability, object? input = null, RemoteTaskOptions? options = null, CancellationToken cancellationToken = default) =>
         CallAsync<T>(capability, input, options, cancellationToken);
 
-    /// <summary>Submits a task and returns its id. The network then completes the task, even if this program ends.</summary>
+    /// <summary>Submits a task and returns its id. The cluster then completes the task, even if this program ends.</summary>
     public async Task<string> SubmitAsync(string capability, object? input = null, RemoteTaskOptions? options = null, CancellationToken cancellationToken = default) =>
         (await SubmitAsync(CreateSubmission(capability, input, options), "?wait=0", cancellationToken)).Id;
 
@@ -72,7 +72,7 @@ public sealed partial class AgentNetHttpClient : IDisposable
     public async Task<int> CancelAsync(string taskId, string? reason = null, CancellationToken cancellationToken = default) =>
         (await SendAsync(HttpMethod.Post, $"{PathOf(taskId)}/cancel", new Cancellation(reason), ApiJson.Default.Cancellation, ApiJson.Default.CancelledTasks, cancellationToken)).Cancelled;
 
-    /// <summary>Returns all open questions that agents ask people, the oldest first. <see cref="ListQuestionsAsync"/> returns them in pages.</summary>
+    /// <summary>Returns all open questions that agents ask users, the oldest first. <see cref="ListQuestionsAsync"/> returns them in pages.</summary>
     public async Task<IReadOnlyList<RemoteQuestion>> GetQuestionsAsync(CancellationToken cancellationToken = default) =>
         (await Connection.ReadAsync(new NodeRequest(HttpMethod.Get, "/v1/inbox"), ApiJson.Default.ListRemoteQuestion, cancellationToken))!;
 
@@ -89,19 +89,19 @@ public sealed partial class AgentNetHttpClient : IDisposable
     }
 
     /// <summary>Answers a question. Exactly one answer counts: later ones are refused with question-closed.</summary>
-    /// <param name="by">The name of the person who answers. It is not needed if the <see cref="AgentNetHttpClientOptions.ApiKey"/> is a token.</param>
+    /// <param name="by">The name of the user who answers. It is not needed if the <see cref="AgentNetHttpClientOptions.ApiKey"/> is a token.</param>
     public Task AnswerAsync(string questionId, string answer, string? by = null, CancellationToken cancellationToken = default) => SendAsync(
         HttpMethod.Post, $"/v1/inbox/{Escape(questionId)}", new AnswerToQuestion(answer, by), ApiJson.Default.AnswerToQuestion, ApiJson.Default.JsonElement, cancellationToken);
 
     /// <summary>Answers a typed question with a value that fits its <see cref="RemoteQuestion.Schema"/>. Another one is refused with invalid-answer.</summary>
-    /// <param name="by">The name of the person who answers. It is not needed if the <see cref="AgentNetHttpClientOptions.ApiKey"/> is a token.</param>
+    /// <param name="by">The name of the user who answers. It is not needed if the <see cref="AgentNetHttpClientOptions.ApiKey"/> is a token.</param>
     public Task AnswerAsync<T>(string questionId, T value, string? by = null, CancellationToken cancellationToken = default)
     {
         var json = JsonSerializer.SerializeToElement(value, TypeOf<T>());
         return AnswerAsync(questionId, json.ValueKind == JsonValueKind.String ? json.GetString()! : json.GetRawText(), by, cancellationToken);
     }
 
-    /// <summary>Creates a short token, with which the page of a person calls one agent. The client must speak for people, or have the role full.</summary>
+    /// <summary>Creates a short token, with which the page of a user calls one agent. The client must speak for users, or have the role full.</summary>
     public Task<RemoteToken> CreateTokenAsync(string person, string agent, RemoteTokenOptions? options = null, CancellationToken cancellationToken = default)
     {
         var request = new TokenRequest(

@@ -14,7 +14,7 @@ public sealed class AgentNetHttpException(string code, string message, HttpStatu
     /// <summary>Whether the task has ended without a result. Otherwise only the request has failed, and a task that was already submitted continues.</summary>
     public bool HasTaskFailed { get; init; }
 
-    /// <summary>Whether the same request may succeed later. It is false for a failed task, since the network has already retried it.</summary>
+    /// <summary>Whether the same request may succeed later. It is false for a failed task, since the cluster has already retried it.</summary>
     public bool IsTransient { get; init; } = statusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout;
 
     /// <summary>The id of the task, if the request was about one. If only the connection was lost, use it to wait for the result.</summary>

@@ -14,7 +14,7 @@ public sealed record RemoteBudget
     /// <summary>The maximum cost of language models, in the currency of their prices.</summary>
     public double? Cost { get; init; }
 
-    /// <summary>The maximum time since the submission, without the time that people take to answer.</summary>
+    /// <summary>The maximum time since the submission, without the time that users take to answer.</summary>
     [JsonIgnore]
     public TimeSpan? Time
     {
@@ -29,6 +29,6 @@ public sealed record RemoteBudget
     /// <summary>The maximum number of levels of sub-tasks.</summary>
     public int? Depth { get; init; }
 
-    /// <summary>Whether to ask a person for more when the budget is used up. Otherwise the task ends with what it has.</summary>
+    /// <summary>Whether to ask a user for more when the budget is used up. Otherwise the task ends with what it has.</summary>
     public bool AskPerson { get; init; }
 }

@@ -5,5 +5,5 @@ namespace AgentNet;
 /// <param name="Kind">call, step, race, delay, signal, stage, or task for a task as a whole.</param>
 /// <param name="State">open, completed or failed.</param>
 /// <param name="TaskId">The sub-task that does it, or to which it belongs.</param>
-/// <param name="Note">More about it, for people.</param>
+/// <param name="Note">More about it, as text to display.</param>
 public sealed record RemoteOperation(int Number, string Kind, string Name, string State, string? TaskId, string? Note);

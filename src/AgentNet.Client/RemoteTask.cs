@@ -7,14 +7,14 @@ namespace AgentNet;
 /// <param name="State">pending, waiting, assigned, in-progress, completed, failed, timed-out or cancelled.</param>
 /// <param name="AgentId">The agent of the newest attempt.</param>
 /// <param name="Attempt">The number of attempts so far.</param>
-/// <param name="AsksPersonSince">Set while the task waits for a person's answer.</param>
+/// <param name="AsksPersonSince">Set while the task waits for a user's answer.</param>
 /// <param name="Result">Undefined until the task is completed, and for large results: <see cref="AgentNetHttpClient.WaitAsync{T}"/> returns results of any size.</param>
 public sealed record RemoteTask(
     string Id, string Capability, string State, string? AgentId, int Attempt,
     DateTimeOffset? SubmittedAt, DateTimeOffset? StartedAt, DateTimeOffset? FinishedAt, DateTimeOffset? AsksPersonSince,
     RemoteTaskProgress? Progress, JsonElement Result, RemoteTaskProblem? Problem, IReadOnlyDictionary<string, string>? Labels)
 {
-    /// <summary>A title for people.</summary>
+    /// <summary>A title to display.</summary>
     public string? Name { get; init; }
 
     /// <summary>The priority from 0 to 10.</summary>
@@ -59,7 +59,7 @@ public sealed record RemoteTask(
     /// <summary>The name of the client that submitted the task, if it has signed in with a name.</summary>
     public string? Client { get; init; }
 
-    /// <summary>The person to whom the task belongs.</summary>
+    /// <summary>The user to whom the task belongs.</summary>
     public string? Person { get; init; }
 
     /// <summary>All that agents may use for the task, if that is limited.</summary>

@@ -1,18 +1,18 @@
 namespace AgentNet;
 
-/// <summary>The options of a task. Those that are not set have the defaults of the network.</summary>
+/// <summary>The options of a task. Those that are not set have the defaults of the cluster.</summary>
 public sealed class RemoteTaskOptions
 {
     /// <summary>The id of the task. A request with the same id and content is the same task, also from another program; without it each call is a new task.</summary>
     public string? Id { get; init; }
 
-    /// <summary>The agent to use: a single one such as writer-1, any of a pool such as writer, or a conversation such as writer@alice.</summary>
+    /// <summary>The agent to use: a single one such as writer-1, any of a pool such as writer, or a thread such as writer@alice.</summary>
     public string? Agent { get; init; }
 
-    /// <summary>The person to whom the task belongs, with its sub-tasks and its conversation.</summary>
+    /// <summary>The user to whom the task belongs, with its sub-tasks and its thread.</summary>
     public string? Person { get; init; }
 
-    /// <summary>A title for people.</summary>
+    /// <summary>A title to display.</summary>
     public string? Name { get; init; }
 
     /// <summary>Tags that the agent must have.</summary>

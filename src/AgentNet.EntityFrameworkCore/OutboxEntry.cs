@@ -6,7 +6,7 @@ using Microsoft.EntityFrameworkCore.Metadata.Builders;
 
 namespace AgentNet.EntityFrameworkCore;
 
-/// <summary>A task or signal in the application's database, not yet accepted by the network. Query them with <c>db.Set&lt;OutboxEntry&gt;()</c>.</summary>
+/// <summary>A task or signal in the application's database, not yet accepted by the cluster. Query them with <c>db.Set&lt;OutboxEntry&gt;()</c>.</summary>
 /// <remarks>The class is not sealed, since a model with lazy-loading proxies refuses sealed entities.</remarks>
 public class OutboxEntry
 {
@@ -30,7 +30,7 @@ public class OutboxEntry
 
     public string? Tenant { get; internal set; }
 
-    /// <summary>The person to whom the task belongs, or whose task has sent the signal.</summary>
+    /// <summary>The user to whom the task belongs, or whose task has sent the signal.</summary>
     public string? Person { get; internal set; }
 
     public DateTimeOffset CreatedAt { get; internal set; }

@@ -5,7 +5,7 @@ using AgentNet.Tasks;
 
 namespace AgentNet;
 
-/// <summary>Adds tasks and signals to the changes of a DbContext. They reach the network if and only if those changes are committed.</summary>
+/// <summary>Adds tasks and signals to the changes of a DbContext. They reach the cluster if and only if those changes are committed.</summary>
 public static class OutboxExtensions
 {
     /// <summary>Adds a task that starts when the next SaveChanges has committed, and returns its id.</summary>

@@ -13,7 +13,7 @@ public static class OutboxHosting
         return model;
     }
 
-    /// <summary>Sends the committed tasks and signals of this context to the network. Any number of nodes may do so for the same database.</summary>
+    /// <summary>Sends the committed tasks and signals of this context to the cluster. Any number of nodes may do so for the same database.</summary>
     public static AgentNetBuilder AddOutbox<TContext>(this AgentNetBuilder net, Action<OutboxOptions>? configure = null)
         where TContext : DbContext
     {

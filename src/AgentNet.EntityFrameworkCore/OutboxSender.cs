@@ -59,7 +59,7 @@ internal sealed class OutboxSender(
 
     private static AgentNetException Unconfirmed(OutboxEntry entry) => new(
         "outbox-unconfirmed",
-        $"'{entry.TargetId}' may have been sent at {DateTimeOffset.FromUnixTimeMilliseconds(entry.UnconfirmedSince!.Value):u}, and the network does not keep "
+        $"'{entry.TargetId}' may have been sent at {DateTimeOffset.FromUnixTimeMilliseconds(entry.UnconfirmedSince!.Value):u}, and the cluster does not keep "
         + "ids for that long. Retry the entry if its work was not done, and delete it otherwise.");
 
     private async Task SubmitAsync(OutboxEntry entry, byte[] content, long claimedAt, CancellationToken cancellationToken)

@@ -36,7 +36,7 @@ public sealed class GatewayOptions : IValidatableObject
     /// <summary>The authority whose tokens (JWT) are accepted as well as keys, such as https://login.example.com. The node gets all other details from it by OpenID Connect.</summary>
     public Uri? JwtAuthority { get; set; }
 
-    /// <summary>The audience of the tokens: the name of this network at the authority.</summary>
+    /// <summary>The audience of the tokens: the name of this cluster at the authority.</summary>
     public string? JwtAudience { get; set; }
 
     /// <summary>The claim with the roles of a token, if it is not "roles". Dots lead into nested claims, such as Keycloak's realm_access.roles.</summary>
@@ -54,19 +54,19 @@ public sealed class GatewayOptions : IValidatableObject
     /// </summary>
     public string[] JwtScopes { get; set; } = [];
 
-    /// <summary>The agents that people can use with a token that has neither the role full nor read-only. If this is empty, such tokens are refused.</summary>
+    /// <summary>The agents that users can use with a token that has neither the role full nor read-only. If this is empty, such tokens are refused.</summary>
     public string[] JwtPeople { get; set; } = [];
 
     /// <summary>The claim with the tenant of the application's signed-in users. If this is set, users without that claim are refused.</summary>
     public string? UserTenantClaim { get; set; }
 
-    /// <summary>The sites whose pages may call the routes for people with a token, such as https://shop.example.com.</summary>
+    /// <summary>The sites whose pages may call the routes for users with a token, such as https://shop.example.com.</summary>
     public string[] AllowedOrigins { get; set; } = [];
 
     /// <summary>The longest lifetime that a short token can be given.</summary>
     public TimeSpan MaxTokenLifetime { get; set; } = TimeSpan.FromHours(1);
 
-    /// <summary>The maximum number of requests per second for each person, on each node.</summary>
+    /// <summary>The maximum number of requests per second for each user, on each node.</summary>
     [Range(1, int.MaxValue)]
     public int RequestsPerSecondOfPerson { get; set; } = 100;
 

@@ -8,7 +8,7 @@ namespace AgentNet;
 public static class FunctionApproval
 {
     /// <summary>
-    /// Lets each call wait for the approval of the task's person, or of the staff with a role. A plain <see cref="ApprovalRequiredAIFunction"/> can only be
+    /// Lets each call wait for the approval of the task's user, or of the staff with a role. A plain <see cref="ApprovalRequiredAIFunction"/> can only be
     /// approved by clients with keys.
     /// </summary>
     /// <param name="question">A text with parameters in braces, such as "Refund order {order}?". The default names the function and its arguments.</param>
@@ -20,9 +20,9 @@ public static class FunctionApproval
     public static AIFunction ApprovedBy(this AIFunction function, Addressee addressee, string? question = null) =>
         function.ApprovedBy(addressee, question, editable: []);
 
-    /// <summary>Lets each call wait for the approval of a person, who may change some of its arguments. The function then runs with their values.</summary>
+    /// <summary>Lets each call wait for the approval of a user, who may change some of its arguments. The function then runs with their values.</summary>
     /// <param name="question">A text with parameters in braces, such as "Refund order {order}?". The default names the function and its arguments.</param>
-    /// <param name="editable">The parameters that the person may set to any value that fits the function's schema.</param>
+    /// <param name="editable">The parameters that the user may set to any value that fits the function's schema.</param>
     /// <exception cref="ArgumentException">The question or the list names a parameter that the function does not have.</exception>
     public static AIFunction ApprovedBy(this AIFunction function, Addressee addressee, string? question = null, params string[] editable)
     {

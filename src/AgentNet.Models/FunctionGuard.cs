@@ -9,7 +9,7 @@ namespace AgentNet;
 public static class FunctionGuard
 {
     /// <summary>
-    /// Adds a rule that allows, refuses or asks a person about each call of the function. A rule that throws refuses the call. Outside of a task or
+    /// Adds a rule that allows, refuses or asks a user about each call of the function. A rule that throws refuses the call. Outside of a task or
     /// message, the function throws instead of running. See docs/secure/call-rules.md.
     /// </summary>
     /// <param name="reportOnly">Whether its verdict only goes to the audit log, and has no effect.</param>

@@ -9,7 +9,7 @@ public static class FunctionTrust
 {
     /// <summary>
     /// Declares that a function reads what outsiders can write, such as mail or web pages. A task that calls it is marked with the function's name, and so
-    /// are its conversation and all work that follows. See docs/secure/prompt-injection.md.
+    /// are its thread and all work that follows. See docs/secure/prompt-injection.md.
     /// </summary>
     public static AIFunction Untrusted(this AIFunction function) => new UntrustedFunction(function);
 

@@ -17,7 +17,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace AgentNet;
 
-/// <summary>Adds agents of Microsoft Agent Framework to the network.</summary>
+/// <summary>Adds agents of Microsoft Agent Framework to the cluster.</summary>
 public static class ModelAgentHosting
 {
     // As base64, such a file still fits into a request to a node.
@@ -27,9 +27,9 @@ public static class ModelAgentHosting
 
     /// <summary>
     /// Adds an agent that answers texts, such as chatClient.AsAIAgent(name: "writer", instructions: "You write release notes.").
-    /// It offers one capability, which has the same name. As "writer@alice" it remembers its conversation with Alice.
+    /// It offers one capability, which has the same name. As "writer@alice" it remembers its thread with Alice.
     /// </summary>
-    /// <param name="tools">Capabilities of the network that its model may use, in addition to the agent's own functions.</param>
+    /// <param name="tools">Capabilities of the cluster that its model may use, in addition to the agent's own functions.</param>
     /// <example><code>
     /// var support = chatClient.AsAIAgent(name: "support", instructions: "Help customers with their orders.");
     /// builder.AddAgentNet(defaults: "0.5", net => net.AddAgent(support));

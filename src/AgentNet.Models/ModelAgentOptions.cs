@@ -9,7 +9,7 @@ public sealed class ModelAgentOptions : AIAgentOptions
     /// <summary>Whether the program has this agent. If not, it needs no model either.</summary>
     public bool Enabled { get; set; } = true;
 
-    /// <summary>The instructions that come before every conversation: who the agent is, and how it should answer.</summary>
+    /// <summary>The instructions at the start of every thread: who the agent is, and how it should answer.</summary>
     public string Instructions { get; set; } = "";
 
     /// <summary>The name of an entry of the section "Models", or the key of an IChatClient that the program has added.</summary>

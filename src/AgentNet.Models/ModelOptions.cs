@@ -81,7 +81,7 @@ public sealed class ModelOptions
     /// <summary>Whether the requests of tasks get what their provider needs to cache them: marks for Anthropic, and a key for OpenAI.</summary>
     public bool PromptCaching { get; set; } = true;
 
-    /// <summary>How long Anthropic keeps a cached prompt: 5m, or 1h for threads that wait for people. Writing to the cache costs more with 1h.</summary>
+    /// <summary>How long Anthropic keeps a cached prompt: 5m, or 1h for threads that wait for users. Writing to the cache costs more with 1h.</summary>
     public TimeSpan PromptCacheLifetime { get; set; } = TimeSpan.FromMinutes(5);
 
     internal bool CachesForAnHour => PromptCacheLifetime == TimeSpan.FromHours(1);

@@ -1,6 +1,6 @@
 namespace AgentNet;
 
-/// <summary>What happens when a message arrives in a conversation while the agent still answers an earlier one.</summary>
+/// <summary>What happens when a message arrives in a thread while the agent still answers an earlier one.</summary>
 public enum NewMessageBehavior
 {
     /// <summary>The message waits until the answer is complete.</summary>

@@ -87,7 +87,7 @@ public sealed partial class TestNetwork
         if (!await RunUntilAsync(async () => (await GetTask<object>(taskId).FindAsync()).EndedAt > 0))
         {
             var held = await Tasks.FindAsync(new FindTasks { Held = true, Limit = 1 });
-            throw new TestNetworkException(held is [var task] ? $"The task is held: {task.Problem.Message}" : "An undo waits for a signal or a person.");
+            throw new TestNetworkException(held is [var task] ? $"The task is held: {task.Problem.Message}" : "An undo waits for a signal or a user.");
         }
 
         await afterCancel(this);

@@ -46,7 +46,7 @@ public sealed partial class TestNetwork : IAsyncDisposable
 
     /// <summary>
     /// Starts a network with the defaults that the tested program names, in appsettings.json or in its call of AddAgentNet.
-    /// With any defaults, a changed call holds its task, and tasks sleep while they wait for a person.
+    /// With any defaults, a changed call holds its task, and tasks sleep while they wait for a user.
     /// </summary>
     /// <param name="configure">Adds agents and services, as in AddAgentNet.</param>
     /// <example><code>
@@ -114,8 +114,8 @@ public sealed partial class TestNetwork : IAsyncDisposable
         await SettleAsync();
     }
 
-    /// <summary>Answers the oldest question to a person, and returns that question. If none is open, the time skips until an agent asks one.</summary>
-    /// <remarks>Inside <see cref="CurrentPerson.Use(string, string[])"/>, this answers only questions that are addressed to that person.</remarks>
+    /// <summary>Answers the oldest question to a user, and returns that question. If none is open, the time skips until an agent asks one.</summary>
+    /// <remarks>Inside <see cref="CurrentPerson.Use(string, string[])"/>, this answers only questions that are addressed to that user.</remarks>
     /// <exception cref="TestNetworkException">No agent will ask a question.</exception>
     public async Task<OpenQuestion> AnswerAsync(string answer, string? by = null)
     {

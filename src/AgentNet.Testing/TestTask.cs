@@ -30,7 +30,7 @@ public sealed class TestTask<TResult>
 
         var name = $"The task '{task.Request.Capability}'";
         if (task is { EndedAt: 0, IsHeld: false })
-            throw _network.Fail($"{name} will not end: it waits for a signal, a person or a held task, and nothing but schedules is due.", Id);
+            throw _network.Fail($"{name} will not end: it waits for a signal, a user or a held task, and nothing but schedules is due.", Id);
         throw _network.Fail($"{name} {(task.IsHeld ? "is held" : $"has ended with {task.Problem?.Code}")}: {task.Problem?.Message}", Id, task.Problem);
     }
 

@@ -11,7 +11,7 @@ using AgentNet.Tasks.Callers;
 
 namespace AgentNet;
 
-/// <summary>Configures what this program adds to the network.</summary>
+/// <summary>Configures what this program adds to the cluster.</summary>
 public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration configuration, AgentCatalog catalog)
 {
     public IConfiguration Configuration => configuration;
@@ -71,7 +71,7 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
     }
 
     /// <summary>
-    /// Adds a rule that allows, refuses or asks a person about each call that an agent of this program makes. A rule that throws refuses the call.
+    /// Adds a rule that allows, refuses or asks a user about each call that an agent of this program makes. A rule that throws refuses the call.
     /// See docs/secure/call-rules.md.
     /// </summary>
     /// <param name="reportOnly">Whether its verdict only goes to the audit log, and has no effect.</param>
@@ -145,7 +145,7 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
     }
 
     /// <summary>
-    /// Adds a handler that is called at least once when any question to a person is asked, and when it is answered, has expired or
+    /// Adds a handler that is called at least once when any question to a user is asked, and when it is answered, has expired or
     /// is withdrawn. If it throws, it is retried for a week. See docs/durable/approvals.md.
     /// </summary>
     public AgentNetBuilder AddQuestionHandler(Func<QuestionEvent, Task> handler)
@@ -196,7 +196,7 @@ public sealed class AgentNetBuilder(IServiceCollection services, IConfiguration 
         return this;
     }
 
-    /// <summary>Adds a strategy that chooses agents, for AgentNet:Balancing. All programs of the network need it, since any node may become the coordinator.</summary>
+    /// <summary>Adds a strategy that chooses agents, for AgentNet:Balancing. All programs of the cluster need it, since any node may become the coordinator.</summary>
     public AgentNetBuilder AddBalancingStrategy<TStrategy>()
         where TStrategy : class, IBalancingStrategy
     {

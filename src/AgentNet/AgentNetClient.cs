@@ -8,7 +8,7 @@ using AgentNet.Tasks;
 
 namespace AgentNet;
 
-/// <summary>Lets a program without a host of its own use a network. It joins by the address of any node, and leaves when this is disposed.</summary>
+/// <summary>Lets a program without a host of its own use a cluster. It joins by the address of any node, and leaves when this is disposed.</summary>
 public sealed class AgentNetClient : IAsyncDisposable
 {
     private readonly IHost _host;
@@ -27,7 +27,7 @@ public sealed class AgentNetClient : IAsyncDisposable
 
     public SharedState State => _host.Services.GetRequiredService<SharedState>();
 
-    /// <summary>Joins a network. Returns once this program is a member and its own agents accept tasks.</summary>
+    /// <summary>Joins a cluster. Returns once this program is a member and its own agents accept tasks.</summary>
     /// <param name="address">The address of any node, such as http://localhost:8080.</param>
     /// <param name="configure">Adds this program's agents.</param>
     /// <param name="key">One of the node's API keys, if it has any.</param>
@@ -36,7 +36,7 @@ public sealed class AgentNetClient : IAsyncDisposable
         string address, Action<AgentNetBuilder>? configure = null, string? key = null, CancellationToken cancellationToken = default) =>
         StartAsync(address, key, builder => builder.AddAgentNet(configure), cancellationToken);
 
-    /// <summary>Joins a network. Returns once this program is a member and its own agents accept tasks.</summary>
+    /// <summary>Joins a cluster. Returns once this program is a member and its own agents accept tasks.</summary>
     /// <param name="address">The address of any node, such as http://localhost:8080.</param>
     /// <param name="defaults">The release whose defaults this program uses, as in AddAgentNet. New programs write "0.5".</param>
     /// <param name="configure">Adds this program's agents.</param>
@@ -75,7 +75,7 @@ public sealed class AgentNetClient : IAsyncDisposable
     public Task<TResult?> CallAsync<TResult>(string capability, object? input = null, CancellationToken cancellationToken = default) =>
         Tasks.CallAsync<TResult>(capability, input, options: null, cancellationToken);
 
-    /// <summary>Leaves the network. Tasks that this program's agents do not finish within 20 s go to other nodes of the same program.</summary>
+    /// <summary>Leaves the cluster. Tasks that this program's agents do not finish within 20 s go to other nodes of the same program.</summary>
     public async ValueTask DisposeAsync()
     {
         await _host.StopAsync();

@@ -47,7 +47,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace AgentNet;
 
-/// <summary>Makes a host a node of the agent network.</summary>
+/// <summary>Makes a host a node of a cluster.</summary>
 public static class AgentNetHosting
 {
     /// <summary>The exit code of a node that the others have removed, for example after a network partition, or that could not join. Restart it.</summary>

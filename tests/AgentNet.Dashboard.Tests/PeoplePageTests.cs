@@ -29,7 +29,7 @@ public sealed class PeoplePageTests(GuardedNode node) : IClassFixture<GuardedNod
         var page = browser.Render<PeoplePage>();
 
         // The page and its summary read independently, and either may finish first.
-        await Wait.UntilAsync(() => page.Markup, markup => markup.Contains("another person in another tenant"));
+        await Wait.UntilAsync(() => page.Markup, markup => markup.Contains("another user in another tenant"));
         await Wait.UntilAsync(() => page.Markup, markup => markup.Contains($"Go {own}?") && markup.Contains($"greeter@{own}") && !markup.Contains("Looking"));
         foreach (var other in ((string[])["north", "south", "east"]).Except([own])) page.Markup.ShouldNotContain(other);
     }

@@ -27,7 +27,7 @@ internal sealed class Network : IAsyncDisposable
         ("workers/clock", "It is late."),
         ("cluster", "* decides which shard lives where"),
         ("inbox", "back?"),
-        ("people", "People with the newest tasks"),
+        ("people", "Users with the newest tasks"),
         ("people?person=nobody", "There are no tasks."),
         ("conversations", "writer@ada"),
         ("conversations/writer@ada", "Kind regards"),

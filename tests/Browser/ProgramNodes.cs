@@ -53,7 +53,7 @@ internal class ProgramNodes(string[] program) : IAsyncDisposable
         {
             if (output.Data is null) joined.TrySetException(new InvalidOperationException($"The node {name} has ended."));
             else if (output.Data.Split(Listening) is [_, var url]) address.TrySetResult(new Uri(url));
-            else if (output.Data.Contains(ReadyLine ?? $"{name} has joined the network", StringComparison.Ordinal)) joined.TrySetResult();
+            else if (output.Data.Contains(ReadyLine ?? $"{name} has joined the cluster", StringComparison.Ordinal)) joined.TrySetResult();
         };
         process.BeginOutputReadLine();
         await joined.Task.WaitAsync(TimeSpan.FromMinutes(2));

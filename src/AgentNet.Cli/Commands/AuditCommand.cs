@@ -41,7 +41,7 @@ internal static class AuditCommand
 
     private static CliCommand CreateVerify()
     {
-        var backup = new Argument<string?>("FILE") { Description = "A backup of a data folder, instead of the network", Arity = ArgumentArity.ZeroOrOne };
+        var backup = new Argument<string?>("FILE") { Description = "A backup of a data folder, instead of the cluster", Arity = ArgumentArity.ZeroOrOne };
         var head = new Option<string?>("--head") { HelpName = "HEAD", Description = "The newest row that a node has logged: shows whether it and all before it still exist" };
         var command = new CliCommand("verify", "Finds rows and ended tasks that were changed or deleted; without a running node, in the data folder", "agentnet audit verify") { backup, head };
         command.SetAction(async context =>

@@ -13,13 +13,13 @@ internal static class ChatCommand
 {
     private static readonly Argument<string> Agent = new("AGENT") { Description = "The agent to talk to, such as writer" };
     private static readonly Argument<string?> Message = new("MESSAGE") { Description = "A single message; without it, each line of the input is a message", Arity = ArgumentArity.ZeroOrOne };
-    private static readonly Option<string> As = new("--as") { HelpName = "NAME", Description = "Your name, under which the agent remembers the conversation", DefaultValueFactory = _ => Environment.UserName };
+    private static readonly Option<string> As = new("--as") { HelpName = "NAME", Description = "Your name, under which the agent remembers the thread", DefaultValueFactory = _ => Environment.UserName };
     private static readonly Option<string?> With = new("--capability") { HelpName = "NAME", Description = "The capability to use, if the agent has several" };
     private static readonly Option<string[]> Only = OnlyOption.Create();
 
     public static CliCommand Create()
     {
-        var command = new CliCommand("chat", "Talks to an agent, which remembers the conversation", "agentnet chat writer --as alice") { Agent, Message, As, With, Only };
+        var command = new CliCommand("chat", "Talks to an agent, which remembers the thread", "agentnet chat writer --as alice") { Agent, Message, As, With, Only };
         command.SetAction(RunAsync);
         return command;
     }
@@ -28,7 +28,7 @@ internal static class ChatCommand
     {
         // Other commands take writer@alice, so people try it here too.
         if (context.Get(Agent).Split('@', 2) is [var name, var person])
-            throw new CommandException(ExitCode.Refused, "unknown-agent", $"Name the agent and the person separately: agentnet chat {name} --as {person}");
+            throw new CommandException(ExitCode.Refused, "unknown-agent", $"Name the agent and the user separately: agentnet chat {name} --as {person}");
 
         var agent = await context.GetAsync<AgentResource>($"/v1/agents/{context.GetId(Agent)}");
         var (capability, isModel) = (Choose(agent, context.Get(With)), Authorship.IsModel(agent));

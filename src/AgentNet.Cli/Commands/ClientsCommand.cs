@@ -17,7 +17,7 @@ internal static partial class ClientsCommand
 
     public static CliCommand Create()
     {
-        var command = new CliCommand("clients", "Lists the clients of the network, and how many of their requests were refused", "agentnet clients")
+        var command = new CliCommand("clients", "Lists the clients of the cluster, and how many of their requests were refused", "agentnet clients")
         {
             CreateCreate(),
             CreateChange("block", "Blocks a client on all nodes at once, also its open connections"),
@@ -41,7 +41,7 @@ internal static partial class ClientsCommand
 
     private static CliCommand CreateCreate()
     {
-        var name = new Argument<string>("NAME") { Description = "The name of the program, which the network shows with its tasks" };
+        var name = new Argument<string>("NAME") { Description = "The name of the program, which the cluster shows with its tasks" };
         var role = new Option<string>("--role") { Description = "What the program may do", DefaultValueFactory = _ => Roles.User };
         role.AcceptOnlyFromAmong(Roles.ReadOnly, Roles.User, Roles.Worker, Roles.Operator, Roles.Full);
         var tenant = new Option<string?>("--tenant") { HelpName = "NAME", Description = "The tenant whose data the program may see. Without it, the program sees all data" };

@@ -16,12 +16,12 @@ internal static class ConversationsCommand
     {
         var agent = new Argument<string?>("AGENT")
         {
-            Description = "Only conversations with this agent, such as writer; or one conversation, such as writer@alice, to show its transcript",
+            Description = "Only threads with this agent, such as writer; or one thread, such as writer@alice, to show its transcript",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var after = new Option<string?>("--after") { HelpName = "ID", Description = "The last conversation of the previous page" };
+        var after = new Option<string?>("--after") { HelpName = "ID", Description = "The last thread of the previous page" };
         var before = new Option<long?>("--before") { HelpName = "POSITION", Description = "Shows the earlier page of a transcript, as its later page says" };
-        var command = new CliCommand("conversations", "Lists conversations with agents, or shows what was said in one", "agentnet conversations writer")
+        var command = new CliCommand("conversations", "Lists threads with agents, or shows what was said in one", "agentnet conversations writer")
         {
             agent, after, before,
         };
@@ -30,7 +30,7 @@ internal static class ConversationsCommand
             var name = context.Get(agent);
             var isOne = name is not null && AgentId.IsConversation(name);
             if (isOne ? context.Get(after) is not null : context.Get(before) is not null)
-                throw new AgentNetException("invalid-request", "Use --after for a list, and --before for one conversation such as writer@alice.");
+                throw new AgentNetException("invalid-request", "Use --after for a list, and --before for one thread such as writer@alice.");
 
             await (isOne ? ShowAsync(context, name!, context.Get(before)) : ListAsync(context, name, context.Get(after)));
         });
@@ -63,14 +63,14 @@ internal static class ConversationsCommand
 
             if (page.NextPageToken is { } token) context.Tell($"For earlier exchanges, add: --before {token}");
             if (page.Exchanges.Count == 0)
-                context.Tell($"{conversation} has no transcript. Take its name from `agentnet conversations`: it may contain a tenant or a person.");
+                context.Tell($"{conversation} has no transcript. Take its name from `agentnet conversations`: it may contain a tenant or a user.");
         });
     }
 
     private static string Describe(ExchangePartResource part)
     {
         string?[] words = [part.Name, part.MediaType, part.FileId, part.Text, part.Value is { } value ? Encoding.UTF8.GetString(value.Utf8.Span) : null];
-        var edit = part.Proposed is { } proposed ? $"(edited by a person, from {Encoding.UTF8.GetString(proposed.Utf8.Span)})" : null;
+        var edit = part.Proposed is { } proposed ? $"(edited by a user, from {Encoding.UTF8.GetString(proposed.Utf8.Span)})" : null;
         return string.Join(' ', words.Prepend(part.Member is null ? null : $"[{part.Member}]").Append(edit).OfType<string>());
     }
 }

@@ -91,7 +91,7 @@ internal static partial class GroupsCommand
 
     private static Argument<string> CreateId() => new("GROUP") { Description = "The name of the group" };
 
-    private static Argument<string> CreateAgent() => new("AGENT") { Description = "An agent such as writer-1, or a conversation such as writer@alice" };
+    private static Argument<string> CreateAgent() => new("AGENT") { Description = "An agent such as writer-1, or a thread such as writer@alice" };
 
     private static Option<string?> CreateReason() => new("--reason") { HelpName = "TEXT", Description = "The reason, for the history" };
 

@@ -44,7 +44,7 @@ internal static class InboxCommand
 
     public static CliCommand Create()
     {
-        var command = new CliCommand("inbox", "Lists the questions that agents ask people, and answers them", "agentnet inbox 3f2a yes")
+        var command = new CliCommand("inbox", "Lists the questions that agents ask users, and answers them", "agentnet inbox 3f2a yes")
         {
             Id, Words, As, Reason, Limit, Page,
         };

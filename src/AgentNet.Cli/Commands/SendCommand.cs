@@ -11,7 +11,7 @@ internal static class SendCommand
 
     public static CliCommand Create()
     {
-        var agent = new Argument<string>("AGENT") { Description = "The recipient: an agent such as writer-1, any agent of a pool such as writer, or a conversation; leave it out with --tag and --group" };
+        var agent = new Argument<string>("AGENT") { Description = "The recipient: an agent such as writer-1, any agent of a pool such as writer, or a thread; leave it out with --tag and --group" };
         var type = new Argument<string?>("TYPE") { Description = "The type of the message, or a capability of the agent", Arity = ArgumentArity.ZeroOrOne };
         var input = JsonInput.CreateArgument();
         var tag = new Option<string?>("--tag") { HelpName = "TAG", Description = "Send to all agents with this tag, without waiting for replies" };

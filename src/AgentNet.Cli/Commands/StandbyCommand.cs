@@ -43,7 +43,7 @@ internal static class StandbyCommand
 
     private static CliCommand CreateDisable()
     {
-        var force = new Option<bool>("--force") { Description = "Do not wait for the other region. If it works too, now or later, there are two networks" };
+        var force = new Option<bool>("--force") { Description = "Do not wait for the other region. If it works too, now or later, there are two clusters" };
         var command = new CliCommand("disable", "Removes the lease, so that nodes work without the standby", "agentnet standby disable") { force };
         SetAction(command, (context, standby) =>
         {

@@ -49,7 +49,7 @@ internal sealed class NetworkMonitor(
             }
             catch (Exception error) when (!stopping.IsCancellationRequested)
             {
-                logger.LogWarning(error, "The dashboard could not read the network, and tries again: {Reason}", error.Message);
+                logger.LogWarning(error, "The dashboard could not read the cluster, and tries again: {Reason}", error.Message);
             }
         }
         while (await timer.WaitForNextTickAsync(stopping));

@@ -15,7 +15,7 @@ internal static class SleepText
         { AwaitedSignals.Count: > 0 } => $"Waits for the signal {string.Join(" or ", task.AwaitedSignals)}{(HasEnd(task) ? $" until {browser.Time(task.RetryAt)}" : "")}.",
         { AttemptCount: 0 } => $"Starts at {browser.Time(task.RetryAt)}.",
         _ when HasEnd(task) => $"Sleeps until {browser.Time(task.RetryAt)}.",
-        { AsksPersonSince: > 0 } => "Sleeps until a person answers.",
+        { AsksPersonSince: > 0 } => "Sleeps until a user answers.",
         { AwaitsQuestion: true } => "Sleeps until a sub-task ends.",
         _ => "Sleeps without a time limit.",
     };

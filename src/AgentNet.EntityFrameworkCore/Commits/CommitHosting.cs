@@ -14,7 +14,7 @@ public static class CommitHosting
         return model;
     }
 
-    /// <summary>Deletes the rows of this context's commit log after their tasks, and erases their results when a conversation is forgotten.</summary>
+    /// <summary>Deletes the rows of this context's commit log after their tasks, and erases their results when a thread is forgotten.</summary>
     public static AgentNetBuilder AddCommitLog<TContext>(this AgentNetBuilder net)
         where TContext : DbContext
     {

@@ -29,7 +29,7 @@ internal sealed class AccessHandler(
 
     private ClaimsPrincipal? _blocked;
 
-    public static Problem ClosedToPeople => new("not-allowed", "A person reaches only their own tasks, questions and conversations. This request needs a key.");
+    public static Problem ClosedToPeople => new("not-allowed", "A user reaches only their own tasks, questions and threads. This request needs a key.");
 
     protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
     {

@@ -10,7 +10,7 @@ internal static class ClientEndpoints
     {
         var api = routes.MapTopic("clients", Permission.Administer);
         api.MapGet("/clients", ListAsync).Requires(Permission.Administer)
-            .WithSummary("Lists the clients with a name, and how many of their requests were refused since the network started.");
+            .WithSummary("Lists the clients with a name, and how many of their requests were refused since the cluster started.");
         api.MapPost("/clients/{name}/block", BlockAsync)
             .WithSummary("Blocks a client on all nodes. Its open requests, streams and WebSockets end at once.").ProducesProblem(StatusCodes.Status404NotFound);
         api.MapPost("/clients/{name}/unblock", UnblockAsync)

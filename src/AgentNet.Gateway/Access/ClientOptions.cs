@@ -39,7 +39,7 @@ public sealed class ClientOptions
     /// <summary>The roles of your application whose questions the client may answer, such as manager. The role full answers for all.</summary>
     public string[] AnswersFor { get; set; } = [];
 
-    /// <summary>Whether the client may create short tokens, and act as a person by the header X-AgentNet-Person or X-OpenWebUI-User-Id.</summary>
+    /// <summary>Whether the client may create short tokens, and act as a user by the header X-AgentNet-Person or X-OpenWebUI-User-Id.</summary>
     public bool SpeaksForPeople { get; set; }
 
     internal bool HasKey => Key != "" || KeyHash != "";
@@ -56,7 +56,7 @@ public sealed class ClientOptions
             ? "needs either a Key or a KeyHash, or CertificateHashes. `agentnet clients create` prints them."
         : !CertificateHashes.All(IsHash) ? $"has an entry in CertificateHashes that is not a SHA-256 in {HashLength} hexadecimal digits, without colons."
         : KeyHash != "" && !IsHash(KeyHash) ? $"has a KeyHash that is not a SHA-256 in {HashLength} hexadecimal digits."
-        : SpeaksForPeople && Role == Roles.ReadOnly ? "cannot speak for people with the role read-only. Give it the role user."
+        : SpeaksForPeople && Role == Roles.ReadOnly ? "has the role read-only, so it cannot speak for users. Give it the role user."
         : null;
 
     private static bool IsHash(string text) => text.Length == HashLength && text.All(char.IsAsciiHexDigit);

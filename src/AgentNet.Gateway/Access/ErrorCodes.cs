@@ -10,7 +10,7 @@ using AgentNet;
     "The message says what would allow it: "
     + "another role or a longer list Gateway:Clients:NAME:May, as docs/security.md shows, or a longer list `only` of the task.")]
 [assembly: ErrorCode("client-blocked", 403, "The client is blocked on all nodes",
-    "If it should use the network again, let an administrator run `agentnet clients unblock`.")]
+    "If it should use the cluster again, let an administrator run `agentnet clients unblock`.")]
 [assembly: ErrorCode("unknown-client", 404, "There is no such client",
     "List them with `agentnet clients`.")]
 [assembly: ErrorCode("api-key-missing", 403, "The node has no way to sign in, so it serves only programs on its own machine",
@@ -24,9 +24,9 @@ using AgentNet;
     "Call the node as localhost.")]
 [assembly: ErrorCode("origin-refused", 403, "A web page of another site made the request",
     "Call from a program, or from a page of this node.")]
-[assembly: ErrorCode("token-expired", 401, "The short token of the person has expired",
+[assembly: ErrorCode("token-expired", 401, "The short token of the user has expired",
     "Get a new one from the application's backend, and repeat the request. Tasks that have begun go on.")]
-[assembly: ErrorCode("client-suspended", 429, "The node has suspended the client or person for unusual behaviour",
+[assembly: ErrorCode("client-suspended", 429, "The node has suspended the client or user for unusual behaviour",
     "Wait as long as Retry-After says. `agentnet audit --action threats` shows the reason, and Gateway:Threats has the thresholds.")]
 [assembly: ErrorCode("certificate-refused", 401, "The client's certificate is unknown, has expired, or is not only for clients",
     "The message says which. `agentnet clients create NAME --new-cert DIR` creates a certificate, and prints the settings for the nodes.")]

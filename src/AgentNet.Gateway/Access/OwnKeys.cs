@@ -16,6 +16,6 @@ internal static class OwnKeys
 
         return HttpMethods.IsDelete(http.Request.Method)
             ? next(call)
-            : throw new AgentNetException("key-reserved", $"The network uses the key '{key}' itself. Choose another key.");
+            : throw new AgentNetException("key-reserved", $"The cluster uses the key '{key}' itself. Choose another key.");
     });
 }

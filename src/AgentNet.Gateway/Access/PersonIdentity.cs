@@ -79,7 +79,7 @@ internal sealed class PersonIdentity : ClaimsIdentity
     }
 
     private AgentNetException Refuse(string name) => new(
-        "not-allowed", Agents is null ? $"A person cannot use '{name}'." : $"This token is for the agent {string.Join(" or ", Agents)}, not for '{name}'.");
+        "not-allowed", Agents is null ? $"A user cannot use '{name}'." : $"This token is for the agent {string.Join(" or ", Agents)}, not for '{name}'.");
 
     /// <summary>0 means no limit.</summary>
     private static T Lower<T>(T limit, T other)

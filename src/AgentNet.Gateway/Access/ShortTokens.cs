@@ -33,7 +33,7 @@ internal sealed class ShortTokens(ShortTokenKeys keys, TimeProvider clock)
             ValidateAudience = false,
             ValidateLifetime = false,
         });
-        if (!result.IsValid) throw new AgentNetException("sign-in-required", "The token was changed, or is from another network. Get a new one.");
+        if (!result.IsValid) throw new AgentNetException("sign-in-required", "The token was changed, or is from another cluster. Get a new one.");
 
         var read = (JsonWebToken)result.SecurityToken;
         if (read.ValidTo <= clock.GetUtcNow().UtcDateTime)

@@ -64,7 +64,7 @@ internal static class TokenClaims
             Roles.OfTokens.Contains(other.Value) && RoleWords.Any(word => other.Path.Contains(word, StringComparison.OrdinalIgnoreCase)));
         var advice = elsewhere.Path is null
             ? "Assign one at the authority, or name another claim in Gateway:JwtRoleClaim."
-            : $"It has '{elsewhere.Value}' in another claim. If that role is meant for this network, set Gateway:JwtRoleClaim={elsewhere.Path}";
+            : $"It has '{elsewhere.Value}' in another claim. If that role is meant for this cluster, set Gateway:JwtRoleClaim={elsewhere.Path}";
         return $"The token needs the role '{Roles.Full}' or '{Roles.ReadOnly}' in the claim '{claim}', {has}. {advice}";
     }
 

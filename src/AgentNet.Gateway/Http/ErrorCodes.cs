@@ -5,7 +5,7 @@ using AgentNet;
 [assembly: ErrorCode("invalid-query", 400, "A parameter is unknown or invalid",
     "The message names the parameter and the allowed values.")]
 [assembly: ErrorCode("content-missing", 410, "A stored input or result is gone",
-    "It was deleted with its task or conversation. If not, `agentnet audit verify` reports it: restore a backup.")]
+    "It was deleted with its task or thread. If not, `agentnet audit verify` reports it: restore a backup.")]
 [assembly: ErrorCode("store-damaged", 500, "A row of the store cannot be read",
     "Run `agentnet audit verify`, and restore a backup if you need the data.")]
 [assembly: ErrorCode("internal-error", 500, "The node has failed unexpectedly",

@@ -61,7 +61,7 @@ internal sealed class AgentStream(AIAgent agent, ModelHost host, TaskContext con
         if (update.RawRepresentation is RequestInfoEvent { Request.PortInfo.PortId: var port } && !update.Contents.Any(IsHidden))
         {
             context.TaskHistory.Advise(new CodeWarning(
-                "port-unanswered", port, $"The team has stopped at the port '{port}', and no person is asked. Use an approval, or RunWorkflowAsync."));
+                "port-unanswered", port, $"The team has stopped at the port '{port}', and no user is asked. Use an approval, or RunWorkflowAsync."));
         }
 
         if (!update.Contents.Any(IsHidden)) return update;

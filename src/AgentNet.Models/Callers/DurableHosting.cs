@@ -15,7 +15,7 @@ public static class DurableHosting
     /// Makes each run of a registered <see cref="AIAgent"/> a task, which survives a crash and can wait for an approval. The code that
     /// calls the agent stays as it is, and keeps its sessions.
     /// </summary>
-    /// <param name="name">The agent's name in the network, and its service key, as in AddAIAgent. An agent without a key can have any name.</param>
+    /// <param name="name">The agent's name in the cluster, and its service key, as in AddAIAgent. An agent without a key can have any name.</param>
     /// <param name="tools">Creates the tools that callers pass in the options of a run, for a run that goes on without its caller.</param>
     /// <example><code>
     /// builder.Services.AddKeyedSingleton&lt;Microsoft.Agents.AI.AIAgent>("support", chatClient.AsAIAgent(name: "support"));
@@ -32,7 +32,7 @@ public static class DurableHosting
     /// Makes each request to a registered <see cref="IChatClient"/> a task, with all its tool calls. The task runs on the caller's node,
     /// with the tools that the caller has passed.
     /// </summary>
-    /// <param name="name">The client's name in the network, and its service key. A client without a key can have any name.</param>
+    /// <param name="name">The client's name in the cluster, and its service key. A client without a key can have any name.</param>
     /// <param name="tools">Creates the same tools for a run that goes on without its caller. Otherwise such a run fails with caller-gone.</param>
     /// <example><code>
     /// builder.Services.AddChatClient(chatClient).UseFunctionInvocation();

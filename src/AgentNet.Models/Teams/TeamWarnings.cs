@@ -59,7 +59,7 @@ internal sealed class TeamWarnings(ILogger<TeamWarnings> logger)
     {
         if (!_checked.TryAdd($"{name} {lost}", true)) return;
         logger.LogWarning(
-            "{Agent} ({Code}): the agent has changed, so its earlier conversations go on from their messages. Not carried over: {Lost}. "
+            "{Agent} ({Code}): the agent has changed, so its earlier threads go on from their messages. Not carried over: {Lost}. "
             + "See docs/ai/updates.md.",
             name,
             "session-rebuilt",

@@ -1,6 +1,6 @@
 namespace AgentNet.Agents;
 
-/// <summary>The ids of agents: "greeter-1" is the first agent of its pool, and "greeter@alice" is Alice's conversation with the greeter.</summary>
+/// <summary>The ids of agents: "greeter-1" is the first agent of its pool, and "greeter@alice" is Alice's thread with the greeter.</summary>
 public static class AgentId
 {
     public static bool IsConversation(string id) => id.Contains('@');

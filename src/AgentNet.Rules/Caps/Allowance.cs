@@ -83,7 +83,7 @@ internal sealed class Allowance(Cap cap, string key, int firstDay, string tenant
         IsReached = IsReached,
         Message = string.Create(
             CultureInfo.InvariantCulture,
-            $"{DescribeOwner()} has used {Math.Floor(Share * 100)} % of the cap '{cap.Name}', which allows {DescribeLimit()} until {Cap.Describe(EndsAt)}")
+            $"{DescribeOwner()} has used {Math.Floor(Share * 100)} % of the quota '{cap.Name}', which allows {DescribeLimit()} until {Cap.Describe(EndsAt)}")
             + (Extensions == 0 ? "" : $", and was granted {Extensions + 1} times") + (IsReached ? ". The next request does not fit." : "."),
     };
 

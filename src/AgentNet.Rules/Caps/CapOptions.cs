@@ -3,7 +3,7 @@ using AgentNet.Resources;
 
 namespace AgentNet.Caps;
 
-/// <summary>A limit for each tenant, person or other key. All nodes need the same caps, since any of them may become the coordinator.</summary>
+/// <summary>A limit for each tenant, user or other key. All nodes need the same quotas, since any of them may become the coordinator.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CapOptions
 {
@@ -12,7 +12,7 @@ public sealed class CapOptions
     /// </summary>
     public string For { get; set; } = "";
 
-    /// <summary>The name of the label, if the cap is for a label.</summary>
+    /// <summary>The name of the label, if the quota is for a label.</summary>
     public string Label { get; set; } = "";
 
     /// <summary>The tokens of language models in each day or month.</summary>
@@ -31,7 +31,7 @@ public sealed class CapOptions
     [Range(1, int.MaxValue)]
     public int? Running { get; set; }
 
-    /// <summary>The bytes that people may upload in each day or month: the files of their messages, and inputs over 16 KiB.</summary>
+    /// <summary>The bytes that users may upload in each day or month: the files of their messages, and inputs over 16 KiB.</summary>
     [Range(1, 1e15)]
     public long? UploadBytes { get; set; }
 
@@ -41,19 +41,19 @@ public sealed class CapOptions
     /// <summary>The period: "day" or "month" in UTC. Tasks can also be limited in any "second", "minute" or "hour".</summary>
     public string Per { get; set; } = "";
 
-    /// <summary>What happens at the cap: "refuse" the work, let it "wait", or "ask" a person for as much again. Only Tokens and Cost can ask.</summary>
+    /// <summary>What happens at the quota: "refuse" the work, let it "wait", or "ask" a user for as much again. Only Tokens and Cost can ask.</summary>
     public string AtLimit { get; set; } = Cap.Refuse;
 
-    /// <summary>Limits only the people or labels of this tenant.</summary>
+    /// <summary>Limits only the users or labels of this tenant.</summary>
     public string Tenant { get; set; } = "";
 
     /// <summary>Limits only the tasks of this capability. Only for Tasks and Running.</summary>
     public string Capability { get; set; } = "";
 
-    /// <summary>Limits only these tenants, people or values of the label.</summary>
+    /// <summary>Limits only these tenants, users or values of the label.</summary>
     public string[] Only { get; set; } = [];
 
-    /// <summary>The tenants, people or values of the label that this cap does not limit.</summary>
+    /// <summary>The tenants, users or values of the label that this quota does not limit.</summary>
     public string[] Except { get; set; } = [];
 
     internal bool LimitsModels => Tokens is not null || Cost is not null;
@@ -67,16 +67,16 @@ public sealed class CapOptions
             { UploadBytes: not null } => FindMistakeOfUploads(),
             { Resources.Count: > 0 } => FindMistakeOfQuota(),
             _ when !LimitsModels && !limitsTasks => "limits nothing. Set Tokens, Cost, Tasks, Running, UploadBytes or Resources.",
-            _ when LimitsModels && limitsTasks => "limits both models and tasks. Move Tasks and Running to a cap of their own.",
+            _ when LimitsModels && limitsTasks => "limits both models and tasks. Move Tasks and Running to a quota of their own.",
             { AtLimit: not (Cap.Refuse or Cap.Wait or Cap.Ask) } => $"has AtLimit '{AtLimit}'. Use refuse, wait or ask.",
             { LimitsModels: true, Per: not (Cap.Day or Cap.Month) } => "needs Per: day or month.",
-            { LimitsModels: true, For: Cap.ForLabel } => "limits Tokens or Cost, which can be for a tenant, a person or the network, but not for a label.",
+            { LimitsModels: true, For: Cap.ForLabel } => "limits Tokens or Cost, which can be for a tenant, a user or the cluster, but not for a label.",
             { LimitsModels: true, Capability: not "" } => "limits Tokens or Cost, which count all capabilities. Remove Capability.",
             { Tasks: not null, Per: not (Cap.Second or Cap.Minute or Cap.Hour or Cap.Day or Cap.Month) } => "needs Per: second, minute, hour, day or month.",
             { Running: not null, Tasks: null, Per: not "" } => "limits the tasks that run at the same time, which needs no period. Remove Per, or set Tasks.",
-            { LimitsModels: false, AtLimit: Cap.Ask } => "cannot ask a person: only Tokens and Cost can. Set AtLimit to refuse or wait.",
+            { LimitsModels: false, AtLimit: Cap.Ask } => "cannot ask a user: only Tokens and Cost can. Set AtLimit to refuse or wait.",
             _ when (For == Cap.ForLabel) == (Label == "") || Label.Contains('=') => "needs both For=label and the name of a Label, or neither.",
-            { For: Cap.ForNetwork } when Tenant != "" || Only.Length + Except.Length > 0 => "is for the whole network. Remove Tenant, Only and Except.",
+            { For: Cap.ForNetwork } when Tenant != "" || Only.Length + Except.Length > 0 => "is for the whole cluster. Remove Tenant, Only and Except.",
             _ => null,
         };
         if (mistake is not null) throw new AgentNetException("invalid-setting", $"'AgentNet:Caps:{name}' {mistake}");
@@ -85,11 +85,11 @@ public sealed class CapOptions
     private string? FindMistakeOfUploads() => this switch
     {
         not { LimitsModels: false, Tasks: null, Running: null, Resources.Count: 0, Capability: "" } =>
-            "limits UploadBytes. Move Tokens, Cost, Tasks, Running, Resources and Capability to a cap of their own.",
-        { For: Cap.ForLabel } or { Label: not "" } => "limits UploadBytes, which can be for a tenant, a person or the network, but not for a label.",
+            "limits UploadBytes. Move Tokens, Cost, Tasks, Running, Resources and Capability to a quota of their own.",
+        { For: Cap.ForLabel } or { Label: not "" } => "limits UploadBytes, which can be for a tenant, a user or the cluster, but not for a label.",
         { Per: not (Cap.Day or Cap.Month) } => "needs Per: day or month.",
         { AtLimit: not Cap.Refuse } => "limits UploadBytes, and an upload cannot wait. Remove AtLimit.",
-        { For: Cap.ForNetwork } when Tenant != "" || Only.Length + Except.Length > 0 => "is for the whole network. Remove Tenant, Only and Except.",
+        { For: Cap.ForNetwork } when Tenant != "" || Only.Length + Except.Length > 0 => "is for the whole cluster. Remove Tenant, Only and Except.",
         _ => null,
     };
 
@@ -97,7 +97,7 @@ public sealed class CapOptions
     {
         not { For: Cap.ForTenant, AtLimit: Cap.Wait } => "limits Resources, which needs For=tenant and AtLimit=wait.",
         not { LimitsModels: false, Tasks: null, Running: null, Per: "", Label: "", Capability: "" } =>
-            "limits Resources. Move Tokens, Cost, Tasks, Running, Per, Label and Capability to a cap of their own.",
+            "limits Resources. Move Tokens, Cost, Tasks, Running, Per, Label and Capability to a quota of their own.",
         _ => Resources.Where(resource => ResourceAmount.ReadSetting(resource) is null)
             .Select(wrong => $"cannot have the resource '{wrong.Key}={wrong.Value}'. {ResourceAmount.Advice}").FirstOrDefault(),
     };

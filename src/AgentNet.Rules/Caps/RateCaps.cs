@@ -56,7 +56,7 @@ internal sealed class RateCaps(IReadOnlyDictionary<string, CapOptions> options)
     public string? Explain(TaskInfo task, long now) =>
         task is { AttemptCount: 0, AsleepSince: 0 } && task.RetryAt > now
         && Array.Find(_caps, cap => cap.Options.AtLimit == Cap.Wait && cap.FindKey(task) is not null) is { } full
-            ? $"The cap '{full.Name}' allows {full.Options.Tasks} {(full.Options.Tasks == 1 ? "task" : "tasks")} each {full.Options.Per}. "
+            ? $"The quota '{full.Name}' allows {full.Options.Tasks} {(full.Options.Tasks == 1 ? "task" : "tasks")} each {full.Options.Per}. "
                 + $"To allow more, raise AgentNet:Caps:{full.Name}:Tasks."
             : null;
 

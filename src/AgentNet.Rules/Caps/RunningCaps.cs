@@ -77,7 +77,7 @@ internal sealed class RunningCaps(IReadOnlyDictionary<string, CapOptions> option
     }
 
     public string? Explain(string taskId) => _waitingAt.GetValueOrDefault(taskId)?.Key.Cap is { } full
-        ? $"The cap '{full.Name}' has reached its limit of running tasks, {full.Options.Running}. To allow more, raise AgentNet:Caps:{full.Name}:Running."
+        ? $"The quota '{full.Name}' has reached its limit of running tasks, {full.Options.Running}. To allow more, raise AgentNet:Caps:{full.Name}:Running."
         : null;
 
     private sealed class Gate((Cap Cap, string Key) key)

@@ -24,7 +24,7 @@ public sealed partial class Budget
         Cost = Cost == 0 ? 0 : Math.Max(SmallestCost, Cost - (used?.Cost ?? 0)),
     };
 
-    /// <summary>Describes the limits for people, such as "20,000 tokens and 0:10:00".</summary>
+    /// <summary>Describes the limits in words, such as "20,000 tokens and 0:10:00".</summary>
     public string Describe()
     {
         string?[] limits =

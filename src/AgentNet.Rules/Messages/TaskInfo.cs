@@ -15,7 +15,7 @@ public sealed partial class TaskInfo
     /// <summary>The labels of the request, and those that a sub-task has inherited, each as "name=value".</summary>
     public IReadOnlyList<string> Labels => InheritedLabels.Count == 0 ? Request.Labels : [.. Request.Labels, .. InheritedLabels];
 
-    /// <summary>The total time that the task has slept or waited for answers of people, in milliseconds. It does not count towards timeouts and budgets.</summary>
+    /// <summary>The total time that the task has slept or waited for answers of users, in milliseconds. It does not count towards timeouts and budgets.</summary>
     public long WaitedForPersonUntil(long now)
     {
         // Earlier versions set only the second one.

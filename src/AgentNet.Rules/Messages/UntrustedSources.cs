@@ -14,7 +14,7 @@ public sealed partial class UntrustedSources
 
     /// <exception cref="ArgumentException">A name is empty.</exception>
     internal static UntrustedSources? Of(IEnumerable<string> names) => Add(known: null, names.Select(name => string.IsNullOrWhiteSpace(name)
-        ? throw new ArgumentException("An untrusted source has no name. Give it one that people understand, such as \"mail\".", nameof(names))
+        ? throw new ArgumentException("An untrusted source has no name. Give it one that approvers understand, such as \"mail\".", nameof(names))
         : string.Concat(name.Trim().EnumerateRunes().Where(rune => !Rune.IsControl(rune)).Take(MaxNameLength))));
 
     /// <summary>Returns <paramref name="known"/> itself if it would not change.</summary>

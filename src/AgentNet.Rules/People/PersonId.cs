@@ -16,7 +16,7 @@ internal static partial class PersonId
 
     public static bool IsValid(string person) => person.Length <= MaxLength && !string.IsNullOrWhiteSpace(person) && !person.Any(char.IsControl);
 
-    public static string Advice => $"The id of a person has 1 to {MaxLength} characters, and no control characters. Use the id of their account.";
+    public static string Advice => $"The id of a user has 1 to {MaxLength} characters, and no control characters. Use the id of their account.";
 
     public static string MarkOf(string person) =>
         person == "" ? "" : $"p{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(person)).AsSpan(0, HashBytes))}";

@@ -22,7 +22,7 @@ internal sealed class AgentLimit(TimeProvider clock)
         var size = Math.Min(request.Size, own + Math.Max(0, request.MaxAgents - total));
         if (size < request.MinSize)
         {
-            return new Problem("too-many-agents", $"The network has {total} of at most {request.MaxAgents} agents, and no room for "
+            return new Problem("too-many-agents", $"The cluster has {total} of at most {request.MaxAgents} agents, and no room for "
                 + $"{request.MinSize - own} more. Stop workers, make a pool smaller, or raise AgentNet:MaxAgents.");
         }
 

@@ -14,14 +14,14 @@ public sealed class BudgetOptions
     /// <summary>The maximum cost, in the currency of the models' prices.</summary>
     public double? Cost { get; set; }
 
-    /// <summary>The maximum time since the submission, without the time that people need for answers.</summary>
+    /// <summary>The maximum time since the submission, without the time that users need for answers.</summary>
     public TimeSpan? Time { get; set; }
 
     /// <summary>The maximum depth of sub-tasks.</summary>
     [Range(1, int.MaxValue)]
     public int? Depth { get; set; }
 
-    /// <summary>Whether to ask a person for more when the budget is used up. Otherwise the task ends with what it has.</summary>
+    /// <summary>Whether to ask a user for more when the budget is used up. Otherwise the task ends with what it has.</summary>
     public bool AskPerson { get; set; }
 
     internal Budget ToMessage() => new()

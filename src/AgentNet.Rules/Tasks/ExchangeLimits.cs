@@ -76,7 +76,7 @@ internal sealed class ExchangeLimits(TaskOptions options, Func<string, string> f
     public long LimitOf(OpenTask task) => LimitOf(findService(PoolOf(task)));
 
     public string? Explain(OpenTask task) => IsFull(task)
-        ? $"The nodes answer as many conversations as they may, {LimitOf(task)}. "
+        ? $"The nodes answer as many threads as they may, {LimitOf(task)}. "
             + "Start more nodes, or raise AgentNet:Tasks:MaxExchangesPerNode."
         : null;
 

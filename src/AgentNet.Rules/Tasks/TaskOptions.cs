@@ -23,7 +23,7 @@ public sealed class TaskOptions
     public int MaxSleeping { get; set; } = 10_000_000;
 
     /// <summary>
-    /// The part of MaxOpen, of a tenant's MaxOpen, and of the slots for conversations that one person may use. Their further requests are rejected with
+    /// The part of MaxOpen, of a tenant's MaxOpen, and of the slots for threads that one user may use. Their further requests are rejected with
     /// rate-limited. 1 means no limit. See docs/deploy/overload.md.
     /// </summary>
     [Range(0.0, 1.0, MinimumIsExclusive = true, ErrorMessage = "Give a number above 0 and up to 1, such as 0.1 for a tenth.")]
@@ -66,7 +66,7 @@ public sealed class TaskOptions
     [Range(1_000_000, long.MaxValue, ErrorMessage = "Give a number of bytes, at least 1000000.")]
     public long? MaxInputBytesPerNode { get; set; }
 
-    /// <summary>The number of conversations that answer on a node at the same time. By default one for each 2 MiB of its heap, and at most 1,000.</summary>
+    /// <summary>The number of threads that answer on a node at the same time. By default one for each 2 MiB of its heap, and at most 1,000.</summary>
     [Range(1, int.MaxValue)]
     public int? MaxExchangesPerNode { get; set; }
 
@@ -84,7 +84,7 @@ public sealed class TaskOptions
     [Range(typeof(TimeSpan), "00:00:01", "30.00:00:00")]
     public TimeSpan MaxModelWait { get; set; } = TimeSpan.FromHours(12);
 
-    /// <summary>The maximum number of tasks of a capability that run at the same time in the whole network, such as AgentNet:Tasks:Limits:translate=20.</summary>
+    /// <summary>The maximum number of tasks of a capability that run at the same time in the whole cluster, such as AgentNet:Tasks:Limits:translate=20.</summary>
     public Dictionary<string, int> Limits { get; set; } = [];
 
     /// <summary>Whether a task waits for room in its concurrency limits when its last sub-task has ended. Otherwise it may exceed them.</summary>
@@ -103,7 +103,7 @@ public sealed class TaskOptions
     /// <summary>The capabilities whose tasks stay on the version of the program that began them. See docs/deploy/versions.md.</summary>
     public string[] KeepVersion { get; set; } = [];
 
-    /// <summary>Whether a task sleeps while it waits for the answer of a person. Its method then runs again after the answer.</summary>
+    /// <summary>Whether a task sleeps while it waits for the answer of a user. Its method then runs again after the answer.</summary>
     public bool SleepOnQuestions { get; set; }
 
     /// <summary>Whether a task sleeps while it only waits for sub-tasks that sleep. Its method then runs again when one of them has ended.</summary>
@@ -122,7 +122,7 @@ public sealed class TaskOptions
     /// <summary>Whether a question that has lost a Task.WhenAny is withdrawn when its task falls asleep without awaiting it.</summary>
     public bool WithdrawLostQuestions { get; set; }
 
-    /// <summary>Whether all work that an agent begins keeps the person and all limits of its task, as sub-tasks do. See docs/secure/origin.md.</summary>
+    /// <summary>Whether all work that an agent begins keeps the user and all limits of its task, as sub-tasks do. See docs/secure/origin.md.</summary>
     public bool PassOrigin { get; set; }
 
     /// <summary>Whether the prompts of models and the stack traces of failures are stored, for `agentnet task ID --steps`. See docs/ai/steps.md.</summary>

@@ -44,7 +44,7 @@ public sealed partial class TaskQueue
         }
 
         if (step.IsUnpriced && allowances.FirstOrDefault(allowance => allowance.Cap.Options.Cost is not null) is { } inMoney)
-            return RefuseUnpriced($"The cap '{inMoney.Cap.Name}' is in money", step.What);
+            return RefuseUnpriced($"The quota '{inMoney.Cap.Name}' is in money", step.What);
 
         var shortest = request.AnyLength ? ShortestAnswer : Math.Min(ShortestAnswer, usualLength);
         if (request.AnyLength && isLimited) usage.OutputTokens = request.Longest > 0 ? request.Longest : int.MaxValue;

@@ -53,11 +53,11 @@ public static class TaskRequestRules
         if (request.Budget is { } budget && (budget.Tokens < 0 || budget.Cost < 0 || budget.Time < 0 || budget.Depth < 0))
             return new Problem("invalid-request", "A part of the budget is negative. Leave out limits that you do not need.");
         if (request.Agent.StartsWith('@') || request.Agent.EndsWith('@'))
-            return new Problem("invalid-request", $"'{request.Agent}' is not a conversation. Write it like 'greeter@alice'.");
+            return new Problem("invalid-request", $"'{request.Agent}' is not a thread. Write it like 'greeter@alice'.");
         if (request.Tags.Count > 0 && request.Tags.FirstOrDefault(tag => tag == "" || tag.Contains(',')) is { } wrong)
             return new Problem("invalid-request", $"'{wrong}' is not a tag. Give each tag on its own, without commas.");
         if (request.Agent.Length > MaxNameLength || request.BatchId.Length > MaxNameLength)
-            return new Problem("invalid-request", $"The name of the batch or conversation is too long. Use at most {MaxNameLength} characters.");
+            return new Problem("invalid-request", $"The name of the batch or thread is too long. Use at most {MaxNameLength} characters.");
         if (HasNul(request.Agent) || HasNul(request.BatchId) || HasNul(request.Name) || HasNul(request.Labels) || HasNul(request.Tags))
             return new Problem("invalid-request", "The agent, batch, name, a label or a tag contains the character U+0000. Remove it.");
         if (request.Dependencies.Count > 0 && request.Dependencies.FirstOrDefault(id => !IsValidId(id)) is { } unknown)

@@ -71,7 +71,7 @@ internal sealed class Timeline(TimeProvider clock)
     private static string Describe(TaskSlept slept, long at)
     {
         var ends = slept.AwaitedSignals.Select(signal => $"the signal {signal}").ToList();
-        if (slept.AwaitsQuestion) ends.Add(slept.MayLeaveMemory ? "a sub-task or question ends" : "a person answers");
+        if (slept.AwaitsQuestion) ends.Add(slept.MayLeaveMemory ? "a sub-task or question ends" : "a user answers");
         var wakeAt = DateTimeOffset.FromUnixTimeMilliseconds(slept.WakeAt);
         if (SignalRules.EndOfWait(wakeAt, DateTimeOffset.FromUnixTimeMilliseconds(at)) is not null) ends.Add(Format(wakeAt));
         return slept.StartsOver ? "starts over" : ends.Count == 0 ? "sleeps without a limit" : $"sleeps until {string.Join(" or ", ends)}";

@@ -149,7 +149,7 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
     {
         NodeWait.Of(regions.System).ThrowIfWaiting();
         if (AgentId.IsConversation(agent))
-            throw new AgentNetException("unknown-agent", $"'{agent}' is a conversation, which sleeps when idle and wakes up on any node. Name its agent instead: {AgentId.PoolOf(agent)}");
+            throw new AgentNetException("unknown-agent", $"'{agent}' is a thread, which sleeps when idle and wakes up on any node. Name its agent instead: {AgentId.PoolOf(agent)}");
 
         var agents = registry.View.Agents.Where(one => one.Id == agent || one.Name == agent).ToList();
         return agents.Count > 0 ? agents : throw new AgentNetException("unknown-agent", $"There is no agent '{agent}'{NearestName.Suggest(agent, [.. registry.View.Agents.Select(one => one.Name).Distinct()])}");

@@ -6,5 +6,5 @@ using AgentNet;
     "Choose another node. `agentnet cluster` shows which ones are up.")]
 [assembly: ErrorCode("agent-inactive", 200, "The agent is paused or drained",
     "Resume it with `agentnet agents resume`.")]
-[assembly: ErrorCode("too-many-agents", 409, "The network has its maximum of agents",
+[assembly: ErrorCode("too-many-agents", 409, "The cluster has its maximum of agents",
     "Stop workers, make a pool smaller with `agentnet scale`, or raise AgentNet:MaxAgents on all nodes.")]

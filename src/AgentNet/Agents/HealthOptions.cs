@@ -27,7 +27,7 @@ public sealed class HealthOptions
 
     /// <summary>
     /// Programs whose agents stay in the registry even longer, since an autoscaler starts their nodes only when they have tasks. Each is the
-    /// <see cref="AgentNetOptions.Service"/> of a program. All nodes of the network need the same list.
+    /// <see cref="AgentNetOptions.Service"/> of a program. All nodes of the cluster need the same list.
     /// </summary>
     public string[] KeepServices { get; set; } = [];
 

@@ -19,7 +19,7 @@ public sealed class NodeHealthCheck([OfNode] ActorSystem system, AgentCatalog ca
         var isWaiting = registry.IsUpdating ? missing.Count == catalog.Agents.Count() : missing.Count > 0;
         var problem = cluster.IsTerminated ? "The node is no longer a member."
             : NodeWait.Of(system).IsWaiting ? NodeWait.Status
-            : cluster.SelfMember.Status == MemberStatus.Removed ? "The node has not joined a network yet."
+            : cluster.SelfMember.Status == MemberStatus.Removed ? "The node has not joined a cluster yet."
             : cluster.SelfMember.Status != MemberStatus.Up ? $"The node is {cluster.SelfMember.Status}."
             : fitness.IsStopping ? "The node stops."
             : fitness.HasSteppedAside ? $"The node {fitness.Own.Condition}, and other nodes do its work."

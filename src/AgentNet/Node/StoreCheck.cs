@@ -14,7 +14,7 @@ internal sealed class StoreCheck([OfNode] ActorSystem system, TaskClient tasks, 
         var network = (await Retry.WhileAsync(() => tasks.GetStatisticsAsync(stop), IsTemporary, RetryDelay, stop)).StoreId;
         if (network == database.StoreId) return;
 
-        logger.LogCritical("This node uses another store than its network, and stops. Set AgentNet:Database, or on one machine AgentNet:DataFolder, to that of the network. (store-mismatch)");
+        logger.LogCritical("This node uses another store than its cluster, and stops. Set AgentNet:Database, or on one machine AgentNet:DataFolder, to that of the cluster. (store-mismatch)");
         await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterJoinUnsuccessfulReason.Instance);
     }
 

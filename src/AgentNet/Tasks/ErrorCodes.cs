@@ -15,16 +15,16 @@ using AgentNet;
 [assembly: ErrorCode("dependency-unknown", 422, "A task depends on one that does not exist",
     "Submit that one first, or both in one batch.")]
 [assembly: ErrorCode("budget-exceeded", 422, "The task has used up its budget, or has too many levels of sub-tasks",
-    "Give it a larger budget, or let it ask a person for more.")]
-[assembly: ErrorCode("cap-reached", 200, "The tenant or person has used up a cap on tokens or money",
-    "Try again in the next day or month, or raise the cap in AgentNet:Caps. `agentnet doctor` shows who has reached it.")]
-[assembly: ErrorCode("rate-limited", 429, "The tenant or person has sent more tasks or uploads than a cap allows, or the person has their share of open work",
-    "Submit again after the time in Retry-After, or when earlier work has ended. Or raise the cap in AgentNet:Caps, or AgentNet:Tasks:SharePerPerson.")]
-[assembly: ErrorCode("price-missing", 422, "A budget or cap is in money, and the model has no prices",
+    "Give it a larger budget, or let it ask a user for more.")]
+[assembly: ErrorCode("cap-reached", 200, "The tenant or user has used up a quota on tokens or money",
+    "Try again in the next day or month, or raise the quota in AgentNet:Caps. `agentnet doctor` shows who has reached it.")]
+[assembly: ErrorCode("rate-limited", 429, "The tenant or user has sent more tasks or uploads than a quota allows, or the user has their share of open work",
+    "Submit again after the time in Retry-After, or when earlier work has ended. Or raise the quota in AgentNet:Caps, or AgentNet:Tasks:SharePerPerson.")]
+[assembly: ErrorCode("price-missing", 422, "A budget or quota is in money, and the model has no prices",
     "Set Models:NAME:InputPrice and Models:NAME:OutputPrice, to 0 if the model is free. Or limit tokens instead.")]
 [assembly: ErrorCode("too-deep", 422, "The task has too many levels of sub-tasks",
     "Most likely agents hand the same work to each other: change their instructions or tools. If the depth is intended, raise AgentNet:Tasks:MaxDepth.")]
-[assembly: ErrorCode("dependency-cycle", 422, "Tasks wait for each other, or a task has returned to a network that it came from",
+[assembly: ErrorCode("dependency-cycle", 422, "Tasks wait for each other, or a task has returned to a cluster that it came from",
     "Remove one of the dependencies that the message lists, or one of the capabilities in AgentNet:Uplink:Offer.")]
 [assembly: ErrorCode("parent-ended", 409, "The task that submitted this one has ended",
     "Nothing: the result is no longer needed.")]
@@ -44,7 +44,7 @@ using AgentNet;
     "Try again in a moment. If this lasts, `agentnet doctor` says what is wrong: most likely the database does not answer, or its disk is full.")]
 [assembly: ErrorCode("coordinator-timeout", 503, "The coordinator does not answer",
     "Repeat the request with the same id. If this lasts, see `agentnet cluster` and `agentnet doctor`.")]
-[assembly: ErrorCode("outbox-unconfirmed", 409, "An entry of the outbox may have been sent longer ago than the network keeps ids",
+[assembly: ErrorCode("outbox-unconfirmed", 409, "An entry of the outbox may have been sent longer ago than the cluster keeps ids",
     "Retry the entry if its work was not done, and delete it otherwise.")]
 [assembly: ErrorCode("events-expired", 410, "These events are no longer kept",
     "Read the current state, then follow the events from now on.")]

@@ -160,7 +160,7 @@ public sealed class WorkerManager : ReceiveActor, IWithTimers
 
     private void Offer(RunAttempt run)
     {
-        if (Find(run.AgentId) is not { } worker) Reject(run, "unknown-agent", $"{run.AgentId} has left the network.");
+        if (Find(run.AgentId) is not { } worker) Reject(run, "unknown-agent", $"{run.AgentId} has left the cluster.");
         else if (worker.IsPaused) Reject(run, "agent-inactive", $"{run.AgentId} is paused.");
         else worker.Offer(run, Now);
     }
@@ -213,7 +213,7 @@ public sealed class WorkerManager : ReceiveActor, IWithTimers
         if (!worker.HasLeft) return;
 
         Context.Stop(worker.HealthMonitor);
-        foreach (var run in worker.TakeBack(TimeSpan.MaxValue)) Reject(run, "unknown-agent", $"{run.AgentId} has left the network.");
+        foreach (var run in worker.TakeBack(TimeSpan.MaxValue)) Reject(run, "unknown-agent", $"{run.AgentId} has left the cluster.");
         worker.HandOut(TimeSpan.MaxValue);
     }
 

@@ -95,7 +95,7 @@ internal static class WorkerRules
         if (!Names.IsValid(capability.Name))
             throw Invalid($"'{capability.Name}' is not the name of a capability. Use up to 100 letters, digits, '.', '_' and '-'.");
         if (capability.Name == Question.Capability)
-            throw Invalid($"The capability '{Question.Capability}' is reserved for questions to people. Choose another name.");
+            throw Invalid($"The capability '{Question.Capability}' is reserved for questions to users. Choose another name.");
         if (capability.Needs.FirstOrDefault(need => !ResourceAmount.TryParse(need, out _)) is { } unclear)
             throw Invalid($"'{capability.Name}' needs '{unclear}'. {ResourceAmount.Advice}");
         foreach (var schema in (string[])[capability.InputSchema, capability.OutputSchema])

@@ -16,7 +16,7 @@ public sealed class SettingWarningsTests : IDisposable
     [Theory]
     [InlineData("Caps:daily:For=person Caps:daily:Tokens=100", "move it to 'AgentNet:Caps'")]
     [InlineData("Tasks:Retention=1d", "move it to 'AgentNet:Tasks'")]
-    [InlineData("AgentNet:Caps:one:For=person AgentNet:Caps:one:Running=1 AgentNet:Caps:one:Capability=suport", "The cap 'one' names the capability 'suport'")]
+    [InlineData("AgentNet:Caps:one:For=person AgentNet:Caps:one:Running=1 AgentNet:Caps:one:Capability=suport", "The quota 'one' names the capability 'suport'")]
     [InlineData("AgentNet:Tasks:KeepVersion=suport", "Did you mean 'support'?")]
     [InlineData("AgentNet:Resources:gpu=1 AgentNet:Caps:a:For=tenant AgentNet:Caps:a:AtLimit=wait AgentNet:Caps:a:Resources:gpus=1", "Did you mean 'gpu'?")]
     [InlineData("Gateway:Clients:shop:Tenant=acme AgentNet:Tenants:acmee:Region=eu", "Did you mean 'acme'?")]

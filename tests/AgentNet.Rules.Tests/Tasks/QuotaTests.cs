@@ -78,7 +78,7 @@ public sealed class QuotaTests : TaskQueueTest
 
     [Theory]
     [InlineData("person", "", "2", "For=tenant")]
-    [InlineData("tenant", "day", "2", "a cap of their own")]
+    [InlineData("tenant", "day", "2", "a quota of their own")]
     [InlineData("tenant", "", "1.5", "'gpu=1.5'")]
     [InlineData("tenant", "", "-1", "'gpu=-1'")]
     public void A_wrong_quota_is_refused(string owner, string period, string amount, string advice)

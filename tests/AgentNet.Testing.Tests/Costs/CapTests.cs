@@ -96,9 +96,9 @@ public sealed class CapTests
     [InlineData("For=person Tasks=5", "needs Per")]
     [InlineData("For=person UploadBytes=5 Per=hour", "needs Per: day or month")]
     [InlineData("For=person UploadBytes=5 Per=day AtLimit=wait", "an upload cannot wait")]
-    [InlineData("For=person UploadBytes=5 Per=day Tokens=5", "a cap of their own")]
+    [InlineData("For=person UploadBytes=5 Per=day Tokens=5", "a quota of their own")]
     [InlineData("For=person Tasks=5 Per=minute AtLimit=ask", "cannot ask")]
-    [InlineData("For=person Tasks=5 Tokens=5 Per=day", "a cap of their own")]
+    [InlineData("For=person Tasks=5 Tokens=5 Per=day", "a quota of their own")]
     [InlineData("For=label Running=1", "the name of a Label")]
     public async Task A_wrong_cap_stops_the_start(string cap, string advice) =>
         (await Should.ThrowAsync<AgentNetException>(() => StartAsync(new CountingModel(), Cap(cap)))).Message.ShouldContain(advice);

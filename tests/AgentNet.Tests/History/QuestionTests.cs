@@ -24,7 +24,7 @@ public sealed class QuestionTests(WarningNode node, StrictNode strict) : IClassF
     {
         var (task, _) = await AskAndUpdateAsync(node, (context, task) => context.ApproveAsync(task.IsUpdated ? "Please check: Pay?" : "Pay?"), answer: "no");
 
-        (await task.UntilHeldAsync()).ShouldContain("A person has answered a question that the code no longer asks");
+        (await task.UntilHeldAsync()).ShouldContain("A user has answered a question that the code no longer asks");
         (await InboxOf(node).GetAsync(task.Id)).ShouldBeEmpty();
         await task.ReleaseAsync(reuse);
         if (!reuse) await InboxOf(node).AnswerAsync((await UntilAskedAsync(node, task, "Please check: Pay?")).Id, "yes");

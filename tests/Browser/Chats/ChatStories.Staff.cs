@@ -28,15 +28,15 @@ internal sealed partial class ChatStories
         await page.Locator(".failures a", new() { HasText = "find_parcel" }).WaitForAsync();
         await visitor.CheckAsync(pictures, "overview-chats");
 
-        await page.GetByRole(AriaRole.Link, new() { Name = "People" }).ClickAsync();
-        await page.GetByRole(AriaRole.Group, new() { Name = "People" }).GetByText("c-1042").WaitForAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Users" }).ClickAsync();
+        await page.GetByRole(AriaRole.Group, new() { Name = "Users" }).GetByText("c-1042").WaitForAsync();
         await visitor.CheckAsync(pictures, "people");
 
-        await page.GetByRole(AriaRole.Link, new() { Name = "Conversations" }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Threads" }).ClickAsync();
         await page.Locator("tr", new() { HasText = "The shade of my lamp" }).GetByRole(AriaRole.Link, new() { Name = "c-1042" }).WaitForAsync();
         await visitor.CheckAsync(pictures, "conversations");
 
-        await page.GetByLabel("Id of a person").FillAsync("c-1042");
+        await page.GetByLabel("Id of a user").FillAsync("c-1042");
         await page.Keyboard.PressAsync("Enter");
         await page.Locator("tr", new() { HasText = "Replace the lamp?" }).GetByText("the role staff").WaitForAsync();
         await page.Locator("tr", new() { HasText = "Shall I refund" }).GetByText("the customer").WaitForAsync();

@@ -50,7 +50,7 @@ internal static class OldReleaseStory
     public static async Task ExpectThisBuildRefusedAsync(Stage stage, NodeProcess node)
     {
         var log = await TryBuildAsync(stage, node, NodeProcess.ThisBuild, "release-too-old");
-        stage.Expect(!log.Contains("has joined the network"), "This release has joined the old nodes before it refused them.");
+        stage.Expect(!log.Contains("has joined the cluster"), "This release has joined the old nodes before it refused them.");
     }
 
     public static Task ExpectOldBuildRefusedAsync(Stage stage, NodeProcess node, string old) =>

@@ -11,7 +11,7 @@ internal static class CheckCommand
     {
         var program = new Argument<string[]>("PROGRAM")
         {
-            Description = "After --: the command that starts the new build, with the settings of the live network", Arity = ArgumentArity.OneOrMore,
+            Description = "After --: the command that starts the new build, with the settings of the live cluster", Arity = ArgumentArity.OneOrMore,
         };
         var command = new CliCommand(
             "check",

@@ -76,9 +76,9 @@ internal static class DevCommand
     /// <summary>Explains why a node stopped by itself, and what to do.</summary>
     internal static string ExplainEnd(string name, CoordinatedShutdown.Reason? reason) => reason switch
     {
-        CoordinatedShutdown.ClusterDowningReason => $"{name} has stopped: the other nodes could not reach it, and removed it from the network. Its tasks run there. Type the same command again to join them.",
+        CoordinatedShutdown.ClusterDowningReason => $"{name} has stopped: the other nodes could not reach it, and removed it from the cluster. Its tasks run there. Type the same command again to join them.",
         CoordinatedShutdown.ClusterJoinUnsuccessfulReason => $"{name} has stopped: it found too few other nodes. Start them, then type the same command again.",
-        CoordinatedShutdown.ClusterLeavingReason => $"{name} has left the network, as it was asked to. Type the same command again to bring it back.",
+        CoordinatedShutdown.ClusterLeavingReason => $"{name} has left the cluster, as it was asked to. Type the same command again to bring it back.",
         _ => $"{name} has stopped by itself. Type the same command again with --verbose to see why.",
     };
 }

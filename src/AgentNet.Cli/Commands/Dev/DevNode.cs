@@ -36,7 +36,7 @@ internal sealed class DevNode(string name, Uri url, string dataFolder, string[] 
 
             var pause = exitCode == AgentNetHosting.DownedExitCode ? TimeSpan.Zero : PauseAfterKill;
             tell(pause == TimeSpan.Zero
-                ? $"{name} was removed from the network, since the others could not reach it. It restarts now."
+                ? $"{name} was removed from the cluster, since the others could not reach it. It restarts now."
                 : $"{name} ended with exit code {exitCode}, and restarts in {pause.TotalSeconds} s.");
             await Task.Delay(pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (stop.IsCancellationRequested) return ExitCode.Done;

@@ -83,7 +83,7 @@ internal static class NodeChecks
         }
         catch (AgentNetHttpException old) when (old.Code == "no-such-path")
         {
-            return [Finding.Warning("network", "the node has an earlier version, which does not check its network", "Update it.")];
+            return [Finding.Warning("network", "the node has an earlier version, which does not check its cluster", "Update it.")];
         }
     }
 

@@ -69,7 +69,7 @@ internal static class MoveCommand
             await context.RunAsync(mover => movedTo = mover.Reopen(context.Options));
             context.Print(
                 new { movedTo },
-                $"Reopened, as it was at the move. Never start a node on {SafeText.Of(movedTo)} again: both networks would do the same work.");
+                $"Reopened, as it was at the move. Never start a node on {SafeText.Of(movedTo)} again: both clusters would do the same work.");
         });
         return command;
     }

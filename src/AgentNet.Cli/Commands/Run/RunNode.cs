@@ -85,7 +85,7 @@ internal sealed class RunNode(CommandContext context, WorkflowFile workflow, Run
     private async Task<RunResource> SubmitAsync(WorkflowBody request)
     {
         if (request.Region is { Length: > 0 } region && _own is not null && _own.Services.GetRequiredService<AgentNetOptions>().Region != region)
-            throw new AgentNetException("invalid-input", $"The node that this command has started is not in the region '{region}'. Name a network with --url.");
+            throw new AgentNetException("invalid-input", $"The node that this command has started is not in the region '{region}'. Name a cluster with --url.");
 
         await OnlyOption.CheckAsync(context, request.Only);
         var submitted = await context.PostAsync<SubmittedTask>("/v1/workflows", request);

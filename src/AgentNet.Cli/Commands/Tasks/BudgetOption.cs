@@ -11,7 +11,7 @@ internal static partial class BudgetOption
     public static Option<string[]> Create(string purpose) => new("--budget")
     {
         HelpName = "LIMIT",
-        Description = $"{purpose}: tokens=20000, cost=0.5, minutes=10, depth=2; may be repeated. With ask-person a person is asked for more",
+        Description = $"{purpose}: tokens=20000, cost=0.5, minutes=10, depth=2; may be repeated. With ask-person a user is asked for more",
     };
 
     public static BudgetBody? Read(string[]? limits) => limits is null or [] ? null : limits

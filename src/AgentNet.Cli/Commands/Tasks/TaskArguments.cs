@@ -26,8 +26,8 @@ internal sealed class TaskArguments
     private readonly Option<string[]> _budget = BudgetOption.Create("A limit for the task and its sub-tasks");
     private readonly Option<string[]> _needs = new("--needs") { HelpName = "AMOUNT", Description = "A resource that the task needs on its node, such as gpu=1 or memory=4Gi; may be repeated" };
     private readonly Option<bool> _literal = new("--literal") { Description = "Takes the input as it is: {\"$from\":\"ID\"} is data, not the result of another task" };
-    private readonly Option<string?> _name = new("--name") { HelpName = "TEXT", Description = "A title for people" };
-    private readonly Option<string?> _person = new("--person") { HelpName = "ID", Description = "The person to whom the task belongs" };
+    private readonly Option<string?> _name = new("--name") { HelpName = "TEXT", Description = "A title to display" };
+    private readonly Option<string?> _person = new("--person") { HelpName = "ID", Description = "The user to whom the task belongs" };
     private readonly Option<string[]> _labels =
         new("--label") { HelpName = "NAME=VALUE", Description = "A label by which the task can be found; may be repeated" };
     private readonly Option<string[]> _tags = new("--tag") { HelpName = "TAG", Description = "A tag that the agent must have; may be repeated" };

@@ -8,7 +8,7 @@ internal sealed class TaskFilters(string exampleStates)
     private readonly Option<string?> _capability = new("--capability") { HelpName = "NAME", Description = "Only tasks for this capability" };
     private readonly Option<string?> _label =
         new("--label") { HelpName = "NAME=VALUE", Description = "Only tasks with this label, such as schedule=morning-report" };
-    private readonly Option<string?> _person = new("--person") { HelpName = "ID", Description = "Only tasks of this person" };
+    private readonly Option<string?> _person = new("--person") { HelpName = "ID", Description = "Only tasks of this user" };
 
     public Option<string?> State { get; } = new("--state") { HelpName = "STATES", Description = $"Only tasks in these states, such as {exampleStates}" };
 

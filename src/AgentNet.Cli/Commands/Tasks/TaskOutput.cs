@@ -89,7 +89,7 @@ internal static class TaskOutput
 
     private static string ProgressOf(TaskResource task) => Markup.Escape(SafeText.OfLine(ExplainHold(task) ?? task switch
     {
-        { AsksPersonSince: not null } => $"{task.Capability} waits for a person: agentnet inbox",
+        { AsksPersonSince: not null } => $"{task.Capability} waits for a user: agentnet inbox",
         { AsleepSince: not null } => $"{task.Capability} {WaitingReason.OfSleep(task)}",
         { Progress: { } progress } => $"{task.Capability} {progress.Fraction:P0} {progress.Message}",
         _ => $"{task.Capability} is {StateOf(task)}",

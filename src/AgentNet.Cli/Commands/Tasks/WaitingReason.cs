@@ -13,7 +13,7 @@ internal static class WaitingReason
     public static string? OfSleep(TaskResource task) => task is not { AsleepSince: not null, RetryAt: { } until } ? null : task switch
     {
         { AwaitedSignals: { } signals } => $"waits for {string.Join(" or ", signals)}{(until < DateTimeOffset.UtcNow + (SignalRules.LongestWait / 2) ? $" until {PlainTime.Describe(until)}" : "")}",
-        { AsksPersonSince: not null } when SignalRules.EndOfWait(until, DateTimeOffset.UtcNow) is null => "waits for a person",
+        { AsksPersonSince: not null } when SignalRules.EndOfWait(until, DateTimeOffset.UtcNow) is null => "waits for a user",
         { AwaitsSubTask: true } when SignalRules.EndOfWait(until, DateTimeOffset.UtcNow) is null => "sleeps until a sub-task ends",
         _ when SignalRules.EndOfWait(until, DateTimeOffset.UtcNow) is null => "sleeps without a limit",
         { Attempt: 0 } => $"starts on {PlainTime.Describe(until)}",
@@ -27,7 +27,7 @@ internal static class WaitingReason
         if (OfSleep(task) is { } sleep) return sleep;
         if (task.WaitsFor is { } limit) return limit;
         if (task.State != TaskState.Pending || task.RetryAt is not null) return null;
-        if (task.Capability == Question.Capability) return "no person has answered yet. See agentnet inbox";
+        if (task.Capability == Question.Capability) return "no user has answered yet. See agentnet inbox";
 
         var agents = (await context.GetAsync<AgentPageResource>("/v1/agents", ("capability", task.Capability), ("status", "any"))).Agents;
         if (agents.Count == 0) return "no agent offers this capability any more. The task waits for one that does";

@@ -10,7 +10,7 @@ namespace AgentNet;
 public static class DataProtectionHosting
 {
     /// <summary>
-    /// Keeps the keys in the store of the network, so that each node accepts the login cookies and antiforgery tokens of the others, also after an
+    /// Keeps the keys in the store of the cluster, so that each node accepts the login cookies and antiforgery tokens of the others, also after an
     /// update. They are encrypted if the node has seal keys.
     /// </summary>
     /// <example><code>builder.Services.AddDataProtection().PersistKeysToAgentNet();</code></example>

@@ -31,7 +31,7 @@ internal static class TenantAccess
         {
             var problem = new Problem(
                 "not-allowed",
-                $"This concerns the whole network, and this client belongs to the tenant '{tenant}'. Use the key of a client without a tenant.");
+                $"This concerns the whole cluster, and this client belongs to the tenant '{tenant}'. Use the key of a client without a tenant.");
             await ProblemFilter.Answer(problem).ExecuteAsync(http);
             return;
         }

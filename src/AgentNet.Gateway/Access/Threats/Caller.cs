@@ -40,7 +40,7 @@ internal readonly record struct Caller(CallerKind Kind, string Id, string Tenant
         CallerKind.UnnamedKey => $"the keys without a name that have the role {Id}",
         CallerKind.Client => $"the client '{Id}'",
         CallerKind.Token => $"the subject '{Id}'",
-        CallerKind.Person => Application is null ? "a person" : $"a person of the client '{Application}'",
+        CallerKind.Person => Application is null ? "a user" : $"a user of the client '{Application}'",
         _ => "unidentified callers",
     };
 }

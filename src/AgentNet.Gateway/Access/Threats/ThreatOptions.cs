@@ -21,7 +21,7 @@ public sealed class ThreatOptions
     /// <summary>The clients that an alert suspends: names in Gateway:Clients, or subjects of tokens. List none that passes on requests of others.</summary>
     public string[] SuspendClients { get; set; } = [];
 
-    /// <summary>Whether an alert about a person suspends that person.</summary>
+    /// <summary>Whether an alert about a user suspends that user.</summary>
     public bool SuspendPeople { get; set; }
 
     /// <summary>How long a suspension lasts.</summary>
@@ -36,7 +36,7 @@ public sealed class ThreatOptions
             if (client is null && gateway.JwtAuthority is null)
                 yield return $"Gateway:Threats:SuspendClients contains '{name}', which is not in Gateway:Clients. Correct the name.";
             if (client is { SpeaksForPeople: true })
-                yield return $"Gateway:Threats:SuspendClients cannot contain '{name}': one of its people could lock out all others. Set SuspendPeople instead.";
+                yield return $"Gateway:Threats:SuspendClients cannot contain '{name}': one of its users could lock out all others. Set SuspendPeople instead.";
         }
     }
 }

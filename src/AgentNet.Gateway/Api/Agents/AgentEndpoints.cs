@@ -49,19 +49,19 @@ internal static class AgentEndpoints
             await agents.MoveAsync(id, (await GatewayJson.ReadAsync<MoveBody>(http)).Node, http.RequestAborted)).Accepts<MoveBody>("application/json");
         api.MapGet("/capabilities", FindCapabilitiesAsync).ForTenants()
             .WithQuery([ApiParameter.Text("search", "What you want to do, in plain words."), .. ApiParameter.Page])
-            .WithSummary("Lists the capabilities of the network by name. With ?search= and a request in plain words, the best fit comes first, with the reason.");
+            .WithSummary("Lists the capabilities of the cluster by name. With ?search= and a request in plain words, the best fit comes first, with the reason.");
         api.MapGet("/conversations", FindConversationsAsync).ForTenants().ForPeople()
             .WithQuery(
-                ApiParameter.Text("agent", "Only conversations of this agent."),
-                ApiParameter.Text("after", "The id of the last conversation that the client has."),
-                ApiParameter.Text("order", "id, which is the default, or newest for the conversation with the latest turn first."),
-                ApiParameter.Text("pageToken", "With order=newest: the pageToken of the last conversation that the client has."),
+                ApiParameter.Text("agent", "Only threads of this agent."),
+                ApiParameter.Text("after", "The id of the last thread that the client has."),
+                ApiParameter.Text("order", "id, which is the default, or newest for the thread with the latest turn first."),
+                ApiParameter.Text("pageToken", "With order=newest: the pageToken of the last thread that the client has."),
                 ApiParameter.PageSize)
-            .WithSummary("Lists conversations by id, or with ?order=newest the newest first. With ?agent, only those of one agent.");
+            .WithSummary("Lists threads by id, or with ?order=newest the newest first. With ?agent, only those of one agent.");
         api.MapPost("/agents/{id}/forget", async (string id, ConversationClient conversations, CancellationToken stop) =>
                 ForgottenResource.Of(id, await conversations.ForgetAndReportAsync(id, stop)))
             .ForTenants()
-            .WithSummary("Deletes a conversation such as writer@alice with its tasks. The answer lists what remains, such as backups.");
+            .WithSummary("Deletes a thread such as writer@alice with its tasks. The answer lists what remains, such as backups.");
 
         RouteHandlerBuilder MapCommand(string verb, string summary, Func<string, HttpContext, AgentClient, Task<IReadOnlyList<RegisteredAgent>>> command) => api
             .MapPost($"/agents/{{id}}/{verb}", async (string id, HttpContext http, AgentClient agents, AgentRegistry registry, DescriptorStore descriptors) =>

@@ -19,9 +19,9 @@ internal static class TranscriptEndpoints
             .WithQuery(
                 ApiParameter.Number("pageSize", $"The number of exchanges to return, from 1 to {TranscriptClient.MaxLimit}. The default is {PageSize}."),
                 ApiParameter.Text("pageToken", "The nextPageToken of the previous page, to get the exchanges before it."))
-            .WithSummary("Returns the newest exchanges of a conversation such as support@alice, oldest first, with reasoning, calls and results.");
+            .WithSummary("Returns the newest exchanges of a thread such as support@alice, oldest first, with reasoning, calls and results.");
         api.MapGet("/conversations/{id}/files/{file}", GetFileAsync).Requires(Permission.Operate).AuditReads()
-            .WithSummary("Returns a file of a conversation, by the fileId in its transcript.")
+            .WithSummary("Returns a file of a thread, by the fileId in its transcript.")
             .Produces<byte[]>(contentType: "application/octet-stream")
             .ProducesProblem(StatusCodes.Status404NotFound);
     }
@@ -49,6 +49,6 @@ internal static class TranscriptEndpoints
         var name = conversation.Split('@')[0];
         var agent = await http.RequestServices.GetRequiredService<AgentLookup>().FindAsync(name, http.RequestAborted);
         if (agent?.Name != name || !agent.Capabilities.All(capability => http.User.MayUse(capability.Name)))
-            throw new AgentNetException(Problem.NotAllowed, $"The client may not use all capabilities of '{name}', so it may not read its conversations.");
+            throw new AgentNetException(Problem.NotAllowed, $"The client may not use all capabilities of '{name}', so it may not read its threads.");
     }
 }

@@ -76,7 +76,7 @@ internal static class ActorEndpoints
             return entity?.Subject is null ? null : new EntityResource(id, shard, NodeId.NameOf(member));
         }));
         return found.FirstOrDefault(entity => entity is not null)
-            ?? throw new AgentNetException("unknown-agent", $"No agent '{id}' runs in the region {region}. A conversation starts with its next message.");
+            ?? throw new AgentNetException("unknown-agent", $"No agent '{id}' runs in the region {region}. A thread starts with its next message.");
     }
 
     /// <summary>Returns all regions, each with the program whose nodes host it.</summary>

@@ -46,7 +46,7 @@ internal static class ClusterEndpoints
             .WithQuery(ApiParameter.Text("address", "The address of a member, such as akka.tcp://agentnet@10.0.0.7:4053."))
             .WithSummary("Lets this node join the cluster of ?address, such as akka.tcp://agentnet@10.0.0.7:4053, after it has found none of its seeds.");
         api.MapGet("/network", (HttpContext http, NetworkHost network) => network.Invite(AccessHandler.IsLocalClient(http)))
-            .WithSummary("What another node needs to join this network.");
+            .WithSummary("What another node needs to join this cluster.");
     }
 
     internal static ClusterResource View(Akka.Cluster.Cluster cluster, AgentRegistry registry)
@@ -170,7 +170,7 @@ internal static class ClusterEndpoints
     {
         var (cluster, address) = (Akka.Cluster.Cluster.Get(system), Query.Of(http).Text("address"));
         if (cluster.State.Members.Count > 0)
-            throw new AgentNetException("already-member", "This node belongs to a network. Stop it, and start it with --join to move it to another one.");
+            throw new AgentNetException("already-member", "This node belongs to a cluster. Stop it, and start it with --join to move it to another one.");
         if (!ActorPath.TryParseAddress(address, out var seed) || seed.Host is null)
             throw Query.Invalid($"address is '{address}'. Write it like akka.tcp://agentnet@10.0.0.7:4053.");
 

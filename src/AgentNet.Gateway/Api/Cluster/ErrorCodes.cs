@@ -8,7 +8,7 @@ using AgentNet;
     "List the regions with `agentnet pbm cluster-sharding regions`.")]
 [assembly: ErrorCode("unknown-actor", 404, "The node has no such actor",
     "List its actors with `agentnet pbm actor hierarchy`.")]
-[assembly: ErrorCode("already-member", 409, "The node belongs to a network already",
+[assembly: ErrorCode("already-member", 409, "The node belongs to a cluster already",
     "To move it to another one, stop it and start it with --join.")]
 [assembly: ErrorCode("still-busy", 504, "The node still has running tasks",
     "It accepts no new ones. Repeat the request to keep waiting.")]

@@ -20,7 +20,7 @@ internal static class DiagnosisEndpoints
         var api = routes.MapTopic("cluster", Permission.Operate);
         api.MapGet("/findings", FindAsync)
             .WithQuery(ApiParameter.Flag("settings", "Whether to include unsafe settings of the node that answers."))
-            .WithSummary("What is wrong with the network now, and what to do about it, the worst first. An empty list when nothing is wrong.");
+            .WithSummary("What is wrong with the cluster now, and what to do about it, the worst first. An empty list when nothing is wrong.");
     }
 
     // Settings are reported only on request, since monitors raise an alert for a list that is not empty.

@@ -22,7 +22,7 @@ internal static class InboxEndpoints
                 ApiParameter.PageSizeOrAll,
                 ApiParameter.Number("after", "The number of the last question of the previous page."),
                 ApiParameter.Text("id", "Only the question with this id."))
-            .WithSummary("Lists the questions that wait for a person, oldest first.");
+            .WithSummary("Lists the questions that wait for a user, oldest first.");
         api.MapGet("/decisions", ListDecisionsAsync).Requires(Permission.Use)
             .WithQuery(
                 ApiParameter.Number("pageSize", "The number of decisions to return, from 1 to 1000."),

@@ -15,10 +15,10 @@ internal static class PeopleEndpoints
     {
         var api = routes.MapTopic("people", Permission.Use).ForTenants();
         api.MapPost("/people/tokens", CreateTokenAsync).AuditOnlyRefusals()
-            .WithSummary("Creates a short token, with which the page of a person calls one agent. The client must speak for people, or have the role full.")
+            .WithSummary("Creates a short token, with which the page of a user calls one agent. The client must speak for users, or have the role full.")
             .Accepts<PersonTokenBody>("application/json");
         api.MapPost("/people/forget", ForgetAsync).Requires(Permission.Operate)
-            .WithSummary("Deletes all conversations and tasks of a person. The answer lists what remains, such as backups.")
+            .WithSummary("Deletes all threads and tasks of a user. The answer lists what remains, such as backups.")
             .Accepts<ForgetPersonBody>("application/json");
     }
 

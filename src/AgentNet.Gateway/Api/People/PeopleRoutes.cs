@@ -70,7 +70,7 @@ internal static class PeopleRoutes
 
         throw new AgentNetException(
             "person-required",
-            $"Sign in first. A program sends a short token, or the key of a client that speaks for people with the header {PersonSignIn.Header}.");
+            $"Sign in first. A program sends a short token, or the key of a client that speaks for users with the header {PersonSignIn.Header}.");
     }
 
     /// <summary>A browser sends its cookies with the requests of any site's pages. Only a page that may read answers can send a token.</summary>

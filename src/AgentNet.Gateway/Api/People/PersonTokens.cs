@@ -5,7 +5,7 @@ using Google.Protobuf;
 
 namespace AgentNet.People;
 
-/// <summary>Creates short tokens, with which the page of a person calls one agent on any node. See docs/secure/people.md.</summary>
+/// <summary>Creates short tokens, with which the page of a user calls one agent on any node. See docs/secure/people.md.</summary>
 public sealed class PersonTokens
 {
     // A token must fit into a header. Proxies usually allow 8 KB.
@@ -26,9 +26,9 @@ public sealed class PersonTokens
         _clock = clock;
     }
 
-    /// <summary>Creates a token for a person of the current tenant.</summary>
-    /// <param name="person">The id of the person, such as <see cref="CurrentPerson.IdOf"/> returns.</param>
-    /// <param name="agent">The name of the only agent to which the person can give tasks.</param>
+    /// <summary>Creates a token for a user of the current tenant.</summary>
+    /// <param name="person">The id of the user, such as <see cref="CurrentPerson.IdOf"/> returns.</param>
+    /// <param name="agent">The name of the only agent to which the user can give tasks.</param>
     public Task<PersonToken> CreateAsync(string person, string agent, PersonTokenOptions? options = null, CancellationToken cancellationToken = default) =>
         CreateAsync(person, agent, options ?? new PersonTokenOptions(), client: null, cancellationToken);
 
@@ -38,13 +38,13 @@ public sealed class PersonTokens
     {
         if (!PersonId.IsValid(person ?? "")) throw Invalid(PersonId.Advice);
         if (Tenant.Current.Person != person || options.Roles?.Except(Tenant.Current.Roles).Any() == true)
-            Tenant.Current.RefusePerson("create a token for another person or role");
+            Tenant.Current.RefusePerson("create a token for another user or role");
 
         var lifetime = options.Lifetime ?? (DefaultLifetime < _gateway.MaxTokenLifetime ? DefaultLifetime : _gateway.MaxTokenLifetime);
         if (lifetime < TimeSpan.FromSeconds(1) || lifetime > _gateway.MaxTokenLifetime)
             throw Invalid($"A token lasts from a second to {_gateway.MaxTokenLifetime}. For a longer time, raise Gateway:MaxTokenLifetime.");
         if (string.IsNullOrEmpty(agent) || (await _agents.DescribeAsync(agent, cancellationToken))?.Name != agent)
-            throw new AgentNetException("unknown-agent", $"There is no agent '{agent}'. Name one without a number or a conversation, such as support.");
+            throw new AgentNetException("unknown-agent", $"There is no agent '{agent}'. Name one without a number or a thread, such as support.");
 
         var task = new TaskRequest { Capability = agent };
         new TaskCallOptions { Id = "token", Only = options.Only, Budget = options.Budget }.ApplyTo(task);

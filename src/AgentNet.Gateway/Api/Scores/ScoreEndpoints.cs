@@ -14,13 +14,13 @@ internal static class ScoreEndpoints
     {
         var api = routes.MapTopic("tasks", Permission.Use).ForTenants();
         api.MapGet("/tasks/{id}/scores", GetAsync).ForPeople()
-            .WithSummary("Returns the scores of a task, each with its source. A person gets only their own vote.")
+            .WithSummary("Returns the scores of a task, each with its source. A user gets only their own vote.")
             .ProducesProblem(StatusCodes.Status404NotFound);
         api.MapPost("/tasks/{id}/scores", AddAsync).AuditOnlyRefusals()
             .WithSummary("Gives an ended task a score from 0 to 1, whose source is code or model. It replaces a score with the same name.")
             .Accepts<ScoreBody>("application/json", "*/*").ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status409Conflict);
         api.MapPost("/tasks/{id}/vote", VoteAsync).ForPeople().AuditOnlyRefusals()
-            .WithSummary("Records the vote of the person who got the answer: up, down, or none to take it back.")
+            .WithSummary("Records the vote of the user who got the answer: up, down, or none to take it back.")
             .Accepts<VoteBody>("application/json", "*/*").ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status409Conflict);
     }
 

@@ -40,7 +40,7 @@ public sealed record TaskBody(
         };
         return this == harmless ? this : throw new AgentNetException(
             "not-allowed",
-            "A person can set only capability, input, id, name, agent, dependencies, onDependencyFailure, only, literalInput, "
+            "A user can set only capability, input, id, name, agent, dependencies, onDependencyFailure, only, literalInput, "
             + "and tokens, cost and timeMs of the budget. Leave out the other fields.");
     }
 

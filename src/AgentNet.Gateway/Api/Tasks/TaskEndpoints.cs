@@ -31,7 +31,7 @@ internal static class TaskEndpoints
                 State,
                 ApiParameter.Text("capability", "Only tasks for this capability."),
                 ApiParameter.Text("agent", "Only tasks of this agent."),
-                ApiParameter.Text("person", "Only tasks of this person."),
+                ApiParameter.Text("person", "Only tasks of this user."),
                 ApiParameter.Text("idPrefix", "Only tasks whose ids begin with this, without their sub-tasks. It never matches across tenants."),
                 ApiParameter.Text("batch", "Only tasks of this batch."),
                 ApiParameter.Text("run", "Only tasks of this run of a workflow."),

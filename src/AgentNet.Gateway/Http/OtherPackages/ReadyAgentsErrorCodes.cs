@@ -31,9 +31,9 @@ using AgentNet;
     "Take times and ids from context.GetUtcNow() and context.NewGuid(), and read other changing data in a step.")]
 [assembly: ErrorCode("workflow-failure-ignored", 200, "The task's method has returned, although its framework workflow failed after ResumeAsync",
     "ResumeAsync does not throw. Look for a WorkflowErrorEvent among the events of the run, and throw its exception to retry the task.")]
-[assembly: ErrorCode("team-changed", 200, "A node of 0.3 could not continue a conversation that began with a team of other members, ids or edges",
-    "Send the message again once all nodes run 0.4 or later, which rebuild the conversation from its messages.")]
-[assembly: ErrorCode("session-rebuilt", 200, "A changed agent cannot read its earlier sessions, so its conversations go on from their messages",
+[assembly: ErrorCode("team-changed", 200, "A node of 0.3 could not continue a thread that began with a team of other members, ids or edges",
+    "Send the message again once all nodes run 0.4 or later, which rebuild the thread from its messages.")]
+[assembly: ErrorCode("session-rebuilt", 200, "A changed agent cannot read its earlier sessions, so its threads go on from their messages",
     "Nothing, unless providers, executors or functions keep data in the session that must survive. Keep such data in a store of your own.")]
-[assembly: ErrorCode("port-unanswered", 200, "A hosted team has stopped at a RequestPort, where no person is asked",
+[assembly: ErrorCode("port-unanswered", 200, "A hosted team has stopped at a RequestPort, where no user is asked",
     "Use a function that needs approval, or run the workflow with RunWorkflowAsync and answer its requests.")]

@@ -110,7 +110,7 @@ internal sealed class AccountEndpoints(OAuthAccounts accounts, InboxClient inbox
     /// <summary>The person sees no details of this error, so the log has them.</summary>
     private AgentNetException Report(string reason)
     {
-        logger.LogWarning("A person cannot connect their account. {Reason}", reason);
+        logger.LogWarning("A user cannot connect their account. {Reason}", reason);
         return new AgentNetException("connection-failed", reason);
     }
 }

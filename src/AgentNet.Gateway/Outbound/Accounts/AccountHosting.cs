@@ -5,11 +5,11 @@ using AgentNet.Tasks.People;
 
 namespace AgentNet;
 
-/// <summary>Lets people connect their accounts at other services, so that tools can act as them. See docs/secure/oauth.md.</summary>
+/// <summary>Lets users connect their accounts at other services, so that tools can act as them. See docs/secure/oauth.md.</summary>
 public static class AccountHosting
 {
     /// <summary>
-    /// Maps the accounts of the signed-in person: their list at PREFIX, the link at PREFIX/NAME/connect, the return from the OAuth provider at
+    /// Maps the accounts of the signed-in user: their list at PREFIX, the link at PREFIX/NAME/connect, the return from the OAuth provider at
     /// PREFIX/NAME/callback, and DELETE PREFIX/NAME. It does not need <c>MapAgentNet</c>.
     /// </summary>
     /// <param name="app">The application.</param>

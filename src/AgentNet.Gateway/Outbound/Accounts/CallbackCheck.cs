@@ -25,7 +25,7 @@ internal sealed class CallbackCheck(OAuthAccounts accounts, IHostApplicationLife
             if (Prefixes.Exists(prefix => needed.EndsWith(prefix.Trim('/'), StringComparison.OrdinalIgnoreCase))) continue;
 
             logger.LogWarning(
-                "People cannot connect their accounts: {Section}:{Name}:RedirectUrl leads to no route of this program. Unless another one serves it, call "
+                "Users cannot connect their accounts: {Section}:{Name}:RedirectUrl leads to no route of this program. Unless another one serves it, call "
                 + "app.MapAgentAccounts(\"{Prefix}\").",
                 ConnectionOptions.Section, name, needed);
         }

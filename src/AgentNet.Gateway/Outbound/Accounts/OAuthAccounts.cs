@@ -123,7 +123,7 @@ internal sealed class OAuthAccounts(
         }
         catch (HttpRequestException failure)
         {
-            logger.LogWarning("The tokens of a person were deleted, but not revoked. {Reason}", failure.Message);
+            logger.LogWarning("The tokens of a user were deleted, but not revoked. {Reason}", failure.Message);
         }
     }
 

@@ -124,13 +124,13 @@ internal sealed class OAuthClient
         if (hasLostClient) _registration.Forget(details.Client!);
         if (error.EndsGrant || hasLostClient)
         {
-            _logger.LogInformation("The grant of a person for '{Name}' has ended, so they are asked again: {Error}", Name, error);
+            _logger.LogInformation("The grant of a user for '{Name}' has ended, so they are asked again: {Error}", Name, error);
             return null;
         }
 
-        _logger.LogWarning("The OAuth provider of '{Name}' has not refreshed a token, and the person keeps their grant: {Error}", Name, error);
+        _logger.LogWarning("The OAuth provider of '{Name}' has not refreshed a token, and the user keeps their grant: {Error}", Name, error);
         throw _http.Fail(
-            error.Summary, $"If that lasts, check {_http.Section}. If it affects one person only, they can connect again at {new Uri(RedirectUrl, "connect")}");
+            error.Summary, $"If that lasts, check {_http.Section}. If it affects one user only, they can connect again at {new Uri(RedirectUrl, "connect")}");
     }
 
     /// <summary>Does nothing if the provider names no endpoint for it.</summary>
@@ -186,7 +186,7 @@ internal sealed class OAuthClient
 
         var expected = _settings.Issuer?.OriginalString ?? provider.Issuer;
         if (issuer is null ? (await ReadMetadataAsync(details)).AuthorizationResponseIssParameterSupported : !ProviderMetadata.IsSameIssuer(issuer, expected))
-            throw _http.Fail($"a person has returned from the issuer '{OAuthError.Clean(issuer)}' instead of '{OAuthError.Clean(expected)}'");
+            throw _http.Fail($"a user has returned from the issuer '{OAuthError.Clean(issuer)}' instead of '{OAuthError.Clean(expected)}'");
     }
 
     /// <summary>Warns once, since the cause is the same for all people.</summary>
@@ -195,7 +195,7 @@ internal sealed class OAuthClient
         if (tokens.RefreshToken is { Length: > 0 } || tokens.ExpiresIn <= 0 || Interlocked.Exchange(ref _hasWarned, 1) == 1) return;
 
         _logger.LogWarning(
-            "The OAuth provider of '{Name}' has issued no refresh token, so people must consent again every {Minutes:0} minutes. Most providers need "
+            "The OAuth provider of '{Name}' has issued no refresh token, so users must consent again every {Minutes:0} minutes. Most providers need "
             + "offline_access in {Section}:Scopes. For Google, set AuthorizeUrl to {Page}?access_type=offline&prompt=consent instead.",
             Name, Math.Ceiling(tokens.ExpiresIn / 60.0), _http.Section, (await FindAuthorizeUrlAsync(details)).Split('?')[0]);
     }

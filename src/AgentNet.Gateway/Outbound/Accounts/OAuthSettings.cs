@@ -23,9 +23,9 @@ internal static class OAuthSettings
         Uri[] addresses = [.. new[] { settings.Authority, settings.Issuer, settings.AuthorizeUrl, settings.TokenUrl, settings.RedirectUrl }.OfType<Uri>()];
         var hasOAuth = addresses.Length > 0 || (settings.ClientId ?? settings.ClientSecret) is not null;
         if (settings.As != ConnectionIdentity.Person)
-            return hasOAuth || settings.ListAs is not null ? "has settings for the accounts of people. Set As=person, or remove them." : null;
+            return hasOAuth || settings.ListAs is not null ? "has settings for the accounts of users. Set As=person, or remove them." : null;
 
-        if (settings.Command is not null) return "cannot have both As=person and a Command, since all people would share the program. Set a Url.";
+        if (settings.Command is not null) return "cannot have both As=person and a Command, since all users would share the program. Set a Url.";
         if (addresses.Append(settings.Url).FirstOrDefault(address => address is not null && !IsEncrypted(address)) is { } plain)
             return $"would send tokens or codes to '{plain}' without encryption. Use HTTPS.";
         if (!hasOAuth) return hasSource ? null : "has no source of tokens. Set the RedirectUrl for OAuth, or add an IAccessTokenSource.";

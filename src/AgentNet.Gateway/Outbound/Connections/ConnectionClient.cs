@@ -169,7 +169,7 @@ public sealed class ConnectionClient(IConfiguration configuration, SharedState s
         if (settings is { As: ConnectionIdentity.Person })
         {
             return isTrusted ? new PersonalServer(name, settings, Tokens) : throw new AgentNetException(
-                "invalid-request", $"'{name}' gets the tokens of people, so only {ConnectionOptions.Section}:{name}:Url can name its server.");
+                "invalid-request", $"'{name}' gets the tokens of users, so only {ConnectionOptions.Section}:{name}:Url can name its server.");
         }
 
         try

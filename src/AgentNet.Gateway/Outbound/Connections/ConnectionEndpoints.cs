@@ -17,7 +17,7 @@ internal static class ConnectionEndpoints
     {
         var api = routes.MapTopic("connections", Permission.Administer);
         api.MapGet("/connections", FindAsync)
-            .WithSummary("MCP servers and A2A agents whose tools and skills are capabilities of the network, and the uplink, over which another network uses this one.");
+            .WithSummary("MCP servers and A2A agents whose tools and skills are capabilities of the cluster, and the uplink, over which another cluster uses this one.");
         api.MapPut("/connections/{name}", ConnectAsync)
             .WithSummary("Shows the tools of a server, and connects it once they are approved. A tool that changes must be approved again.")
             .Accepts<ConnectionBody>("application/json").ProducesProblem(StatusCodes.Status502BadGateway);

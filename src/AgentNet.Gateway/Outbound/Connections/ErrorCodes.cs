@@ -6,5 +6,5 @@ using AgentNet;
     "List them with `agentnet connect`.")]
 [assembly: ErrorCode("tool-failed", 200, "A tool of a connected server failed",
     "The message is the server's own.")]
-[assembly: ErrorCode("scope-missing", 200, "A person has consented again, and their token still lacks a scope that the tool needs",
+[assembly: ErrorCode("scope-missing", 200, "A user has consented again, and their token still lacks a scope that the tool needs",
     "They must grant all scopes at the provider, and the provider must allow them for this client. A new task asks again.")]

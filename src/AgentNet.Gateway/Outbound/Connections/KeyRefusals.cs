@@ -13,7 +13,7 @@ internal sealed class KeyRefusals(HttpMessageHandler inner) : DelegatingHandler(
         KeyRefusedException { Advice: { } advice } => advice,
         KeyRefusedException or HttpRequestException { StatusCode: HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden } =>
             $"'{connection}' refuses access (HTTP {(int?)(failure as HttpRequestException)?.StatusCode ?? 401}): its key is missing, wrong or expired. "
-            + $"Set {ConnectionOptions.Section}:{connection}:Key, and restart the nodes. If people sign in there by OAuth, set As=person.",
+            + $"Set {ConnectionOptions.Section}:{connection}:Key, and restart the nodes. If users sign in there by OAuth, set As=person.",
         _ => Describe(failure.InnerException, connection),
     };
 

@@ -44,7 +44,7 @@ internal sealed class PersonalServer(string name, ConnectionOptions settings, Ac
                 ? $"'{name}' lists its tools with the account of '{request.Person}', which {(needed.Scopes is null ? "is not connected" : "lacks a scope")}. "
                     + tokens.FindLink(request)
                 : KeyRefusals.Describe(failure, name) is null ? null
-                : $"'{name}' refuses to list its tools. Set {ConnectionOptions.Section}:{name}:ListAs to the id of a person, or set a valid Key.";
+                : $"'{name}' refuses to list its tools. Set {ConnectionOptions.Section}:{name}:ListAs to the id of a user, or set a valid Key.";
             throw new AgentNetException(
                 "connection-failed",
                 advice ?? $"The tools of '{name}' cannot be listed: {failure.Message}",

@@ -25,7 +25,7 @@ internal static class NetworkPath
 
         if (from is not null && !path.Contains(from)) path.Add(from);
         return path.Contains(self)
-            ? throw new AgentNetException("dependency-cycle", $"The task comes from this network, and another one has passed it back. Remove its capability from AgentNet:Uplink:Offer in one of them.")
+            ? throw new AgentNetException("dependency-cycle", $"The task comes from this cluster, and another one has passed it back. Remove its capability from AgentNet:Uplink:Offer in one of them.")
             : [.. others, $"{Label}{string.Join(',', path.Append(self))}"];
     }
 }

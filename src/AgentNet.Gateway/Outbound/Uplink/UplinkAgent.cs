@@ -14,7 +14,7 @@ internal sealed class UplinkAgent(UplinkClient there, TaskClient tasks, PayloadS
 {
     public const string Capability = ".uplink";
 
-    private const string WasCancelled = "The task was cancelled in the network that worked on it.";
+    private const string WasCancelled = "The task was cancelled in the cluster that worked on it.";
 
     // After a restart of all nodes, workers need some time to register again. The attempts of this task are a second apart at first, and a minute later.
     private const int AttemptsToFindAgent = 8;
@@ -32,7 +32,7 @@ internal sealed class UplinkAgent(UplinkClient there, TaskClient tasks, PayloadS
             var (sending, working) = (reports.SendAsync(end.Token), WorkAsync(task, context, reports, end.Token));
             if (await Task.WhenAny(sending, working) == working) await working;
             if (!await sending)
-                await tasks.CancelAsync(new CancelTasks { TaskId = context.TaskId, Reason = "The other network no longer needs it: it was cancelled there, has timed out, or went to another agent." }, CancellationToken.None);
+                await tasks.CancelAsync(new CancelTasks { TaskId = context.TaskId, Reason = "The other cluster no longer needs it: it was cancelled there, has timed out, or went to another agent." }, CancellationToken.None);
         }
         catch (OperationCanceledException) when (host.ApplicationStopping.IsCancellationRequested)
         {

@@ -94,13 +94,13 @@ internal sealed class UplinkHost(
             {
                 // Otherwise the tasks for these agents would go around.
                 await there.LeaveAsync(Id, stop);
-                Note("AgentNet:Uplink:Url leads to this network itself. Set it to the address of another one, and restart this node.");
+                Note("AgentNet:Uplink:Url leads to this cluster itself. Set it to the address of another one, and restart this node.");
                 await Task.Delay(Timeout.Infinite, stop);
             }
 
             (last, _isKnown) = (JsonSerializer.Serialize(worker, GatewayJson.Options), true);
             Note(null);
-            logger.LogInformation("{Url} can use {Capabilities}. It lists this network as {Agent}.", _options.Url, string.Join(", ", offered.Select(capability => capability.Name)), Id);
+            logger.LogInformation("{Url} can use {Capabilities}. It lists this cluster as {Agent}.", _options.Url, string.Join(", ", offered.Select(capability => capability.Name)), Id);
         }
     }
 

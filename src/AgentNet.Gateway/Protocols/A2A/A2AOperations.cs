@@ -24,8 +24,8 @@ internal sealed class A2AOperations(AgentServer server, AgentCards cards, PushNo
     {
         // A client that names no version may speak A2A 0.3, whose methods contain a slash.
         if ($"{http.Request.Headers["A2A-Version"]}" is not ("" or Version) and var version)
-            throw new A2AException($"This network speaks A2A {Version}, and not {version}.", A2AErrorCode.VersionNotSupported);
-        if (method.Contains('/')) throw new A2AException($"'{method}' is a method of A2A 0.3. This network speaks {Version}.", A2AErrorCode.VersionNotSupported);
+            throw new A2AException($"This cluster speaks A2A {Version}, and not {version}.", A2AErrorCode.VersionNotSupported);
+        if (method.Contains('/')) throw new A2AException($"'{method}' is a method of A2A 0.3. This cluster speaks {Version}.", A2AErrorCode.VersionNotSupported);
 
         var (address, user, stop) = (AgentAddress.Of(http, options), http.User, http.RequestAborted);
         if (!ReadOperations.Contains(method) && !user.MayForOwn(Permission.Use)) return ProblemFilter.Answer(AccessHandler.Refuse(user, Permission.Use));
@@ -39,7 +39,7 @@ internal sealed class A2AOperations(AgentServer server, AgentCards cards, PushNo
             A2AMethods.CancelTask => await server.CancelAsync(Read<CancelTaskRequest>(), address, stop),
             A2AMethods.SubscribeToTask => await server.SubscribeAsync(Read<SubscribeToTaskRequest>(), ReadPosition(http), address, stop),
             A2AMethods.GetExtendedAgentCard when options.HasSignIn => await cards.DescribeAsync(address, SeesSkills(user, address), stop),
-            A2AMethods.GetExtendedAgentCard => throw new A2AException("This network has no extended card: the public one contains everything.", A2AErrorCode.UnsupportedOperation),
+            A2AMethods.GetExtendedAgentCard => throw new A2AException("This cluster has no extended card: the public one contains everything.", A2AErrorCode.UnsupportedOperation),
             _ when method.Contains("PushNotificationConfig", StringComparison.Ordinal) => await RunPushAsync(method, parameters, address, http.Request.Headers.UserAgent.Count == 0, stop),
             _ => throw new A2AException($"There is no method '{method}'.", A2AErrorCode.MethodNotFound),
         };
@@ -81,7 +81,7 @@ internal sealed class A2AOperations(AgentServer server, AgentCards cards, PushNo
     private static StreamPosition? ReadPosition(HttpContext http)
     {
         var last = http.Request.Headers["Last-Event-ID"].ToString();
-        return last == "" ? null : StreamPosition.Parse(last) ?? throw new A2AException($"'{last}' is not the id of an update. Use one from a stream of this network, or leave it out.", A2AErrorCode.InvalidParams);
+        return last == "" ? null : StreamPosition.Parse(last) ?? throw new A2AException($"'{last}' is not the id of an update. Use one from a stream of this cluster, or leave it out.", A2AErrorCode.InvalidParams);
     }
 
     private static JsonObject Describe(string taskId, PushNotificationConfig config, bool isDotNet)

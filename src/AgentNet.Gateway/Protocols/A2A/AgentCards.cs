@@ -18,7 +18,7 @@ internal sealed class AgentCards(AgentRegistry registry, DescriptorStore descrip
         var (isNetwork, view) = (address.Agent == "", registry.View);
         var agents = (isNetwork ? view.Agents : view.GetPool(address.Agent)).DistinctBy(agent => agent.DescriptorHash).ToList();
         if (!isSignedIn) agents.Clear();
-        else if (agents.Count == 0 && !isNetwork) throw new AgentNetException("unknown-agent", $"There is no agent '{address.Agent}'. The card of the network lists the skills of all agents.");
+        else if (agents.Count == 0 && !isNetwork) throw new AgentNetException("unknown-agent", $"There is no agent '{address.Agent}'. The card of the cluster lists the skills of all agents.");
 
         var skills = new SortedDictionary<string, (Capability Capability, IEnumerable<string> Tags)>(StringComparer.Ordinal);
         foreach (var agent in agents)
@@ -74,9 +74,9 @@ internal sealed class AgentCards(AgentRegistry registry, DescriptorStore descrip
     {
         var schemes = new Dictionary<string, SecurityScheme>();
         if (access.Keys.Any())
-            schemes["key"] = new SecurityScheme { HttpAuthSecurityScheme = new HttpAuthSecurityScheme { Scheme = "Bearer", Description = "One of the keys of this network." } };
+            schemes["key"] = new SecurityScheme { HttpAuthSecurityScheme = new HttpAuthSecurityScheme { Scheme = "Bearer", Description = "One of the keys of this cluster." } };
         if (access.HasCertificates)
-            schemes["certificate"] = new SecurityScheme { MtlsSecurityScheme = new() { Description = "The certificate of a client of this network." } };
+            schemes["certificate"] = new SecurityScheme { MtlsSecurityScheme = new() { Description = "The certificate of a client of this cluster." } };
         if (access.JwtAuthority is { } authority)
         {
             schemes["token"] = new SecurityScheme

@@ -8,7 +8,7 @@ internal static class MessageInput
     public static Payload Read(Message message, string inputSchema)
     {
         if (message.Parts.Exists(part => part.ContentCase is not (PartContentCase.Data or PartContentCase.Text)))
-            throw new A2AException("Agents of this network accept text and data. Send a file as a link in the text.", A2AErrorCode.ContentTypeNotSupported);
+            throw new A2AException("Agents of this cluster accept text and data. Send a file as a link in the text.", A2AErrorCode.ContentTypeNotSupported);
 
         var data = message.Parts.FindAll(part => part.ContentCase == PartContentCase.Data);
         return (data.Count, message.Parts.Count) switch

@@ -11,10 +11,10 @@ public sealed class AgentChatOptions
     /// <summary>Whether visitors can chat without a login. A cookie gives each of them their own threads.</summary>
     public bool AllowGuests { get; set; }
 
-    /// <summary>Whether people see the reasoning of the model.</summary>
+    /// <summary>Whether users see the reasoning of the model.</summary>
     public bool ShowReasoning { get; set; } = true;
 
-    /// <summary>Whether people see the calls of tools, with their arguments and results.</summary>
+    /// <summary>Whether users see the calls of tools, with their arguments and results.</summary>
     public bool ShowToolCalls { get; set; } = true;
 
     /// <summary>Whether the agent gets the context and state of AG-UI, and the data parts of the AI SDK, as a text file of the message.</summary>

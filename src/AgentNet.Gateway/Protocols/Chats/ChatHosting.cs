@@ -8,17 +8,17 @@ using Microsoft.Extensions.Logging;
 
 namespace AgentNet;
 
-/// <summary>Serves an agent to the people who use an application.</summary>
+/// <summary>Serves an agent to the users of an application.</summary>
 public static class ChatHosting
 {
     /// <summary>
     /// Maps a chat with an agent: AG-UI at PREFIX/ag-ui, the AI SDK's stream at PREFIX/ai-sdk, OpenAI's chat completions at PREFIX/openai/v1,
-    /// the threads of the signed-in person at PREFIX/threads, and the web component PREFIX/component/agent-chat.js. It does not need <c>MapAgentNet</c>.
+    /// the threads of the signed-in user at PREFIX/threads, and the web component PREFIX/component/agent-chat.js. It does not need <c>MapAgentNet</c>.
     /// </summary>
     /// <param name="app">The application.</param>
     /// <param name="prefix">A path such as /chat.</param>
-    /// <param name="agent">The name of the agent, which may run in another program of the network.</param>
-    /// <param name="configure">Sets limits, and what people see.</param>
+    /// <param name="agent">The name of the agent, which may run in another program of the cluster.</param>
+    /// <param name="configure">Sets limits, and what users see.</param>
     /// <returns>The routes, for conventions such as <c>RequireAuthorization</c>.</returns>
     /// <example><code>
     /// app.MapAgentChat("/chat", "support").RequireAuthorization();
@@ -28,7 +28,7 @@ public static class ChatHosting
     {
         ArgumentNullException.ThrowIfNull(prefix);
         ArgumentException.ThrowIfNullOrWhiteSpace(agent);
-        if (AgentId.IsConversation(agent)) throw new ArgumentException($"'{agent}' is a conversation. Name the agent, such as support.", nameof(agent));
+        if (AgentId.IsConversation(agent)) throw new ArgumentException($"'{agent}' is a thread. Name the agent, such as support.", nameof(agent));
         if (app.ServiceProvider.GetService<MappedRoutes>() is null) throw new InvalidOperationException("Call builder.AddAgentNet() before MapAgentChat.");
 
         var options = new AgentChatOptions();

@@ -137,7 +137,7 @@ internal sealed partial class ChatThread
     }
 
     public Task StopAsync(Exchange exchange) => exchange.State is ExchangeState.Running or ExchangeState.Paused
-        ? Tasks.CancelAsync(new CancelTasks { TaskId = exchange.TaskId, Reason = "The person has stopped the answer." }, Aborted)
+        ? Tasks.CancelAsync(new CancelTasks { TaskId = exchange.TaskId, Reason = "The user has stopped the answer." }, Aborted)
         : Task.CompletedTask;
 
     /// <summary>Finds the exchange that has asked a question, perhaps in a sub-task.</summary>

@@ -5,7 +5,7 @@ using AgentNet;
 [assembly: ErrorCode("message-too-large", 413, "The chat message or its request is too large",
     "Send less text, fewer files or only the new message, or raise MaxTextLength, MaxRequestSize or MaxHistorySize in the options of MapAgentChat.")]
 [assembly: ErrorCode("unknown-exchange", 404, "The thread has no such exchange or question",
-    "Take the id from the thread's transcript. Threads of other people cannot be reached.")]
+    "Take the id from the thread's transcript. Threads of other users cannot be reached.")]
 [assembly: ErrorCode("not-last-message", 409, "Only the last message of a thread can be edited or answered again",
     "Reload the thread, or send a new message. The finished answer of an agent without a model cannot be replaced.")]
 [assembly: ErrorCode("still-undoing", 409, "The answer that a message would replace is still being undone",

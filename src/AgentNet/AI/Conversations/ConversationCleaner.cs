@@ -47,7 +47,7 @@ internal sealed class ConversationCleaner(
         }
         catch (AgentNetException refused) when (refused.Code == "no-answer")
         {
-            logger.LogWarning("Some idle conversations could not be deleted, and are tried again later: {Reason}", refused.Message);
+            logger.LogWarning("Some idle threads could not be deleted, and are tried again later: {Reason}", refused.Message);
         }
     }
 }

@@ -4,7 +4,7 @@ using AgentNet.Tenants;
 
 namespace AgentNet.Agents;
 
-/// <summary>Finds and deletes what belongs to a person.</summary>
+/// <summary>Finds and deletes what belongs to a user.</summary>
 public sealed partial class ConversationClient
 {
     private const int NewestTasks = 500;
@@ -14,12 +14,12 @@ public sealed partial class ConversationClient
         "The ids and times of their tasks in events. The ids that they have chosen contain a hash of their own id.",
         "Their answers to questions in the tasks of others, groups, schedules, signals and shared state that name them, and tasks that used their results.",
         "The calls for bids that agents have begun for them, in the journal of groups, and entries of an outbox, in the database of the application.",
-        "What agents have kept in their own memory, given to other people, or begun inside CurrentPerson.Suppress() or CurrentOrigin.Suppress().",
-        "What their tasks have cost, in sums without their id and labels. Until the month ends, a hash of their id is kept for caps.",
+        "What agents have kept in their own memory, given to other users, or begun inside CurrentPerson.Suppress() or CurrentOrigin.Suppress().",
+        "What their tasks have cost, in sums without their id and labels. Until the month ends, a hash of their id is kept for quotas.",
         "Short tokens until they expire, consents at OAuth providers, backups, logs, traces, and what agents sent to models, workers or other systems.",
     ];
 
-    /// <summary>Deletes all conversations, tasks and notes of a person of the current tenant, and returns what remains. Open tasks are cancelled.</summary>
+    /// <summary>Deletes all threads, tasks and notes of a user of the current tenant, and returns what remains. Open tasks are cancelled.</summary>
     /// <param name="cancellationToken">Ends the wait. The deletion continues.</param>
     public Task<ForgetResult> ForgetPersonAsync(string person, CancellationToken cancellationToken = default) =>
         OutliveCallerAsync(stop => DeletePersonAsync(person, stop), cancellationToken);
@@ -56,7 +56,7 @@ public sealed partial class ConversationClient
         if (!PersonId.IsValid(person)) throw new AgentNetException("invalid-request", PersonId.Advice);
 
         var caller = Tenant.Current;
-        if (caller.Person != person) caller.RefusePerson("forget another person");
+        if (caller.Person != person) caller.RefusePerson("forget another user");
         string owner;
         using (Tenant.UseTrusted(caller.Name, person)) owner = OwnerOf(Tenant.Current);
         using var scope = caller.WithoutPerson();
@@ -84,9 +84,9 @@ public sealed partial class ConversationClient
 
         List<string> remains = [];
         if (caller is { Name: "", IsRestricted: false } && await store.FindTenantsOfPersonAsync(person, cancellationToken) is { Count: > 0 } tenants)
-            remains.Add($"People with this id in tenants, who were not deleted: {NamesOf(tenants)}. Name the tenant that you mean.");
+            remains.Add($"Users with this id in tenants, who were not deleted: {NamesOf(tenants)}. Name the tenant that you mean.");
         if (!caller.IsRestricted && used[false].Select(caller.LeaveAgent).ToList() is { Count: > 0 } called)
-            remains.Add($"The memory of conversations of others that their tasks called: {NamesOf(called)}.");
+            remains.Add($"The memory of threads of others that their tasks called: {NamesOf(called)}.");
         remains.AddRange(await store.WipeAsync(cancellationToken));
         return new ForgetResult(turns, ended.Count, [.. remains, .. AlwaysRemainsOfPerson]);
     }
@@ -106,7 +106,7 @@ public sealed partial class ConversationClient
             // The oldest first: a parent that outlived its sub-task would react to that. Sub-tasks may belong to an undo, which must finish.
             var undoes = found.Any(task => task.IsUndoing);
             foreach (var task in found.Reverse().Where(task => !undoes || task.Request.ParentId == ""))
-                await tasks.CancelAsync(new CancelTasks { TaskId = task.Request.Id, Reason = "The person is to be forgotten." }, cancellationToken);
+                await tasks.CancelAsync(new CancelTasks { TaskId = task.Request.Id, Reason = "The user is to be forgotten." }, cancellationToken);
             await Task.Delay(LookAgainAfter, cancellationToken);
         }
     }

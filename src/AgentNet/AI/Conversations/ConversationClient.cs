@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AgentNet.Agents;
 
-/// <summary>Finds and deletes conversations.</summary>
+/// <summary>Finds and deletes threads.</summary>
 public sealed partial class ConversationClient(TaskClient tasks, AgentRegions regions, ConversationStore store)
 {
     private const int TasksAtOnce = 10_000;   // in one message
@@ -48,10 +48,10 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
     /// <summary>Null with earlier defaults, whose programs may count on a signal after its sender was forgotten.</summary>
     private SignalStore? Signals { get; }
 
-    /// <summary>Lists conversations such as "writer@alice" in the order of their ids, with the time of the last turn.</summary>
-    /// <param name="agent">The agent whose conversations are listed; empty for all.</param>
-    /// <param name="after">The last conversation of the page before.</param>
-    /// <param name="before">Lists only conversations without turns since this time.</param>
+    /// <summary>Lists threads such as "writer@alice" in the order of their ids, with the time of the last turn.</summary>
+    /// <param name="agent">The agent whose threads are listed; empty for all.</param>
+    /// <param name="after">The last thread of the page before.</param>
+    /// <param name="before">Lists only threads without turns since this time.</param>
     public async Task<IReadOnlyList<(string Id, DateTimeOffset LastAt)>> FindAsync(
         string agent = "", string after = "", DateTimeOffset? before = null, int limit = 100, CancellationToken cancellationToken = default)
     {
@@ -62,11 +62,11 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
         return [.. found.Select(one => (tenant.LeaveAgent(one.Id), one.LastAt))];
     }
 
-    /// <summary>Deletes a conversation such as "writer@alice" with its tasks. Returns the number of its turns.</summary>
+    /// <summary>Deletes a thread such as "writer@alice" with its tasks. Returns the number of its turns.</summary>
     public async Task<int> ForgetAsync(string conversation, CancellationToken cancellationToken = default) =>
         (await ForgetAndReportAsync(conversation, cancellationToken)).Turns;
 
-    /// <summary>Deletes a conversation such as "writer@alice" with its tasks, and returns what remains of it. See docs/secure/forgetting.md.</summary>
+    /// <summary>Deletes a thread such as "writer@alice" with its tasks, and returns what remains of it. See docs/secure/forgetting.md.</summary>
     /// <param name="cancellationToken">Ends the wait. The deletion continues.</param>
     public Task<ForgetResult> ForgetAndReportAsync(string conversation, CancellationToken cancellationToken = default) =>
         OutliveCallerAsync(stop => DeleteConversationAsync(conversation, stop), cancellationToken);
@@ -154,7 +154,7 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
     private async Task<ForgetResult> DeleteConversationAsync(string conversation, CancellationToken cancellationToken)
     {
         if (!AgentId.IsConversation(conversation) || conversation.StartsWith('@'))
-            throw new AgentNetException("invalid-request", $"'{conversation}' is not a conversation. Name one like writer@alice.");
+            throw new AgentNetException("invalid-request", $"'{conversation}' is not a thread. Name one like writer@alice.");
 
         var tenant = Tenant.Current;
         var id = tenant.EnterReceiver(conversation);
@@ -175,11 +175,11 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
 
         // An operator who has left out the tenant would otherwise believe that nothing is stored about the person.
         if (tenant is { Name: "", Person: "" } && turns + ended.Count == 0 && await store.FindOfTenantsAsync(id, cancellationToken) is { Count: > 0 } namesakes)
-            remains.Add($"Conversations of tenants with this name, which were not deleted: {NamesOf(namesakes)}. Forget the one that you mean.");
-        if (called.Count > 0) remains.Add($"The memory of conversations that it called: {NamesOf(called)}. Forget these too.");
+            remains.Add($"Threads of tenants with this name, which were not deleted: {NamesOf(namesakes)}. Forget the one that you mean.");
+        if (called.Count > 0) remains.Add($"The memory of threads that it called: {NamesOf(called)}. Forget these too.");
         if (callers.Count > 0) remains.Add($"The tasks that called it and their retries, with its name and what they kept, until they expire: {NamesOf(callers)}.");
         if (keepsDecisions && await tasks.Decisions.HasAnyAsync(ended))
-            remains.Add("The decisions about its approvals, with their questions and calls. Forget the person to erase those.");
+            remains.Add("The decisions about its approvals, with their questions and calls. Forget the user to erase those.");
         remains.AddRange(await store.WipeAsync(cancellationToken));
         return new ForgetResult(turns, ended.Count, [.. remains, .. AlwaysRemains]);
     }
@@ -233,7 +233,7 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
         {
             await RefuseStuckUndoAsync(known, cancellationToken);
             foreach (var open in known.Where(task => task.EndedAt == 0))
-                await tasks.CancelAsync(new CancelTasks { TaskId = open.Request.Id, Reason = "The conversation is to be forgotten." }, cancellationToken);
+                await tasks.CancelAsync(new CancelTasks { TaskId = open.Request.Id, Reason = "The thread is to be forgotten." }, cancellationToken);
             await Task.Delay(LookAgainAfter, cancellationToken);
         }
     }
@@ -256,7 +256,7 @@ public sealed partial class ConversationClient(TaskClient tasks, AgentRegions re
                 var id = Tenant.Current.Leave(task.Request.Id);
                 throw new AgentNetException(
                     "undo-unfinished",
-                    $"Task '{id}' undoes its work, and waits for the consent or answer of a person: see `agentnet inbox {question}`. "
+                    $"Task '{id}' undoes its work, and waits for the consent or answer of a user: see `agentnet inbox {question}`. "
                     + $"Try again after the answer, or leave the work done with: agentnet retry {id} --give-up");
             }
         }

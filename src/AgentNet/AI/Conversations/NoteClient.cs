@@ -3,7 +3,7 @@ using AgentNet.Tenants;
 
 namespace AgentNet.Agents;
 
-/// <summary>Lists and deletes the notes that agents keep about the current person. See docs/ai/memory.md.</summary>
+/// <summary>Lists and deletes the notes that agents keep about the current user. See docs/ai/memory.md.</summary>
 public sealed class NoteClient
 {
     private readonly NoteStore _store;
@@ -12,13 +12,13 @@ public sealed class NoteClient
 
     private static string Owner => Tenant.Current is { Person: not "" } current
         ? NoteStore.OwnerOf(current.Name, current.Person)
-        : throw new AgentNetException("person-required", "Notes belong to a person. Call this inside CurrentPerson.Use.");
+        : throw new AgentNetException("person-required", "Notes belong to a user. Call this inside CurrentPerson.Use.");
 
     /// <summary>Returns all notes, ordered by name.</summary>
     public async Task<IReadOnlyList<PersonNote>> GetAsync(CancellationToken cancellationToken = default) =>
         (await _store.ReadAsync(Owner, cancellationToken)).Notes;
 
-    /// <summary>Deletes a note, if it exists. Conversations that have written or read it keep their copy.</summary>
+    /// <summary>Deletes a note, if it exists. Threads that have written or read it keep their copy.</summary>
     public Task DeleteAsync(string name, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(name);

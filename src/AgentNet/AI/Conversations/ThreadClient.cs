@@ -15,7 +15,7 @@ using AgentNet.Tenants;
 namespace AgentNet.Agents;
 
 /// <summary>
-/// Lets an agent write first, in a thread such as "support@main" of the current person. In a task, each call is a step. See docs/ai/writing-first.md.
+/// Lets an agent write first, in a thread such as "support@main" of the current user. In a task, each call is a step. See docs/ai/writing-first.md.
 /// </summary>
 public sealed class ThreadClient
 {
@@ -38,7 +38,7 @@ public sealed class ThreadClient
     public Task<string?> PostAsync(string conversation, string id, string text, string? newThreadTitle = null, CancellationToken cancellationToken = default) =>
         WriteAsync(conversation, id, text, isInstruction: false, newThreadTitle, cancellationToken);
 
-    /// <summary>Has the agent's model write a message from an instruction, which neither the person nor later turns get to see.</summary>
+    /// <summary>Has the agent's model write a message from an instruction, which neither the user nor later turns get to see.</summary>
     /// <inheritdoc cref="PostAsync"/>
     public Task<string?> InstructAsync(
         string conversation, string id, string instruction, string? newThreadTitle = null, CancellationToken cancellationToken = default) =>
@@ -59,7 +59,7 @@ public sealed class ThreadClient
 
         var owner = TranscriptClient.OwnerOf(conversation);
         if (PersonId.FindInAgent(owner) != Tenant.Current.Mark)
-            throw new AgentNetException("invalid-request", $"'{conversation}' is not a thread of the current person. Write to it inside CurrentPerson.Use.");
+            throw new AgentNetException("invalid-request", $"'{conversation}' is not a thread of the current user. Write to it inside CurrentPerson.Use.");
 
         // The routes of a chat would refuse any other name, so the person could neither read nor delete the thread.
         if (title is not null && Tenant.Current.Person != "" && !ThreadId.IsValid(conversation[(conversation.IndexOf('@') + 1)..]))

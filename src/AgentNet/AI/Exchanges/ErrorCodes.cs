@@ -6,5 +6,5 @@ using AgentNet;
     "Send one of the types that the message names. The option FileTypes of the agent lists them.")]
 [assembly: ErrorCode("thread-deleted", 410, "The thread was deleted before the agent could write to it",
     "Nothing is written to a deleted thread. To begin a new one, send the message with another id and a title.")]
-[assembly: ErrorCode("unknown-file", 404, "The conversation has no such file",
-    "Take the id from the transcript. Files are deleted with their conversation.")]
+[assembly: ErrorCode("unknown-file", 404, "The thread has no such file",
+    "Take the id from the transcript. Files are deleted with their thread.")]

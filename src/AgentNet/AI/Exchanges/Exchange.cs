@@ -14,7 +14,7 @@ public sealed record Exchange(
     /// <summary>Whether the answer has ended at the length limit of its model.</summary>
     public bool IsCutOff { get; init; }
 
-    /// <summary>The task of the exchange that has taken its place, since the person has edited the message or asked for another answer.</summary>
+    /// <summary>The task of the exchange that has taken its place, since the user has edited the message or asked for another answer.</summary>
     public string? ReplacedBy { get; init; }
 
     /// <summary>Whether the person has sent nothing: the agent writes first, or a task has sent the input.</summary>

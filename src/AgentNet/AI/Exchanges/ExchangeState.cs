@@ -6,7 +6,7 @@ public enum ExchangeState
     /// <summary>The agent answers, or the message waits for its turn.</summary>
     Running,
 
-    /// <summary>The answer waits for a person, a time or a signal. Later messages are answered meanwhile.</summary>
+    /// <summary>The answer waits for a user, a time or a signal. Later messages are answered meanwhile.</summary>
     Paused,
 
     Completed,

@@ -44,7 +44,8 @@ internal sealed partial class ModelPrices(IConfiguration configuration)
             if (!price.IsSet || !_warned.TryAdd($"{price.Key}:{name}", true)) return;
 
             logger?.LogWarning(
-                "The provider of '{Model}' has run a tool whose fee is missing from costs, budgets and caps. Set {Setting} to the price of one call, or to 0.",
+                "The provider of '{Model}' has run a tool whose fee is missing from costs, budgets and quotas. "
+                + "Set {Setting} to the price of one call, or to 0.",
                 price.Key, $"{Section}:{price.Key}:{name}");
         }
     }

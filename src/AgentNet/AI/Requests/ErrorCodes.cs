@@ -8,5 +8,5 @@ using AgentNet;
     "Use the version on which AgentNet depends, or update AgentNet.")]
 [assembly: ErrorCode("runs-ambiguous", 200, "Parallel runs of an agent have the same prompt, so a replay cannot tell them apart",
     "Name the item in the message or in the agent's name, or put each run into a step with a name of its own.")]
-[assembly: ErrorCode("unsupported-wiring", 200, "An agent runs where a rule, approval, undo, token, budget, cap or retry cannot hold, so the work is refused",
+[assembly: ErrorCode("unsupported-wiring", 200, "An agent runs where a rule, approval, undo, token, budget, quota or retry cannot hold, so the work is refused",
     "The message names the remedy. Usually the method needs a parameter of the type TaskContext. See docs/reference/wirings.md.")]

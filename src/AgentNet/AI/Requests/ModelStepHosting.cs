@@ -42,7 +42,7 @@ internal static class ModelStepHosting
             {
                 provider.GetRequiredService<ILogger<MeteredChatClient>>().LogWarning(
                     "The IChatClient '{Key}' was added after AddAgentNet. If a class agent calls it, its answers are not stored, and costs, budgets and "
-                    + "caps miss those requests. Add it before AddAgentNet.",
+                    + "quotas miss those requests. Add it before AddAgentNet.",
                     late.ServiceKey ?? ModelPrices.Default);
             }
         });

@@ -14,7 +14,7 @@ public abstract partial class AgentContext
     private string DurableSender => Agents.AgentId.IsConversation(AgentId) ? AgentId : Agents.AgentId.PoolOf(AgentId);
 
     /// <summary>
-    /// Stores a message, and returns its id. It is handled at least once, after the earlier durable messages of this pool or conversation to this
+    /// Stores a message, and returns its id. It is handled at least once, after the earlier durable messages of this pool or thread to this
     /// receiver. When a task or the handler of a durable message runs again, the message is not sent again.
     /// </summary>
     /// <param name="timeToLive">A message that still waits after this time becomes a dead letter. The default is 7 days.</param>

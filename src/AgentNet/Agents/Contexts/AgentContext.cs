@@ -6,7 +6,7 @@ using AgentNet.State;
 
 namespace AgentNet;
 
-/// <summary>What an agent can use of the network, in tasks and in messages. Messages arrive at most once, unless they are durable.</summary>
+/// <summary>What an agent can use of the cluster, in tasks and in messages. Messages arrive at most once, unless they are durable.</summary>
 public abstract partial class AgentContext
 {
     private readonly MessageClient _messages;
@@ -15,13 +15,13 @@ public abstract partial class AgentContext
     private protected AgentContext(string agentId, AgentMemory memory, SharedState state, MessageClient messages, CancellationToken cancellationToken) =>
         (AgentId, Memory, _state, _messages, CancellationToken) = (agentId, memory, state, messages, cancellationToken);
 
-    /// <summary>"greeter-1", or "greeter@alice" in a conversation.</summary>
+    /// <summary>"greeter-1", or "greeter@alice" in a thread.</summary>
     public string AgentId { get; }
 
     /// <summary>Values that this agent keeps between tasks and messages.</summary>
     public AgentMemory Memory { get; }
 
-    /// <summary>Values that all agents and programs of the network share.</summary>
+    /// <summary>Values that all agents and programs of the cluster share.</summary>
     public SharedState State => field ??= _state.ForAgent(AgentId);
 
     /// <summary>Cancelled when the task is cancelled, times out, or is given to another agent.</summary>
@@ -33,7 +33,7 @@ public abstract partial class AgentContext
     internal UntrustedMark UntrustedMark { get; } = UntrustedMark.Current ?? new UntrustedMark();
 
     /// <summary>Marks this work before it reads text that outsiders can write. Returns once the mark is stored.</summary>
-    /// <param name="sources">Names such as "web", which people see in questions. They are not encrypted, so put no content into them.</param>
+    /// <param name="sources">Names such as "web", which users see in questions. They are not encrypted, so put no content into them.</param>
     /// <exception cref="ArgumentException">A name is empty.</exception>
     public Task MarkUntrustedAsync(params IEnumerable<string> sources) => UntrustedMark.AddAsync(UntrustedSources.Of(sources), CancellationToken);
 

@@ -5,7 +5,7 @@ using AgentNet.Tenants;
 
 namespace AgentNet;
 
-/// <summary>What a request to a model does at a cap of its tenant or person.</summary>
+/// <summary>What a request to a model does at a quota of its tenant or user.</summary>
 public sealed partial class TaskBudget
 {
     private static readonly TimeSpan ShortestDelay = TimeSpan.FromMilliseconds(50);
@@ -29,7 +29,7 @@ public sealed partial class TaskBudget
             if (answer.IsBusy)
             {
                 if (request.CannotWait)
-                    throw new TaskPostponedException(AnswerCheckInterval, "Requests that are still running have reserved the rest of a cap.");
+                    throw new TaskPostponedException(AnswerCheckInterval, "Requests that are still running have reserved the rest of a quota.");
 
                 var delay = Clamp(waited / 4, ShortestDelay, LongestDelay) * (0.5 + Random.Shared.NextDouble());
                 await Task.Delay(delay, cancellationToken);
@@ -58,7 +58,7 @@ public sealed partial class TaskBudget
 
         var age = _context.Clock.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(question.SubmittedAt);
         var delay = Clamp(age / 4, LongestDelay, AnswerCheckInterval);
-        throw new TaskPostponedException(delay, "A cap is reached, and a person was asked for more. See `agentnet inbox`.");
+        throw new TaskPostponedException(delay, "A quota is reached, and a user was asked for more. See `agentnet inbox`.");
 
         async Task<TaskInfo> FindOrAskAsync()
         {

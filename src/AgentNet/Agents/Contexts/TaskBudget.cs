@@ -44,7 +44,7 @@ public sealed partial class TaskBudget
         }
     }
 
-    /// <summary>Reserves the most that a step can use. When the budget is used up, asks a person for more, if the task wants that.</summary>
+    /// <summary>Reserves the most that a step can use. When the budget is used up, asks a user for more, if the task wants that.</summary>
     /// <param name="step">The next step. If its usage has no output tokens, the answer may be as long as the budget allows.</param>
     /// <param name="outputPrice">The price of one output token.</param>
     /// <returns>The maximum number of tokens in the answer: 0 when the step must not start, int.MaxValue for any number. Null when the task has no budget.</returns>

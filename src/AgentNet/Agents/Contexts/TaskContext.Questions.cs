@@ -11,28 +11,28 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet;
 
-/// <summary>Questions to people.</summary>
+/// <summary>Questions to users.</summary>
 public sealed partial class TaskContext
 {
     private static readonly string[] YesOrNo = [Question.Yes, Question.No];
 
     /// <summary>
-    /// Asks a person, see `agentnet inbox`, and waits for the answer without a limit, also over restarts. The time does not count for the timeout of the
+    /// Asks a user, see `agentnet inbox`, and waits for the answer without a limit, also over restarts. The time does not count for the timeout of the
     /// task.
     /// </summary>
-    /// <param name="choices">The possible answers; without any, the person can write anything.</param>
+    /// <param name="choices">The possible answers; without any, the user can write anything.</param>
     /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
     public Task<Answer> AskPersonAsync(string question, params string[] choices) => AskPersonAsync(question, choices, key: null);
 
-    /// <summary>Asks a person. When the method runs again, a question with the same key gets the same answer.</summary>
-    /// <param name="choices">The possible answers; without any, the person can write anything.</param>
+    /// <summary>Asks a user. When the method runs again, a question with the same key gets the same answer.</summary>
+    /// <param name="choices">The possible answers; without any, the user can write anything.</param>
     /// <param name="key">Tells this question from the others of the task. An update may then reword it.</param>
     [OverloadResolutionPriority(-1)]
     public Task<Answer> AskPersonAsync(string question, string[]? choices = null, string? key = null) =>
         AskForTextAsync(to: null, question, choices, key, answer => answer);
 
-    /// <summary>Asks the person of the task or the staff with a role, and waits for the answer. Clients with keys can answer too.</summary>
-    /// <param name="choices">The possible answers; without any, the person can write anything.</param>
+    /// <summary>Asks the user of the task or the staff with a role, and waits for the answer. Clients with keys can answer too.</summary>
+    /// <param name="choices">The possible answers; without any, the user can write anything.</param>
     /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
     public Task<Answer> AskPersonAsync(Addressee to, string question, params string[] choices) => AskPersonAsync(to, question, choices, key: null);
 
@@ -41,14 +41,14 @@ public sealed partial class TaskContext
     public Task<Answer> AskPersonAsync(Addressee to, string question, string[]? choices = null, string? key = null) =>
         AskForTextAsync(RequirePlain(to), question, choices, key, answer => answer);
 
-    /// <summary>Asks a person for approval, as <see cref="AskPersonAsync(string, string[])"/> does.</summary>
+    /// <summary>Asks a user for approval, as <see cref="AskPersonAsync(string, string[])"/> does.</summary>
     public Task<bool> ApproveAsync(string what) => AskForTextAsync(to: null, what, YesOrNo, key: null, IsYes);
 
-    /// <summary>Asks a person for approval. When the method runs again, a question with the same key gets the same answer.</summary>
+    /// <summary>Asks a user for approval. When the method runs again, a question with the same key gets the same answer.</summary>
     /// <param name="key">Tells this question from the others of the task, such as "refund 17". An update may then reword it.</param>
     public Task<bool> ApproveAsync(string what, string key) => AskForTextAsync(to: null, what, YesOrNo, Require(key), IsYes);
 
-    /// <summary>Asks the person of the task or the staff with a role for approval. One that has expired counts as denied.</summary>
+    /// <summary>Asks the user of the task or the staff with a role for approval. One that has expired counts as denied.</summary>
     /// <example><code>
     /// if (await context.ApproveAsync(Addressee.Role("staff"), $"Refund {amount} EUR?"))
     ///     await context.Steps.OnceAsync("refund", () => RefundAsync());
@@ -58,12 +58,12 @@ public sealed partial class TaskContext
     /// <inheritdoc cref="ApproveAsync(string, string)"/>
     public Task<bool> ApproveAsync(Addressee to, string what, string key) => AskForYesAsync(Require(to), what, Require(key));
 
-    /// <summary>Asks a person to fill in a <typeparamref name="T"/>. The inbox shows a form, and accepts only an answer that fits the type.</summary>
+    /// <summary>Asks a user to fill in a <typeparamref name="T"/>. The inbox shows a form, and accepts only an answer that fits the type.</summary>
     /// <param name="key">Tells this question from the others of the task. An update may then reword it.</param>
     /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>
     public Task<Answer<T>> AskPersonAsync<T>(string question, string? key = null) => AskForValueAsync<T>(to: null, question, Timeout.InfiniteTimeSpan, key)!;
 
-    /// <summary>Asks a person to fill in a <typeparamref name="T"/>. Without an answer in time, the question expires, and this returns null.</summary>
+    /// <summary>Asks a user to fill in a <typeparamref name="T"/>. Without an answer in time, the question expires, and this returns null.</summary>
     /// <param name="atMost">Counts from the first time that the question is asked, also over restarts.</param>
     /// <param name="key">Tells this question from the others of the task. An update may then reword it.</param>
     /// <exception cref="TaskSleepsException">The task sleeps, since AgentNet:Tasks:SleepOnQuestions is set.</exception>

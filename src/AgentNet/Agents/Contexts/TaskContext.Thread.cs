@@ -9,7 +9,7 @@ public sealed partial class TaskContext
 {
     /// <summary>
     /// Returns the thread whose message this task helps to answer, such as "support@t1", for <c>ThreadClient</c>. A member of a team, an agent that is a
-    /// tool and any other sub-task get the thread in which the person has written. Null if the work has not begun in a conversation.
+    /// tool and any other sub-task get the thread in which the user has written. Null if the work has begun outside of threads.
     /// </summary>
     public async Task<string?> GetThreadAsync()
     {

@@ -4,17 +4,17 @@ using AgentNet.Tasks.People;
 
 namespace AgentNet;
 
-/// <summary>The accounts of the task's person at other services.</summary>
+/// <summary>The accounts of the task's user at other services.</summary>
 public sealed partial class TaskContext
 {
     /// <summary>
-    /// Returns the OAuth access token of the task's person, and asks for their consent if there is none. The token is no part of the history, so use it
+    /// Returns the OAuth access token of the task's user, and asks for their consent if there is none. The token is no part of the history, so use it
     /// inside a step, and never return it. See docs/secure/oauth.md.
     /// </summary>
     /// <param name="connection">A name in the section Connections, or one that an <see cref="IAccessTokenSource"/> knows.</param>
-    /// <param name="rejected">A token that the service has answered with 401. The node refreshes it, or asks the person again.</param>
-    /// <exception cref="PermanentTaskException">The task has no person, they have declined, or they have no way to consent.</exception>
-    /// <exception cref="TaskSleepsException">The task sleeps until the person has answered.</exception>
+    /// <param name="rejected">A token that the service has answered with 401. The node refreshes it, or asks the user again.</param>
+    /// <exception cref="PermanentTaskException">The task has no user, they have declined, or they have no way to consent.</exception>
+    /// <exception cref="TaskSleepsException">The task sleeps until the user has answered.</exception>
     public async Task<string> GetTokenAsync(string connection, string? rejected = null)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(connection);

@@ -15,7 +15,7 @@ using Microsoft.Extensions.AI;
 
 namespace AgentNet;
 
-/// <summary>What a running task can use of the network. Belongs to one attempt: reports after its end are ignored.</summary>
+/// <summary>What a running task can use of the cluster. Belongs to one attempt: reports after its end are ignored.</summary>
 public sealed partial class TaskContext : AgentContext
 {
     private readonly RunAttempt _run;
@@ -50,7 +50,7 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>1 for the first attempt.</summary>
     public int Attempt => _run.Number;
 
-    /// <summary>The person to whom the task belongs, or null. Take the customer from here, never from the input or from a model.</summary>
+    /// <summary>The user to whom the task belongs, or null. Take the customer from here, never from the input or from a model.</summary>
     public string? Person => _run.Task.Person == "" ? null : _run.Task.Person;
 
     /// <summary>The labels of the task with those that it has inherited, each as "name=value".</summary>
@@ -59,10 +59,10 @@ public sealed partial class TaskContext : AgentContext
     /// <summary>The time at which the task was due, if a schedule has submitted it. It may start later.</summary>
     public DateTimeOffset? DueAt => Schedule.FindDueTime(Labels);
 
-    /// <summary>The earlier turns of this conversation. Empty outside of conversations.</summary>
+    /// <summary>The earlier turns of this thread. Empty outside of threads.</summary>
     public IReadOnlyList<ConversationTurn> History { get; internal set; }
 
-    /// <summary>Data that the agent keeps for the conversation, as the last turn has left it. A new value is stored together with the answer of this turn.</summary>
+    /// <summary>Data that the agent keeps for the thread, as the last turn has left it. A new value is stored together with the answer of this turn.</summary>
     public JsonElement? Session { get; set; }
 
     /// <summary>Steps that run once, although the task may have several attempts.</summary>

@@ -6,7 +6,7 @@ namespace AgentNet;
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class AgentAttribute(string name) : Attribute
 {
-    /// <summary>The name of the pool. Its agents are "name-1", "name-2" and so on, and its conversations "name@alice".</summary>
+    /// <summary>The name of the pool. Its agents are "name-1", "name-2" and so on, and its threads "name@alice".</summary>
     public string Name { get; } = name;
 
     public string Version { get; init; } = "1.0.0";

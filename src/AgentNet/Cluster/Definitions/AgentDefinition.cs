@@ -52,7 +52,7 @@ public sealed class AgentDefinition
             throw new ArgumentException($"{type} can do nothing. Give a public method [Capability(\"name\")] or [MessageHandler(\"type\")].");
 
         if (_capabilities.ContainsKey(Question.Capability))
-            throw new ArgumentException($"{type} has the capability '{Question.Capability}', which is for people. Choose another name.");
+            throw new ArgumentException($"{type} has the capability '{Question.Capability}', which is for users. Choose another name.");
 
         Descriptor = new AgentDescriptor
         {

@@ -2,18 +2,18 @@ using System.Text.Json.Serialization;
 
 namespace AgentNet.People;
 
-/// <summary>A person's answer to a question.</summary>
-/// <param name="By">The person's name, if it is known.</param>
+/// <summary>A user's answer to a question.</summary>
+/// <param name="By">The user's name, if it is known.</param>
 public sealed record Answer(string Text, string? By = null)
 {
     /// <summary>Stands for the answer to an approval that has expired. It is never stored.</summary>
     internal static Answer Expired { get; } = new("expired");
 
-    /// <summary>Why the person has said yes or no, if they have given a reason.</summary>
+    /// <summary>Why the user has said yes or no, if they have given a reason.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Reason { get; init; }
 
-    /// <summary>The arguments that the person has changed in the call that they approve.</summary>
+    /// <summary>The arguments that the user has changed in the call that they approve.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonElement? Arguments { get; init; }
 

@@ -59,7 +59,7 @@ internal sealed class CertificateList(AgentNetOptions options, NodeStore nodes, 
     private string? FindFault(NodeCertificateRow row) =>
         _keys.Count == 0 || options.Seal.AdmitNodesWithoutKeys || row.Proofs.Split(' ').Any(proof => IsProof(proof, row.Hash))
             ? null
-            : "It has none of this node's AgentNet:Seal:Keys. While you add the first key to a running network, set AgentNet:Seal:AdmitNodesWithoutKeys=true.";
+            : "It has none of this node's AgentNet:Seal:Keys. While you add the first key to a running cluster, set AgentNet:Seal:AdmitNodesWithoutKeys=true.";
 
     private bool IsProof(string proof, string hash)
     {

@@ -29,7 +29,7 @@ internal sealed class CopyProbe(Database database, StoreLock storeLock)
         if (await HasLockAsync(system, user) == true)
         {
             Refusal = $"The node at {user.Host}:{user.Port} uses another store than this one, which may be a copy of it. Set AgentNet:Database, or on one "
-                + "machine AgentNet:DataFolder, to that of the network. To continue on a copy, stop all other nodes first. (store-mismatch)";
+                + "machine AgentNet:DataFolder, to that of the cluster. To continue on a copy, stop all other nodes first. (store-mismatch)";
         }
 
         return [];

@@ -35,7 +35,7 @@ internal sealed class CrashWatcher : ReceiveActor
             _suspects.Remove(result.Node);
             if (!result.IsRemoved || FindMember(result.Node.Address) is not { } member || member.UniqueAddress != result.Node) return;
 
-            logger.LogWarning("The process of {Node} has ended without leaving the network.", NodeId.NameOf(member));
+            logger.LogWarning("The process of {Node} has ended without leaving the cluster.", NodeId.NameOf(member));
             _cluster.Down(member.Address);
 
             // The leader removes only members that are unreachable, and missing heartbeats would take seconds to show that.

@@ -66,13 +66,13 @@ public sealed class JoinDecider(ActorSystem system, ClusterBootstrapSettings set
         return decision switch
         {
             JoinOtherSeedNodes others =>
-                $"It has found the network at {string.Join(", ", others.SeedNodes.Select(seed => $"{seed.Host}:{seed.Port}"))}, but was not admitted. "
+                $"It has found the cluster at {string.Join(", ", others.SeedNodes.Select(seed => $"{seed.Host}:{seed.Port}"))}, but was not admitted. "
                 + "Check that it can reach these addresses, and that all certificates have the same authority.",
             JoinSelf => "Other nodes use its store, but it has not found them. Compare AgentNet:Discovery and AgentNet:ManagementPort with theirs.",
             _ when !HasEnoughContactPoints(info) && !silent.IsEmpty =>
-                $"More than half of the nodes must answer at AgentNet:ManagementPort before they form a network, and these do not: {List(silent)}.",
-            _ when !FindsSelf(info) => "AgentNet:Discovery finds no network, and not this node either. Check that it finds the address in AgentNet:Host.",
-            _ => "It has waited for another node to form the network. Check the logs of the others.",
+                $"More than half of the nodes must answer at AgentNet:ManagementPort before they form a cluster, and these do not: {List(silent)}.",
+            _ when !FindsSelf(info) => "AgentNet:Discovery finds no cluster, and not this node either. Check that it finds the address in AgentNet:Host.",
+            _ => "It has waited for another node to form the cluster. Check the logs of the others.",
         };
     }
 }

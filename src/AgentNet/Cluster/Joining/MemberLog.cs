@@ -7,7 +7,7 @@ internal sealed class MemberLog : ReceiveActor
 
     public MemberLog(ILogger<MemberLog> logger)
     {
-        Receive<ClusterEvent.MemberUp>(joined => logger.LogInformation("{Node} has joined the network.", NodeId.NameOf(joined.Member)));
+        Receive<ClusterEvent.MemberUp>(joined => logger.LogInformation("{Node} has joined the cluster.", NodeId.NameOf(joined.Member)));
 
         // Akka.NET reports an unreachable node a second time just before it removes the node.
         Receive<ClusterEvent.UnreachableMember>(silent => silent.Member.Status != MemberStatus.Down, silent => logger.LogWarning(
@@ -15,8 +15,8 @@ internal sealed class MemberLog : ReceiveActor
         Receive<ClusterEvent.ReachableMember>(back => logger.LogInformation("{Node} answers again.", NodeId.NameOf(back.Member)));
         Receive<ClusterEvent.MemberRemoved>(gone =>
         {
-            if (gone.PreviousStatus == MemberStatus.Down) logger.LogWarning("{Node} was removed from the network. Other nodes take over its tasks and agents.", NodeId.NameOf(gone.Member));
-            else logger.LogInformation("{Node} has left the network.", NodeId.NameOf(gone.Member));
+            if (gone.PreviousStatus == MemberStatus.Down) logger.LogWarning("{Node} was removed from the cluster. Other nodes take over its tasks and agents.", NodeId.NameOf(gone.Member));
+            else logger.LogInformation("{Node} has left the cluster.", NodeId.NameOf(gone.Member));
         });
     }
 

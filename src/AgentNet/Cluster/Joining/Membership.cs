@@ -40,7 +40,7 @@ internal sealed class Membership(
     /// <summary>Ends a node that must not belong to the network that it has found.</summary>
     public static Task ExitAsync(ActorSystem system, ILogger logger, string reason)
     {
-        logger.LogCritical("This node cannot join its network, and exits with code {Code}. {Reason}", DownedExitCode, reason);
+        logger.LogCritical("This node cannot join its cluster, and exits with code {Code}. {Reason}", DownedExitCode, reason);
         return CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterJoinUnsuccessfulReason.Instance);
     }
 
@@ -80,7 +80,7 @@ internal sealed class Membership(
             if (status is MemberStatus.Removed or MemberStatus.Joining or MemberStatus.WeaklyUp && _sinceStatus.Elapsed > JoinTimeout && !waiter.IsWaiting)
             {
                 logger.LogError(
-                    "This node could not join its network within {Seconds} s. It exits with code {Code}, to be restarted. {Advice}",
+                    "This node could not join its cluster within {Seconds} s. It exits with code {Code}, to be restarted. {Advice}",
                     JoinTimeout.TotalSeconds, DownedExitCode, options.UsesBootstrap ? discovery.Advice : joiner.Advice);
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterJoinUnsuccessfulReason.Instance);
             }

@@ -30,7 +30,7 @@ internal sealed class NetworkFinder(AgentNetOptions options, Database database, 
             if (wait.IsAllowed)
                 wait.Begin($"{InUse} {(database.IsPostgres ? "To run both side by side, set AgentNet:Discovery=store." : "It does not serve the API.")}");
             else if (missingApi is not null)
-                throw new AgentNetException("store-in-use", $"This node cannot join the network that uses its store. {missingApi}");
+                throw new AgentNetException("store-in-use", $"This node cannot join the cluster that uses its store. {missingApi}");
             else
                 storeLock.Take(formsNetwork: true);
             break;

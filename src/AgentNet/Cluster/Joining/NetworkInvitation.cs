@@ -40,7 +40,7 @@ public sealed record NetworkInvitation(
         if (options.Database is null)
         {
             options.DataFolder = invitation.DataFolder ?? throw new AgentNetException(
-                "store-mismatch", $"The network at {options.Join} keeps its store in a database server or in its own nodes. Set AgentNet:Database as it is there.");
+                "store-mismatch", $"The cluster at {options.Join} keeps its store in a database server or in its own nodes. Set AgentNet:Database as it is there.");
         }
 
         // A different program usually has the same default name. It is named after its service instead.
@@ -53,7 +53,7 @@ public sealed record NetworkInvitation(
     public void CheckStore(string storeId)
     {
         if (storeId != StoreId)
-            throw new AgentNetException("store-mismatch", "This node uses another store than the network that it is to join. Set AgentNet:Database and AgentNet:DatabaseSchema as they are there.");
+            throw new AgentNetException("store-mismatch", "This node uses another store than the cluster that it is to join. Set AgentNet:Database and AgentNet:DatabaseSchema as they are there.");
     }
 
     /// <summary>Whether the network knows only some of this program's agents, as it does while another of its nodes starts or stops.</summary>
@@ -69,7 +69,7 @@ public sealed record NetworkInvitation(
         {
             throw new AgentNetException(
                 "agent-taken",
-                $"The service {other.Name} has {string.Join(", ", other.Agents.Intersect(agents))} already, and a name means the same agent in the whole network. "
+                $"The service {other.Name} has {string.Join(", ", other.Agents.Intersect(agents))} already, and a name means the same agent in the whole cluster. "
                 + "Add yours under another name, such as AddAgent<Greeter>(\"second-greeter\").");
         }
 
@@ -78,7 +78,7 @@ public sealed record NetworkInvitation(
 
         throw new AgentNetException(
             "service-mismatch",
-            $"The network has a service {known.Name} {known.Version} with the agents {string.Join(", ", known.Agents)}; this one has {string.Join(", ", agents)}. "
+            $"The cluster has a service {known.Name} {known.Version} with the agents {string.Join(", ", known.Agents)}; this one has {string.Join(", ", agents)}. "
             + "Give this program another AgentNet:Service, or a newer AgentNet:Version when it replaces the other.");
     }
 
@@ -113,7 +113,7 @@ public sealed record NetworkInvitation(
         }
         catch (Exception error) when (error is HttpRequestException or TaskCanceledException)
         {
-            throw new AgentNetException("join-failed", $"No node of a network answers at {options.Join}: {error.Message.TrimEnd('.')}. Start one there, or leave AgentNet:Join out.", error);
+            throw new AgentNetException("join-failed", $"No node of a cluster answers at {options.Join}: {error.Message.TrimEnd('.')}. Start one there, or leave AgentNet:Join out.", error);
         }
     }
 }

@@ -57,7 +57,7 @@ internal sealed class ReleaseGuard : ReceiveActor
         {
             foreach (var old in state.Members.Where(IsTooOld))
             {
-                _logger.LogError("A node is removed from the network. {Reason}", Releases.ExplainTooOld(NodeId.NameOf(old)));
+                _logger.LogError("A node is removed from the cluster. {Reason}", Releases.ExplainTooOld(NodeId.NameOf(old)));
                 _cluster.Down(old.Address);
             }
         });

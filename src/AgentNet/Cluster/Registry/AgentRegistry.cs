@@ -77,7 +77,7 @@ public sealed class AgentRegistry([OfNode] ActorSystem system, AgentNetOptions o
     /// <summary>The name of the node that an agent runs on; null when that node is gone.</summary>
     public string? NodeNameOf(RegisteredAgent agent) => agent.IsWorker ? NodeId.Outside : CurrentNodes().Names.GetValueOrDefault(agent.Node);
 
-    /// <param name="name">What people call the node, its address, or its id.</param>
+    /// <param name="name">The name of the node, its address, or its id.</param>
     public Member FindNode(string name)
     {
         var members = Cluster.Get(system).State.Members;

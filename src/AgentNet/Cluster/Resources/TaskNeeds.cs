@@ -28,7 +28,7 @@ public sealed class TaskNeeds(DeclaredResources declared, DescriptorStore descri
         task.Needs.Clear();
         task.Needs.Add(all.Select(need => need.ToString()));
         if (AgentId.IsConversation(task.Agent))
-            throw new AgentNetException("invalid-request", $"'{task.Capability}' needs {string.Join(" and ", all)}, and a conversation stays on its node, whatever is free there. Leave out '@' and the name after it.");
+            throw new AgentNetException("invalid-request", $"'{task.Capability}' needs {string.Join(" and ", all)}, and a thread stays on its node, whatever is free there. Leave out '@' and the name after it.");
 
         Check(all);
     }

@@ -223,7 +223,7 @@ public sealed partial class SharedState([OfNode] ActorSystem system, StateStore 
         }
         catch (TimeoutException)
         {
-            throw new AgentNetException("state-unavailable", "This node has not joined its network yet, so it neither reads nor writes shared state. Try again in a moment, or at another node.");
+            throw new AgentNetException("state-unavailable", "This node has not joined its cluster yet, so it neither reads nor writes shared state. Try again in a moment, or at another node.");
         }
     }
 
@@ -253,7 +253,7 @@ public sealed partial class SharedState([OfNode] ActorSystem system, StateStore 
 
     private string CheckWritable(string key) => Check(key) is var id && !((_isForAgent || Tenant.Current.IsConfined) && SystemNames.IsStateKey(id))
         ? id
-        : throw new PermanentTaskException("key-reserved", $"The network uses the key '{key}' itself. Choose another key.");
+        : throw new PermanentTaskException("key-reserved", $"The cluster uses the key '{key}' itself. Choose another key.");
 
     private static ByteString ToJson<T>(string key, T value)
     {

@@ -39,7 +39,7 @@ public sealed class AgentNetMetrics
     public AgentNetMetrics(IMeterFactory meters, [OfNode] ActorSystem system, AgentRegistry registry)
     {
         var meter = meters.Create(Name);
-        _taskDuration = meter.CreateHistogram("agentnet.task.duration", "s", "From the submission of a task to its end, without the time that people took to answer.", advice: Durations);
+        _taskDuration = meter.CreateHistogram("agentnet.task.duration", "s", "From the submission of a task to its end, without the time that users took to answer.", advice: Durations);
         _queueDuration = meter.CreateHistogram("agentnet.task.queue.duration", "s", "From the submission of a task until an agent got it.", advice: Durations);
         _attemptDuration = meter.CreateHistogram("agentnet.attempt.duration", "s", "How long an agent of this node worked on a task.", advice: Durations);
         _runningAttempts = meter.CreateUpDownCounter<long>("agentnet.attempts.running", "{attempt}", "Tasks that agents of this node work on.");
@@ -62,7 +62,7 @@ public sealed class AgentNetMetrics
         Observe("agentnet.coordinator.epoch", "{epoch}", "Grows with every start of a coordinator.", statistics => [new(statistics.Epoch)]);
         Observe("agentnet.model.down", "{model}", "1 while a language model is down.", statistics => MeasureModels(statistics, model => model.IsDown ? 1 : 0));
         Observe("agentnet.model.waiting", "{task}", "Tasks that wait for a language model.", statistics => MeasureModels(statistics, model => model.Waiting));
-        Observe("agentnet.agents", "{agent}", "Agents of the network.", _ =>
+        Observe("agentnet.agents", "{agent}", "Agents of the cluster.", _ =>
             registry.View.Agents.CountBy(registry.StatusOf).Select(count => In(count.Value, Statuses[count.Key])));
         meter.CreateObservableCounter(
             "agentnet.code.warnings", () => Statistics is { } statistics ? CountWarnings(statistics) : [], "{warning}", "Mistakes in the code of tasks.");
@@ -71,8 +71,8 @@ public sealed class AgentNetMetrics
             "{message}", "Messages that were refused because of overload.");
         meter.CreateObservableGauge(
             "agentnet.cap.used", () => Statistics is { } statistics ? MeasureCaps(statistics) : [],
-            description: "The largest share of a cap that is used, from 0.8 on.");
-        meter.CreateObservableGauge("agentnet.members", () => CountMembers(Cluster.Get(system).State), "{node}", "Nodes of the network, as this one sees them.");
+            description: "The largest share of a quota that is used, from 0.8 on.");
+        meter.CreateObservableGauge("agentnet.members", () => CountMembers(Cluster.Get(system).State), "{node}", "Nodes of the cluster, as this one sees them.");
 
         void Observe(string name, string unit, string description, Func<Statistics, IEnumerable<Measurement<long>>> read) =>
             meter.CreateObservableGauge(name, () => Statistics is { } statistics ? read(statistics) : [], unit, description);

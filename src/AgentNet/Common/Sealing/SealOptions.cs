@@ -2,7 +2,7 @@ using AgentNet.Common.Sealing;
 
 namespace AgentNet.Sealing;
 
-/// <summary>The keys with which the network encrypts inputs, results and conversations before they are stored, and those of sealed values.</summary>
+/// <summary>The keys with which the cluster encrypts inputs, results and threads before they are stored, and those of sealed values.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SealOptions
 {
@@ -10,7 +10,7 @@ public sealed class SealOptions
     public string[] Keys { get; set; } = [];
 
     /// <summary>
-    /// Whether this node accepts nodes without one of its keys, with AgentNet:Discovery=store. Set it only while you add the first key to a running network.
+    /// Whether this node accepts nodes without one of its keys, with AgentNet:Discovery=store. Set it only while you add the first key to a running cluster.
     /// </summary>
     public bool AdmitNodesWithoutKeys { get; set; }
 

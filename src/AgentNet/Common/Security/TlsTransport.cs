@@ -135,7 +135,7 @@ public sealed class TlsTransport : Transport
         catch (Exception failure)
         {
             socket.Dispose();
-            _log.Warning("Refused a connection from {0}: it is not a node with a certificate of this network. {1}", caller, failure.Message);
+            _log.Warning("Refused a connection from {0}: it is not a node with a certificate of this cluster. {1}", caller, failure.Message);
         }
     }
 

@@ -48,7 +48,7 @@ public sealed partial class AgentNetOptions
     /// </summary>
     public string? DefaultsOfEarlierTasks { get; set; }
 
-    /// <summary>The name of this program, by default that of its project. All nodes with this name host the same agents; other programs of the network need other names.</summary>
+    /// <summary>The name of this program, by default that of its project. All nodes with this name host the same agents; other programs of the cluster need other names.</summary>
     public string Service { get; set; } = ServiceOf(Assembly.GetEntryAssembly()?.GetName().Name ?? "agentnet");
 
     /// <summary>The version of the program, as MAJOR.MINOR.PATCH. During a rolling update, agents move between versions only to fill a zone.</summary>
@@ -78,7 +78,7 @@ public sealed partial class AgentNetOptions
     public string? Database { get; set; }
 
     /// <summary>
-    /// The schema of the store on PostgreSQL. Each network in a database needs its own. By default an existing store stays where it is, and a new
+    /// The schema of the store on PostgreSQL. Each cluster in a database needs its own. By default an existing store stays where it is, and a new
     /// one is created in the schema "agentnet", or in the Search Path of the connection string.
     /// </summary>
     public string? DatabaseSchema { get; set; }
@@ -102,7 +102,7 @@ public sealed partial class AgentNetOptions
     public bool? HasSidecar { get; set; }
 
     /// <summary>
-    /// The address of any node of a network to join, such as http://localhost:8080, or "local" for the one that this user has started last on
+    /// The address of any node of a cluster to join, such as http://localhost:8080, or "local" for the one that this user has started last on
     /// this machine. That node provides everything else that is needed to join.
     /// </summary>
     public Uri? Join { get; set; }
@@ -110,14 +110,14 @@ public sealed partial class AgentNetOptions
     /// <summary>One of the Gateway:ApiKeys of that node, if it has any.</summary>
     public string? JoinKey { get; set; }
 
-    /// <summary>The nodes to join, as HOST:PORT. All nodes need the same list: the first one in it forms the network. If it is empty, this node joins the one that uses its data folder, or forms a new one.</summary>
+    /// <summary>The nodes to join, as HOST:PORT. All nodes need the same list: the first one in it forms the cluster. If it is empty, this node joins the one that uses its data folder, or forms a new one.</summary>
     public string[] Seeds { get; set; } = [];
 
     /// <summary>
     /// How nodes find each other if no list can say which one is first: "store" for nodes that share a PostgreSQL database, and then need
     /// no addresses or certificates; "kubernetes"; "mdns" for the local network; the address of an etcd, such as http://etcd:2379; or names and
     /// addresses separated by commas, where one name may resolve to many nodes. A name can have its own DNS server, such as
-    /// shop.service.consul@127.0.0.1:8600. Exactly one of the nodes forms the network.
+    /// shop.service.consul@127.0.0.1:8600. Exactly one of the nodes forms the cluster.
     /// </summary>
     public string? Discovery { get; set; }
 
@@ -146,12 +146,12 @@ public sealed partial class AgentNetOptions
     /// <summary>Hosts on this machine or in a private network that this node may call for clients, such as hooks.example.lan.</summary>
     public string[] PrivateHosts { get; set; } = [];
 
-    /// <summary>Conversations idle for longer than this are deleted. By default they are never deleted.</summary>
+    /// <summary>Threads idle for longer than this are deleted. By default they are never deleted.</summary>
     [Range(typeof(TimeSpan), "00:00:01", "36500.00:00:00")]
     public TimeSpan? ForgetConversationsAfter { get; set; }
 
     /// <summary>
-    /// Whether conversations with a model store each message only once, in a form that releases before 0.3 cannot read. A conversation that
+    /// Whether threads with a model store each message only once, in a form that releases before 0.3 cannot read. A thread that
     /// has this form keeps it.
     /// </summary>
     public bool? CompactConversations { get; set; }
@@ -167,7 +167,7 @@ public sealed partial class AgentNetOptions
     /// <summary>The shares of tenants that do not have the usual one, such as AgentNet:Tenants:acme:Weight=3.</summary>
     public Dictionary<string, TenantOptions> Tenants { get; set; } = [];
 
-    /// <summary>Limits for each tenant or person, such as AgentNet:Caps:daily:For=person with Tokens=100000 and Per=day.</summary>
+    /// <summary>Limits for each tenant or user, such as AgentNet:Caps:daily:For=person with Tokens=100000 and Per=day.</summary>
     public Dictionary<string, CapOptions> Caps { get; set; } = [];
 
     public SignalOptions Signals { get; set; } = new();
@@ -181,7 +181,7 @@ public sealed partial class AgentNetOptions
     /// <summary>What this node has for tasks that need it, such as AgentNet:Resources:gpu=2 or AgentNet:Resources:memory=32Gi.</summary>
     public Dictionary<string, string> Resources { get; set; } = [];
 
-    /// <summary>Another network that may use capabilities of this one, although it cannot reach it. All nodes of a program need the same settings.</summary>
+    /// <summary>Another cluster that may use capabilities of this one, although it cannot reach it. All nodes of a program need the same settings.</summary>
     public UplinkOptions? Uplink { get; set; }
 
     public HealthOptions Health { get; set; } = new();
@@ -196,7 +196,7 @@ public sealed partial class AgentNetOptions
     /// <summary>Pools that grow and shrink, such as AgentNet:Pools:writer:Instances=1..10. All nodes of a program need the same settings.</summary>
     public Dictionary<string, PoolOptions> Pools { get; set; } = [];
 
-    /// <summary>The number of agents in the network beyond which no worker can register and no pool can grow. All nodes need the same one.</summary>
+    /// <summary>The number of agents in the cluster beyond which no worker can register and no pool can grow. All nodes need the same one.</summary>
     [Range(1, int.MaxValue)]
     public int? MaxAgents { get; set; }
 

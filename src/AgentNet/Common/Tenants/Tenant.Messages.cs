@@ -19,7 +19,7 @@ public sealed partial class Tenant
 
     /// <summary>Does the same as <see cref="EnterAgent(string)"/>, but refuses "writer@", which would be the same conversation for all tenants.</summary>
     internal string EnterReceiver(string agentId) => !ChangesNothing && agentId != "" && agentId.IndexOf('@') == agentId.Length - 1
-        ? throw new AgentNetException("invalid-request", $"'{agentId}' is not a conversation. Write it like 'greeter@alice'.")
+        ? throw new AgentNetException("invalid-request", $"'{agentId}' is not a thread. Write it like 'greeter@alice'.")
         : EnterAgent(agentId);
 
     internal string LeaveAgent(string agentId)

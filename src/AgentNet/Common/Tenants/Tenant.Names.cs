@@ -55,20 +55,20 @@ public sealed partial class Tenant
         var stored = ToStoredAgent(agentId, person);
         if (IsRestricted || _usesStoredNames || (person == "" && !IsConfined) || !AgentId.IsConversation(stored)) return stored;
 
-        if (agentId.IndexOf('@') == agentId.Length - 1) throw new AgentNetException("invalid-request", $"'{agentId}' lacks the name of a conversation after the '@'.");
+        if (agentId.IndexOf('@') == agentId.Length - 1) throw new AgentNetException("invalid-request", $"'{agentId}' lacks the name of a thread after the '@'.");
 
         var owner = OwnerOf(stored);
         var isOwn = (owner.Tenant == Name || owner.Tenant == tenant) && (owner.Mark == MarkOf(person) || owner.Mark == Mark);
         return isOwn || (_work?.Task.Agent is { } own && AgentId.IsConversation(own) && owner == OwnerOf(own))
             ? stored
-            : throw RefuseStored(agentId, owner.Mark == "" ? "a tenant" : "another person");
+            : throw RefuseStored(agentId, owner.Mark == "" ? "a tenant" : "another user");
     }
 
     /// <summary>Refuses a new id that another person or one of their sub-tasks would get, which would then find it taken.</summary>
     private void CheckNewId(string id, string person)
     {
         if (IsConfined && PersonId.FindInTask(id) is not "" and var mark && mark != Mark && mark != MarkOf(person) && _work?.Task.Id.Contains(mark) != true)
-            throw RefuseStored(id, "another person");
+            throw RefuseStored(id, "another user");
     }
 
     private string MarkOf(string person) => person == Person ? Mark : PersonId.MarkOf(person);

@@ -39,7 +39,7 @@ public sealed partial class Tenant
     internal void RefusePerson(string action)
     {
         if (IsRestricted)
-            throw new AgentNetException(Problem.NotAllowed, $"A person cannot {action}. An application does it itself, inside CurrentPerson.Suppress().");
+            throw new AgentNetException(Problem.NotAllowed, $"A user cannot {action}. An application does it itself, inside CurrentPerson.Suppress().");
     }
 
     /// <summary>Returns the stored id of a task or batch that the current code submits.</summary>

@@ -4,7 +4,7 @@ using AgentNet.People;
 namespace AgentNet.Tenants;
 
 /// <summary>
-/// A customer whose tasks, conversations, groups and shared state are separate from those of others. The names of these are unique only within
+/// A customer whose tasks, threads, groups and shared state are separate from those of others. The names of these are unique only within
 /// their tenant. Code without a tenant sees everything, with the tenant in each id: see <see cref="TenantId"/>.
 /// </summary>
 public sealed partial class Tenant

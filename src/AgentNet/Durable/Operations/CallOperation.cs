@@ -86,7 +86,7 @@ internal sealed partial class CallOperation : Operation
         SubTaskId = end.TaskId;
         return await Services.FindAsync(end.TaskId, History.CancellationToken) is { } task
             ? await ReadAsync(task.ToEnded(), wasRead: true)
-            : throw new PermanentTaskException("payload-missing", $"The result of task '{end.TaskId}' was deleted together with its conversation.");
+            : throw new PermanentTaskException("payload-missing", $"The result of task '{end.TaskId}' was deleted together with its thread.");
     }
 
     /// <summary>Cancels the sub-task of a branch that has lost its race, once the history has the winner.</summary>

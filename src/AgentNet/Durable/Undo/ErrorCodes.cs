@@ -12,5 +12,5 @@ using AgentNet;
     "Keep the tool with its undo until such tasks have ended, or give its successor FormerlyNamed. Otherwise they are held if they fail.")]
 [assembly: ErrorCode("undo-dropped", 200, "A task has started over before the losers of its races were undone, so their work stays done",
     "Run a FirstAsync whose branches have undos in a sub-task, which undoes the losers before it ends.")]
-[assembly: ErrorCode("undo-unfinished", 409, "A task that is to be forgotten is held or asks a person while it undoes its work",
+[assembly: ErrorCode("undo-unfinished", 409, "A task that is to be forgotten is held or asks a user while it undoes its work",
     "Answer its question or continue it with `agentnet retry ID`, or end it with --give-up. Then send the request again.")]

@@ -110,7 +110,7 @@ internal static class CodeWarnings
     public static CodeWarning QuestionChanged() => new(
         CallChangedCode,
         Tasks.OpenTask.QuestionCapability,
-        "A person has answered a question that the code no longer asks, and it now asks another one. "
+        "A user has answered a question that the code no longer asks, and it now asks another one. "
         + "Give questions a key, so that they can be reworded.");
 
     public static CodeWarning StoredDataMismatch(string subject, string what, string problem) => new(

@@ -23,7 +23,7 @@ public sealed class GroupClient(IRequiredActor<GroupManager> manager, AgentRegis
         return ChangeAsync(create, cancellationToken);
     }
 
-    /// <summary>Adds an agent such as "writer-1", or a conversation such as "writer@alice".</summary>
+    /// <summary>Adds an agent such as "writer-1", or a thread such as "writer@alice".</summary>
     public Task<Group> JoinAsync(string id, string agent, CancellationToken cancellationToken = default) =>
         messages.Choose(agent) == agent
             ? ChangeAsync(new GroupEvent { GroupId = id, Change = GroupChange.Joined, AgentId = agent }, cancellationToken)

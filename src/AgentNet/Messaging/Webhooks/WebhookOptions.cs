@@ -45,7 +45,7 @@ public sealed class WebhookOptions
     /// <summary>The header with the signature, in hexadecimal digits or base64. Only for the kind hmac.</summary>
     public string Header { get; set; } = "X-Signature";
 
-    /// <summary>The tenant whose tasks get the signals, if the network has tenants.</summary>
+    /// <summary>The tenant whose tasks get the signals, if the cluster has tenants.</summary>
     public string Tenant { get; set; } = "";
 
     internal string TypePlace => EventType != "" ? EventType : Kind == GitHub ? $"{HeaderPrefix}X-GitHub-Event" : "type";

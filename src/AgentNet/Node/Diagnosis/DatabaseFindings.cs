@@ -17,13 +17,13 @@ internal static class DatabaseFindings
         }
 
         if (network.UnusedStore is { } advice)
-            yield return new Finding("store-unused", "store", FindingLevel.Warning, "", "The data folder has a store that the network does not use", advice);
+            yield return new Finding("store-unused", "store", FindingLevel.Warning, "", "The data folder has a store that the cluster does not use", advice);
 
         if (network.LostWritesAt is { } time && network.At - time < TimeToShowLoss)
         {
             yield return new Finding(
                 "writes-lost", "store", FindingLevel.Warning, "", "The database has lost writes that it had confirmed",
-                $"This was noticed at {time:u}, most likely after a failover to an asynchronous standby. The network has continued with what was left, "
+                $"This was noticed at {time:u}, most likely after a failover to an asynchronous standby. The cluster has continued with what was left, "
                 + "and steps may have run again. Send the tasks and signals from before the failover again, with the same ids. "
                 + "A synchronous standby prevents this.");
         }

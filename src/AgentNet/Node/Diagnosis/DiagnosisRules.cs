@@ -67,7 +67,7 @@ internal static class DiagnosisRules
 
     private static IEnumerable<Finding> CheckCaps(NetworkHealth network) => (network.Statistics?.Caps ?? []).GroupBy(use => use.Cap).Select(cap => new Finding(
         "cap-nearly-used", "models", FindingLevel.Warning, cap.Key,
-        $"The cap '{cap.Key}' is {(cap.Any(use => use.IsReached || use.Share >= 1) ? "reached" : "nearly used up")}",
+        $"The quota '{cap.Key}' is {(cap.Any(use => use.IsReached || use.Share >= 1) ? "reached" : "nearly used up")}",
         $"{cap.First().Message}{(cap.Skip(1).Any() ? " Others have used over 80 % too." : "")} To allow more, raise AgentNet:Caps:{cap.Key}.",
         "agentnet costs --by person"));
 

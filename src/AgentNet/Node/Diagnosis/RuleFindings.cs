@@ -18,7 +18,7 @@ internal sealed class RuleFindings(RuleNameCheck names, RuleStartCheck start)
             || (connection != "" && other.StartsWith(connection, StringComparison.Ordinal))).Order(StringComparer.Ordinal).Take(5).ToList();
         return near is []
             ? Create(FindingLevel.Hint, "The tool is optional, and this node has not seen it so far.")
-            : Create(FindingLevel.Warning, $"The tool is optional, but may have been renamed. The network offers {string.Join(", ", near)}.");
+            : Create(FindingLevel.Warning, $"The tool is optional, but may have been renamed. The cluster offers {string.Join(", ", near)}.");
 
         Finding Create(FindingLevel level, string detail) => new("rule-unmatched", "code", level, name, RuleStartCheck.Describe(name), detail);
     }

@@ -36,7 +36,7 @@ internal sealed class SettingWarnings(
     private IEnumerable<string> FindMisspeltCapabilities()
     {
         var own = catalog.Agents.SelectMany(agent => agent.Descriptor.Capabilities).Select(capability => capability.Name).ToList();
-        var named = options.Caps.Select(cap => (Place: $"The cap '{cap.Key}'", Name: cap.Value.Capability))
+        var named = options.Caps.Select(cap => (Place: $"The quota '{cap.Key}'", Name: cap.Value.Capability))
             .Concat(options.Tasks.KeepVersion.Select(name => (Place: "AgentNet:Tasks:KeepVersion", Name: name)))
             .Concat(scorers.Select(scorer => (Place: "A score", Name: scorer.Capability)));
         return
@@ -57,7 +57,7 @@ internal sealed class SettingWarnings(
             where !known.Contains(name, StringComparer.OrdinalIgnoreCase)
             let near = known.Find(other => NearestName.IsNear(name, other))
             where near is not null
-            select $"The cap '{cap.Key}' names the resource '{name}', which this program neither has nor needs. Did you mean '{near}'?";
+            select $"The quota '{cap.Key}' names the resource '{name}', which this program neither has nor needs. Did you mean '{near}'?";
     }
 
     // Tenants may also come from tokens, so only a name that is nearly that of a client's tenant without such settings counts.

@@ -12,7 +12,7 @@ internal static class ZoneFindings
         where zone.Count() * 2 > network.Replicas.Count
         select new Finding(
             "replicas-in-one-zone", "store", FindingLevel.Warning, zone.Key.Zone, $"The store depends on the zone {zone.Key.Zone}",
-            $"{zone.Count()} of {network.Replicas.Count} replicas are there: {string.Join(", ", zone)}. If that zone fails, the network stops. "
+            $"{zone.Count()} of {network.Replicas.Count} replicas are there: {string.Join(", ", zone)}. If that zone fails, the cluster stops. "
             + "Spread the nodes of AgentNet:Seeds over three zones.",
             "agentnet cluster");
 }

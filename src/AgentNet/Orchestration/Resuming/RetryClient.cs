@@ -194,7 +194,7 @@ public sealed partial class RetryClient
         if (task.Request.Capability == DurableMessage.Capability)
             throw new AgentNetException(NotRetryable, $"'{id}' is a durable message. An operator can send it again with: agentnet deadletters resend {id}");
         if (RetryRequests.IsOfNetwork(task.Request))
-            throw new AgentNetException(NotRetryable, $"Task '{id}' belongs to the network itself, and cannot be retried.");
+            throw new AgentNetException(NotRetryable, $"Task '{id}' belongs to the cluster itself, and cannot be retried.");
         if (QuestionEvents.Is(task.Request) && await FindAsync(QuestionEvents.QuestionIdOf(task.Request), cancellationToken) is null)
             throw new AgentNetException(NotRetryable, $"The question of the event '{id}' has expired or was forgotten, so there is nothing to report.");
         if (options.Reuse || options.Again)

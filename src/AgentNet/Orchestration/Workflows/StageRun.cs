@@ -157,7 +157,7 @@ internal sealed class StageRun
         {
             null => null,
             "tenant-full" => "room below the tenant's limit of open tasks, AgentNet:Tenants:NAME:MaxOpen",
-            _ => "room below the network's limit of open tasks, AgentNet:Tasks:MaxOpen",
+            _ => "room below the cluster's limit of open tasks, AgentNet:Tasks:MaxOpen",
         },
     };
 

@@ -1,8 +1,8 @@
 using AgentNet;
 
-[assembly: ErrorCode("standby-disabled", 409, "The network has no lease, so a take-over could not stop it",
+[assembly: ErrorCode("standby-disabled", 409, "The cluster has no lease, so a take-over could not stop it",
     "Run `agentnet standby enable SLOT` in the active region.")]
-[assembly: ErrorCode("standby-enabled", 409, "The network has another standby or lease already",
+[assembly: ErrorCode("standby-enabled", 409, "The cluster has another standby or lease already",
     "Run `agentnet standby disable` first.")]
 [assembly: ErrorCode("standby-behind", 503, "The standby does not receive the writes of the primary in time",
     "Check both PostgreSQL servers, and the connection between them.")]

@@ -54,7 +54,7 @@ public sealed class TaskAdmission(
         registry.Wait.ThrowIfWaiting();
         var references = FindReferences(task);
         if (task.Agent.Length > journal.MaxAgentIdLength)
-            throw new AgentNetException("invalid-request", $"The name of the conversation is too long. With that of its agent, it may have up to {journal.MaxAgentIdLength} characters.");
+            throw new AgentNetException("invalid-request", $"The name of the thread is too long. With that of its agent, it may have up to {journal.MaxAgentIdLength} characters.");
 
         BindToRegion(task);
         if (task.Capability == Question.Capability)
@@ -81,7 +81,7 @@ public sealed class TaskAdmission(
         var agents = registry.View.VersionsOffering(task.Capability);
         if (agents.Length == 0) agents = await WaitForAgentsAsync(task.Capability, cancellationToken);
         if (AgentId.IsConversation(task.Agent) && registry.View.FindPool(AgentId.PoolOf(task.Agent)) is { IsWorker: true } worker)
-            throw new AgentNetException("invalid-request", $"{worker.Name} is a worker, and workers have no conversations. Leave out '@' and the name after it.");
+            throw new AgentNetException("invalid-request", $"{worker.Name} is a worker, and workers have no threads. Leave out '@' and the name after it.");
 
         await needs.CompleteAsync(task, agents, cancellationToken);
 

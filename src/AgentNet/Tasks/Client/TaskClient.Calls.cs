@@ -54,12 +54,12 @@ public sealed partial class TaskClient
         Expression<Action<TAgent>> call, TaskCallOptions? options = null, CancellationToken cancellationToken = default) =>
         RunTypedCallAsync<object>(call, options, cancellationToken);
 
-    /// <summary>Submits the task of a typed call, and returns its id. The network then completes the task, even if this program ends.</summary>
+    /// <summary>Submits the task of a typed call, and returns its id. The cluster then completes the task, even if this program ends.</summary>
     public Task<string> SubmitAsync<TAgent, TResult>(
         Expression<Func<TAgent, TResult>> call, TaskCallOptions? options = null, CancellationToken cancellationToken = default) =>
         SubmitTypedCallAsync(call, options, cancellationToken);
 
-    /// <summary>Submits the task of a typed call, and returns its id. The network then completes the task, even if this program ends.</summary>
+    /// <summary>Submits the task of a typed call, and returns its id. The cluster then completes the task, even if this program ends.</summary>
     public Task<string> SubmitAsync<TAgent>(
         Expression<Action<TAgent>> call, TaskCallOptions? options = null, CancellationToken cancellationToken = default) =>
         SubmitTypedCallAsync(call, options, cancellationToken);

@@ -101,7 +101,7 @@ public sealed partial class TaskClient
 
             throw new AgentNetException(
                 Problem.NotAllowed,
-                $"The input refers to '{Tenant.Current.Leave(foreign)}', which belongs to another person or tenant. Set LiteralInput to pass it on as data.");
+                $"The input refers to '{Tenant.Current.Leave(foreign)}', which belongs to another user or tenant. Set LiteralInput to pass it on as data.");
         }
     }
 
@@ -113,11 +113,11 @@ public sealed partial class TaskClient
         if (task.Person == "") task.Person = tenant.Person;
         if (!tenant.IsRestricted) return;
 
-        if (task.Person != tenant.Person) tenant.RefusePerson("submit a task for another person");
+        if (task.Person != tenant.Person) tenant.RefusePerson("submit a task for another user");
         if (task.ParentId != "" || task.RetryOf.Count > 0) tenant.RefusePerson("submit a sub-task or a retry");
         if (task.Capability == Question.Capability) tenant.RefusePerson("put a question into the inbox");
         if (task.Id.Length > MaxIdLengthOfPerson)
-            throw new AgentNetException("invalid-id", $"The id has {task.Id.Length} characters. The tasks of people have ids of up to {MaxIdLengthOfPerson}.");
+            throw new AgentNetException("invalid-id", $"The id has {task.Id.Length} characters. The tasks of users have ids of up to {MaxIdLengthOfPerson}.");
     }
 
     /// <summary>Returns the stored id of a task to cancel. The agent decides about what it begins, such as a check that the person would rather skip.</summary>

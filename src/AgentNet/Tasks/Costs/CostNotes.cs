@@ -33,8 +33,8 @@ internal static class CostNotes
             yield return "The rows do not add up to the total, since a task can have no label or several.";
         if (report.Rest is null || report.HasMore) yield break;
 
-        if (report.By == CostQuery.ByLabel) yield return "The rest are tasks without this label, and those of forgotten people.";
-        else yield return "The rest are forgotten people.";
+        if (report.By == CostQuery.ByLabel) yield return "The rest are tasks without this label, and those of forgotten users.";
+        else yield return "The rest are forgotten users.";
     }
 
     private static string Number(long count) => count.ToString("N0", CultureInfo.InvariantCulture);

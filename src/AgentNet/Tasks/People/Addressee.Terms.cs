@@ -33,14 +33,14 @@ public sealed partial record Addressee
         if (Terms?.Limit is not null)
             throw new InvalidOperationException($"{this} has a limit already. Nest further ones, as in a.Within(time, then: b.Within(time, then: c)).");
 
-        if (QuorumOf(then) > 1) throw new InvalidOperationException("Each question that expires is passed on to one person. Give the first addressee the quorum.");
+        if (QuorumOf(then) > 1) throw new InvalidOperationException("Each question that expires is passed on to one user. Give the first addressee the quorum.");
 
         var limited = this with { Terms = new ApprovalTerms(limit, then?._text, then?.Terms) { FurtherApprovers = QuorumOf(this) - 1 } };
         return NeedsFourEyes || then is { NeedsFourEyes: true } ? limited.WithFourEyes() : limited;
     }
 
     /// <summary>
-    /// Demands that each approval of the call comes from another person, and none from the person of the task. Clients with keys
+    /// Demands that each approval of the call comes from another user, and none from the user of the task. Clients with keys
     /// can then only deny it.
     /// </summary>
     /// <exception cref="InvalidOperationException">The question goes to <see cref="Person"/>, at once or when it has expired.</exception>
@@ -53,7 +53,7 @@ public sealed partial record Addressee
             : this with { Terms = WithFourEyes(Terms) };
     }
 
-    /// <summary>Demands the approvals of several different people with this role, one after the other. This includes <see cref="WithFourEyes()"/>.</summary>
+    /// <summary>Demands the approvals of several different users with this role, one after the other. This includes <see cref="WithFourEyes()"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The number is not from 2 to 10.</exception>
     /// <exception cref="InvalidOperationException">The question goes to <see cref="Person"/>, at once or when it has expired.</exception>
     public Addressee WithQuorum(int people)

@@ -3,7 +3,7 @@ using AgentNet.Messages;
 
 namespace AgentNet.People;
 
-/// <summary>The people who see a question and can answer it. Clients with keys see all questions.</summary>
+/// <summary>The users who see a question and can answer it. Clients with keys see all questions.</summary>
 [JsonConverter(typeof(AsText))]
 public sealed partial record Addressee
 {
@@ -13,10 +13,10 @@ public sealed partial record Addressee
 
     private Addressee(string text) => _text = text;
 
-    /// <summary>The person to whom the task belongs.</summary>
+    /// <summary>The user to whom the task belongs.</summary>
     public static Addressee Person { get; } = new(TaskRequest.ToPerson);
 
-    /// <summary>The people of the task's tenant who have a role, except the person to whom the task belongs.</summary>
+    /// <summary>The users of the task's tenant who have a role, except the user to whom the task belongs.</summary>
     public static Addressee Role(string name) => !string.IsNullOrWhiteSpace(name) && name.Length <= MaxRoleLength && !name.Any(char.IsControl)
         ? new(TaskRequest.ToRole + name)
         : throw new ArgumentException($"The name of a role has 1 to {MaxRoleLength} characters, such as \"staff\".", nameof(name));

@@ -2,7 +2,7 @@ using AgentNet.Tasks.People;
 
 namespace AgentNet.People;
 
-/// <summary>The arguments of a call that a person may change when they approve it.</summary>
+/// <summary>The arguments of a call that a user may change when they approve it.</summary>
 /// <param name="Arguments">An object with the values that the model has chosen. Editable records also have their defaults.</param>
 /// <param name="Schema">The JSON Schema of an object with these arguments, all of which are optional.</param>
 public sealed record ApprovalEdit(JsonElement Arguments, JsonElement Schema)

@@ -3,22 +3,22 @@ using AgentNet.Tenants;
 
 namespace AgentNet.People;
 
-/// <summary>The person as whom the current code acts. The tasks, events, questions and conversations of others then look as if they did not exist.</summary>
+/// <summary>The user as whom the current code acts. The tasks, events, questions and threads of others then look as if they did not exist.</summary>
 public static class CurrentPerson
 {
-    /// <summary>The id of the person, or null. For an agent, this is the person of its task.</summary>
+    /// <summary>The id of the user, or null. For an agent, this is the user of its task.</summary>
     public static string? Id => Tenant.Current is { Obstacle: null, Person: not "" and var person } ? person : null;
 
-    /// <summary>Acts as a person until the returned object is disposed: <c>using (CurrentPerson.Use("42")) await tasks.SubmitAsync(task);</c></summary>
-    /// <param name="id">An id that never changes and is never given to another person, so neither a name nor an email address.</param>
-    /// <param name="roles">The roles whose questions the person can answer.</param>
+    /// <summary>Acts as a user until the returned object is disposed: <c>using (CurrentPerson.Use("42")) await tasks.SubmitAsync(task);</c></summary>
+    /// <param name="id">An id that never changes and is never given to another user, so neither a name nor an email address.</param>
+    /// <param name="roles">The roles whose questions the user can answer.</param>
     public static IDisposable Use(string id, params string[] roles) => Tenant.Current.ActAs(Check(id), [.. roles]);
 
     /// <summary>Acts as the signed-in user of the application, with their roles, until the returned object is disposed.</summary>
     /// <exception cref="AgentNetException">The user is not signed in, or has no subject.</exception>
     public static IDisposable Use(ClaimsPrincipal user) => Use(IdOf(user), RolesOf(user));
 
-    /// <summary>Acts for no person until the returned object is disposed, for what the application does itself, such as sending a signal.</summary>
+    /// <summary>Acts for no user until the returned object is disposed, for what the application does itself, such as sending a signal.</summary>
     public static IDisposable Suppress() => Tenant.Current.WithoutPerson();
 
     /// <summary>Returns the id of a signed-in user: their subject, or "ISSUER|SUBJECT" if the claim has an issuer, as in tokens.</summary>

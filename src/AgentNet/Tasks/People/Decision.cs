@@ -8,7 +8,7 @@ public sealed record Decision(long Number, string QuestionId, DateTimeOffset At,
     /// <summary>Null if the question was for clients with keys.</summary>
     public Addressee? Addressee { get; init; }
 
-    /// <summary>The name in the answer. Null if it had none, or if that person was forgotten.</summary>
+    /// <summary>The name in the answer. Null if it had none, or if that user was forgotten.</summary>
     public string? By { get; init; }
 
     /// <summary>Null if code has asked the question, and no call waited for it.</summary>
@@ -17,7 +17,7 @@ public sealed record Decision(long Number, string QuestionId, DateTimeOffset At,
     /// <summary>The question. This and the following are null once they are forgotten, or older than tasks are kept.</summary>
     public string? Text { get; init; }
 
-    /// <summary>The person whose task has asked.</summary>
+    /// <summary>The user whose task has asked.</summary>
     public string? Person { get; init; }
 
     public string? Reason { get; init; }

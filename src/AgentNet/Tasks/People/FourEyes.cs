@@ -30,7 +30,7 @@ internal static class FourEyes
         if (answer.Text == Question.Yes && question.EndedAt == 0)
         {
             if (!caller.IsRestricted)
-                throw Refuse("A key does not show who approves. Answer as a signed-in person with the role, or inside CurrentPerson.Use.");
+                throw Refuse("A key does not show who approves. Answer as a signed-in user with the role, or inside CurrentPerson.Use.");
             if (Excludes(question.Request, caller.Person) || Excludes(question.Request, answer.By))
                 throw Refuse("You have approved this call already, so a colleague must answer.");
         }

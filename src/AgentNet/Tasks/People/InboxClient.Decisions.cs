@@ -8,7 +8,7 @@ namespace AgentNet.People;
 public sealed partial class InboxClient
 {
     /// <summary>
-    /// Returns a page of past decisions, the newest first. A person gets those that were addressed to them or to their roles.
+    /// Returns a page of past decisions, the newest first. A user gets those that were addressed to them or to their roles.
     /// A decision is listed about a second after its answer.
     /// </summary>
     /// <param name="before">The <see cref="Decision.Number"/> of the last decision of the previous page.</param>

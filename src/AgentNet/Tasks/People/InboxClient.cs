@@ -11,7 +11,7 @@ using AgentNet.Tenants;
 
 namespace AgentNet.People;
 
-/// <summary>Lists and answers the questions that agents ask people, on any node. A <see cref="CurrentPerson"/> gets those addressed to them.</summary>
+/// <summary>Lists and answers the questions that agents ask users, on any node. A <see cref="CurrentPerson"/> gets those addressed to them.</summary>
 public sealed partial class InboxClient(TaskClient tasks, IRequiredActor<Coordinator> coordinator)
 {
     private const int BatchSize = 100;
@@ -144,14 +144,14 @@ public sealed partial class InboxClient(TaskClient tasks, IRequiredActor<Coordin
     }
 
     /// <summary>Answers with a value: a record or JSON that fits <see cref="OpenQuestion.Schema"/>, or an <see cref="ApprovalAnswer"/>.</summary>
-    /// <param name="by">The name that the agent gets with the answer. The default for a person is their id.</param>
+    /// <param name="by">The name that the agent gets with the answer. The default for a user is their id.</param>
     /// <exception cref="AgentNetException">The value does not fit, so the question stays open: invalid-answer or edit-not-allowed.</exception>
     public Task<Answer> AnswerAsync<T>(string questionId, T value, string? by = null, CancellationToken cancellationToken = default) =>
         AnswerAsync(questionId, AnswerForm.TextOf(JsonSerializer.SerializeToElement(value, AgentJson.Options)), by, cancellationToken);
 
     /// <summary>Answers a question. Only the first answer counts: later ones fail with question-closed.</summary>
     /// <param name="text">For a typed question: JSON, a line "name: value" for each field, or the value of its only required field.</param>
-    /// <param name="by">The name that the agent gets with the answer. The default for a person is their id.</param>
+    /// <param name="by">The name that the agent gets with the answer. The default for a user is their id.</param>
     public async Task<Answer> AnswerAsync(string questionId, string text, string? by = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -199,7 +199,7 @@ public sealed partial class InboxClient(TaskClient tasks, IRequiredActor<Coordin
             if ((first.Text, first.By, $"{first.Arguments}") != (answer.Text, answer.By, $"{answer.Arguments}"))
             {
                 var edits = first.Arguments is null ? "" : ", with changed arguments";
-                throw new AgentNetException("question-closed", $"{first.By ?? "Another person"} has answered already: {first.Text}{edits}");
+                throw new AgentNetException("question-closed", $"{first.By ?? "Another user"} has answered already: {first.Text}{edits}");
             }
         }
 
@@ -211,7 +211,7 @@ public sealed partial class InboxClient(TaskClient tasks, IRequiredActor<Coordin
     /// update has removed the function of an approved call. An operator then decides, see docs/ai/updates.md.
     /// </summary>
     /// <param name="wait">The longest time to wait. A task that is still working then counts as not held.</param>
-    /// <exception cref="AgentNetException">There is no such question for the current person.</exception>
+    /// <exception cref="AgentNetException">There is no such question for the current user.</exception>
     public async Task<bool> IsHeldAsync(string questionId, TimeSpan wait, CancellationToken cancellationToken = default)
     {
         var caller = Tenant.Current;

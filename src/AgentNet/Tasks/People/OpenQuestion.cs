@@ -11,10 +11,10 @@ public sealed record OpenQuestion(
     /// <summary>The position in the inbox, which is higher for later questions. The next page begins after the last number of this one.</summary>
     public long Number { get; init; }
 
-    /// <summary>The people who can answer. If this is null, only clients with keys can.</summary>
+    /// <summary>The users who can answer. If this is null, only clients with keys can.</summary>
     public Addressee? Addressee { get; init; }
 
-    /// <summary>The person to whom the asking task belongs.</summary>
+    /// <summary>The user to whom the asking task belongs.</summary>
     public string? Person { get; init; }
 
     /// <summary>Whether the answers are "yes" and "no".</summary>
@@ -26,7 +26,7 @@ public sealed record OpenQuestion(
     /// <summary>The arguments that an <see cref="ApprovalAnswer"/> may change. If this is null, an edit is refused with edit-not-allowed.</summary>
     public ApprovalEdit? Edit { get; init; }
 
-    /// <summary>The address at which the person connects an account, which answers the question. The text has it too.</summary>
+    /// <summary>The address at which the user connects an account, which answers the question. The text has it too.</summary>
     public Uri? Link { get; init; }
 
     /// <summary>The JSON Schema that the answer must fit. If this is null, the answer is a text.</summary>

@@ -54,8 +54,8 @@ internal sealed record WorkerOperation(OperationKind Kind, string Name)
         if (Key == "") throw Invalid($"The key of '{Name}' is empty. Name what the step or call concerns, or leave the key out.");
         if (Try < 1 || (Try is null && Failure is not null && Retries is not null))
             throw Invalid($"The failure of the step '{Name}' needs the number in 'try' that came with the state run.");
-        if (Call is { Person: not "" }) throw Invalid($"The call of '{Name}' names a person, but a sub-task has the person of its parent. Leave it out.");
-        if (Call is { Id: not "" }) throw Invalid($"The call of '{Name}' has an id, but the network chooses the ids of sub-tasks. Give it a key instead.");
+        if (Call is { Person: not "" }) throw Invalid($"The call of '{Name}' names a user, but a sub-task has the user of its parent. Leave it out.");
+        if (Call is { Id: not "" }) throw Invalid($"The call of '{Name}' has an id, but the cluster chooses the ids of sub-tasks. Give it a key instead.");
         if (Kind == OperationKind.Race && Contenders.Count is 0 or > MaxContenders)
             throw Invalid($"The race '{Name}' has {Contenders.Count} contenders. List 1 to {MaxContenders} in 'of'.");
         foreach (var contender in Contenders) contender.Check();

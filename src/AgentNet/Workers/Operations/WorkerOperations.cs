@@ -157,7 +157,7 @@ internal sealed partial class WorkerOperations(TaskHistories services, AuditLog 
         if (result.IsEmpty && taskId is not null)
         {
             var subTask = await services.FindAsync(end.TaskId, cancellationToken)
-                ?? throw new PermanentTaskException("payload-missing", $"The result of task '{taskId}' was deleted together with its conversation.");
+                ?? throw new PermanentTaskException("payload-missing", $"The result of task '{taskId}' was deleted together with its thread.");
             result = await services.Payloads.ReadAsync(subTask.Result, cancellationToken);
         }
         else if (result.IsEmpty)

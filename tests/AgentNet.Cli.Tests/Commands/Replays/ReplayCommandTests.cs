@@ -49,7 +49,7 @@ public sealed class ReplayCommandTests(ReplayNode node) : IClassFixture<ReplayNo
     [InlineData("--capability support --set Colour=red", 2, "Model, Instructions, Build")]
     [InlineData("--capability support --set Build=1.2", 2, "use Build=current")]
     [InlineData("--capability support", 4, "needs a budget")]
-    [InlineData("--capability support --budget tokens=9,ask-person", 4, "asks no person")]
+    [InlineData("--capability support --budget tokens=9,ask-person", 4, "asks no user")]
     [InlineData("--capability support --budget tokens=9 --since 7", 4, "Write a duration")]
     [InlineData("--capability suport --budget tokens=9", 4, "support")]
     [InlineData("--capability count --budget tokens=9", 4, "not-replayable")]

@@ -81,7 +81,7 @@ public sealed class TaskCommandTests(TestNode node)
         (await node.RunAsync("chat", "tester@alice", "Ada")).Error.ShouldContain("agentnet chat tester --as alice");
 
         (await node.RunAsync("forget", "tester@alice")).Output.ShouldMatch("(?s)with 1 turn and all its tasks. This may remain:.*Backups");
-        (await node.RunAsync("forget", "tester@alice")).Output.ShouldContain("There is no conversation tester@alice.");
+        (await node.RunAsync("forget", "tester@alice")).Output.ShouldContain("There is no thread tester@alice.");
         (await node.RunAsync("forget", "tester")).Error.ShouldContain("(invalid-request)");
     }
 
@@ -91,7 +91,7 @@ public sealed class TaskCommandTests(TestNode node)
         await node.RunAsync("ask", "greet", "name=Zoe", "--id", "of-zoe", "--person", "zoe", "--agent", "tester@t1");
         (await node.RunAsync("tasks", "--person", "zoe")).Output.ShouldContain("of-zoe");
 
-        (await node.RunAsync("forget", "--person", "zoe", "--tenant", "acme")).Output.ShouldContain("no task or conversation of zoe. If this person had notes");
+        (await node.RunAsync("forget", "--person", "zoe", "--tenant", "acme")).Output.ShouldContain("no task or thread of zoe. If this user had notes");
         (await node.RunAsync("forget", "--person", "zoe")).Output.ShouldContain("(tasks: 1, turns: 1). Their notes and OAuth tokens are gone.");
         (await node.RunAsync("tasks", "--person", "zoe")).Output.ShouldNotContain("of-zoe");
         (await node.RunAsync("forget")).Error.ShouldContain("either a CONVERSATION or --person ID");

@@ -50,7 +50,7 @@ public sealed class CapTests : IDisposable
         await SpendAsync(80_000);
 
         var findings = await app.Services.GetRequiredService<NetworkDiagnosis>().FindAsync();
-        findings.Single(finding => finding.Rule == "cap-nearly-used").Detail.ShouldStartWith("Person 'alice' has used 80 % of the cap 'limit'");
+        findings.Single(finding => finding.Rule == "cap-nearly-used").Detail.ShouldStartWith("Person 'alice' has used 80 % of the quota 'limit'");
         (await page.SayAsync("Hello")).Text.ShouldBe("Message 1: Hello");
 
         await SpendAsync(19_985);

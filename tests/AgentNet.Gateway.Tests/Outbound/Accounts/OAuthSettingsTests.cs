@@ -19,7 +19,7 @@ public sealed class OAuthSettingsTests
 
     [Theory]
     [InlineData("As", "network", "Set As=person")]
-    [InlineData("Command", "tool", "all people would share the program")]
+    [InlineData("Command", "tool", "all users would share the program")]
     [InlineData("Url", "http://tickets.test/mcp", "without encryption")]
     [InlineData("Authority", "http://login.test", "without encryption")]
     [InlineData("Authority", null, "needs Authority, or AuthorizeUrl and TokenUrl")]

@@ -142,7 +142,7 @@ public sealed class ChatNodeTests : IDisposable
         await using var app = GatewayNode.Create(_folder.Path, _ => { });
 
         Should.Throw<InvalidOperationException>(() => without.MapAgentChat("/chat", "support")).Message.ShouldContain("AddAgentNet");
-        Should.Throw<ArgumentException>(() => app.MapAgentChat("/chat", "support@alice")).Message.ShouldContain("is a conversation");
+        Should.Throw<ArgumentException>(() => app.MapAgentChat("/chat", "support@alice")).Message.ShouldContain("is a thread");
         Should.Throw<ArgumentException>(() => app.MapAgentChat("/chat", "support", chat => chat.AiSdkVersion = 5)).Message.ShouldContain("6 or 7");
     }
 

@@ -108,7 +108,7 @@ public sealed class ChatOperationTests(ChatOperationTests.Node node) : IClassFix
         (await CallAsync("full", $"{path}/files/{PartsOf(oldest)[0]!["fileId"]}")).Body.ShouldBe("\u0001\u0002\u0003");
         (await CallAsync("full", $"{path}/files/none")).Refusal.ShouldBe("404 unknown-file");
         (await CallAsync("full", $"{path}/transcript?pageSize=101")).Refusal.ShouldBe("400 invalid-query");
-        (await CallAsync("full", "conversations/support/transcript")).Body.ShouldContain("is not a conversation");
+        (await CallAsync("full", "conversations/support/transcript")).Body.ShouldContain("is not a thread");
         var audit = await Wait.UntilAsync(() => CallAsync("full", "audit"), log => log.Body.Contains("conversations.files.get"));
         audit.Body.ShouldContain("conversations.transcript.get");
         audit.Body.ShouldNotContain(page.Thread);

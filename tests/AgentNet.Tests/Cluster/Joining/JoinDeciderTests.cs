@@ -94,7 +94,7 @@ public sealed class JoinDeciderTests : IAsyncLifetime
         running.Take(formsNetwork: true);
 
         (await DecideAsync(second: 0, [Answer("10.0.0.1", Other, Other)], "10.0.0.8")).ShouldBeOfType<JoinOtherSeedNodes>();
-        _status.Advice.ShouldStartWith("It has found the network at 10.0.0.1:4053");
+        _status.Advice.ShouldStartWith("It has found the cluster at 10.0.0.1:4053");
     }
 
     private static SeedNodesObservation Answer(string host, Address node, params Address[] seeds) =>

@@ -104,7 +104,7 @@ public sealed class ReleaseGuardTests : IAsyncLifetime
 
         StartOther(OldFormat).Join(network.SelfAddress);
 
-        await Wait.UntilAsync(() => _log.Text, text => text.Contains("A node is removed from the network. other runs a release before 0.2c"));
+        await Wait.UntilAsync(() => _log.Text, text => text.Contains("A node is removed from the cluster. other runs a release before 0.2c"));
         await Wait.UntilAsync(() => network.State.Members, members => members.Count == 1);
         IsStopping.ShouldBeFalse();
     }

@@ -13,7 +13,7 @@ public sealed class LimitedRunTests
 
     [Theory]
     [InlineData("AgentNet:Tenants:acme:MaxOpen", "tenant's limit")]
-    [InlineData("AgentNet:Tasks:MaxOpen", "network's limit")]
+    [InlineData("AgentNet:Tasks:MaxOpen", "cluster's limit")]
     public async Task A_map_beyond_the_limit_is_done_in_parts_and_leaves_room_for_the_calls_of_its_tasks(string setting, string reason)
     {
         await using var network = new LocalCluster(AddAgents);

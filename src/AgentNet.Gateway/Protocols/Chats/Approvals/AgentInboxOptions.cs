@@ -14,7 +14,7 @@ public sealed class AgentInboxOptions
     /// </summary>
     public bool? ShowArguments { get; set; }
 
-    /// <summary>Returns the name to show for the id of a person, in the approver's request. Without a name, approvers see the id.</summary>
+    /// <summary>Returns the name to show for the id of a user, in the approver's request. Without a name, approvers see the id.</summary>
     public Func<string, HttpContext, Task<string?>>? FindName { get; set; }
 
     internal void Validate()

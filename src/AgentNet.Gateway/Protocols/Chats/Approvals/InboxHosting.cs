@@ -9,7 +9,7 @@ namespace AgentNet;
 public static class InboxHosting
 {
     /// <summary>
-    /// Maps an inbox: the questions for the roles of the signed-in person at PREFIX/questions, and the web component PREFIX/component/agent-inbox.js.
+    /// Maps an inbox: the questions for the roles of the signed-in user at PREFIX/questions, and the web component PREFIX/component/agent-inbox.js.
     /// It does not need <c>MapAgentNet</c>.
     /// </summary>
     /// <param name="app">The application.</param>

@@ -25,7 +25,7 @@ internal sealed class ReplayClient(TaskClient tasks, ReplayRecords records, Agen
         tenant.RefusePerson("replay tasks");
         if (limit is < 1 or > MaxLimit) throw Invalid($"The limit is {limit}. Use 1 to {MaxLimit} tasks.");
         if (budget is not ({ Tokens: > 0 } or { Cost: > 0 })) throw Invalid("A replay needs a budget in tokens or money, such as --budget tokens=500000.");
-        if (budget.AsksPerson) throw Invalid("A replay asks no person. Remove ask-person from its budget.");
+        if (budget.AsksPerson) throw Invalid("A replay asks no user. Remove ask-person from its budget.");
 
         var agent = await FindAgentAsync(plan.Capability, cancellationToken);
         var found = await tasks.FindAsync(CompletedTasks(plan.Capability, since, limit, clock), cancellationToken);

@@ -24,7 +24,7 @@ public sealed class ScoreClient
         _store = services.GetRequiredService<ScoreStore>();
     }
 
-    /// <summary>Returns the scores of a task. A person gets only their own vote.</summary>
+    /// <summary>Returns the scores of a task. A user gets only their own vote.</summary>
     public async Task<IReadOnlyList<TaskScore>> GetAsync(string taskId, CancellationToken cancellationToken = default)
     {
         var task = await _tasks.GetAsync(taskId, cancellationToken);
@@ -32,7 +32,7 @@ public sealed class ScoreClient
         return Tenant.Current.IsRestricted ? scores.FindAll(score => score.Source == ScoreSource.Person) : scores;
     }
 
-    /// <summary>Records the thumbs up or down of the person who got the answer. Null takes the vote back.</summary>
+    /// <summary>Records the thumbs up or down of the user who got the answer. Null takes the vote back.</summary>
     public async Task VoteAsync(string taskId, bool? isUp, CancellationToken cancellationToken = default)
     {
         var (id, task) = await GetEndedAsync(taskId, cancellationToken);

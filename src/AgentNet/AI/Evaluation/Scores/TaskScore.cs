@@ -11,7 +11,7 @@ public sealed record TaskScore(string Name, double Value, ScoreSource Source)
 
     internal static string CheckName(string name) =>
         !Names.IsValid(name) ? throw Invalid($"'{name}' is not the name of a score. Use 1 to 100 letters, digits, '.', '_' and '-'.")
-        : name == Vote ? throw Invalid($"The name '{Vote}' is for the votes of people. Choose another one.")
+        : name == Vote ? throw Invalid($"The name '{Vote}' is for the votes of users. Choose another one.")
         : name;
 
     /// <summary>Refuses a wrong score of code or of a model.</summary>
@@ -19,7 +19,7 @@ public sealed record TaskScore(string Name, double Value, ScoreSource Source)
     {
         CheckName(Name);
         if (Value is not (>= 0 and <= 1)) throw Invalid($"The score '{Name}' is {Value}. Use a value from 0 to 1.");
-        return Source is ScoreSource.Code or ScoreSource.Model ? this : throw Invalid("The source must be code or model. For a person, send a vote.");
+        return Source is ScoreSource.Code or ScoreSource.Model ? this : throw Invalid("The source must be code or model. For a user, send a vote.");
     }
 
     private static AgentNetException Invalid(string message) => new("invalid-request", message);

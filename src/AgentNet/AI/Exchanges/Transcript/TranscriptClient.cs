@@ -8,7 +8,7 @@ using Microsoft.Extensions.AI;
 
 namespace AgentNet.Exchanges;
 
-/// <summary>Reads what was said in a conversation, on any node. See docs/ai/conversations.md.</summary>
+/// <summary>Reads what was said in a thread, on any node. See docs/ai/conversations.md.</summary>
 public sealed class TranscriptClient
 {
     internal const int MaxLimit = 100;
@@ -20,7 +20,7 @@ public sealed class TranscriptClient
 
     internal TranscriptClient(ExchangeServices exchanges) => _exchanges = exchanges;
 
-    /// <summary>Returns the newest exchanges of a conversation such as "support@alice", oldest first. A conversation that does not exist has none.</summary>
+    /// <summary>Returns the newest exchanges of a thread such as "support@alice", oldest first. A thread that does not exist has none.</summary>
     /// <param name="before">The position of the first exchange of the last page, to get the page before it; 0 for the newest page.</param>
     /// <param name="limit">The size of the page, from 1 to 100.</param>
     public async Task<IReadOnlyList<Exchange>> GetAsync(string conversation, long before = 0, int limit = 20, CancellationToken cancellationToken = default)
@@ -34,7 +34,7 @@ public sealed class TranscriptClient
     /// <summary>Returns a file that a <see cref="HostedFileContent"/> in the transcript refers to.</summary>
     public async Task<DataContent> GetFileAsync(string conversation, string fileId, CancellationToken cancellationToken = default) =>
         await _exchanges.Files.FindAsync(OwnerOf(conversation), fileId, cancellationToken)
-        ?? throw new AgentNetException("unknown-file", "The conversation has no such file. It may have been deleted.");
+        ?? throw new AgentNetException("unknown-file", "The thread has no such file. It may have been deleted.");
 
     /// <summary>Returns a page, and the position before which the earlier one lies, if there is one.</summary>
     internal async Task<(IReadOnlyList<Exchange> Exchanges, long? Earlier)> GetPageAsync(
@@ -111,7 +111,7 @@ public sealed class TranscriptClient
     internal static string OwnerOf(string conversation) =>
         AgentId.IsConversation(conversation) && conversation is [not '@', .., not '@'] && !conversation.Contains('\0')
             ? Tenant.Current.EnterReceiver(conversation)
-            : throw new AgentNetException("invalid-request", $"'{conversation}' is not a conversation. Name one like support@alice.");
+            : throw new AgentNetException("invalid-request", $"'{conversation}' is not a thread. Name one like support@alice.");
 
     private static Exchange Describe(long position, List<TranscriptEntry> entries, TaskInfo? task)
     {

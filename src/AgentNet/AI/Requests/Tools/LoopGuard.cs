@@ -49,7 +49,7 @@ internal sealed class LoopGuard
 
         Failure = new PermanentTaskException(
             "agent-loops",
-            $"'{member}' has handed the conversation to the same member {limit} times, and no member has made a new call in between. "
+            $"'{member}' has handed the thread to the same member {limit} times, and no member has made a new call in between. "
             + "Correct the instructions and descriptions of the members.");
     }
 

@@ -170,7 +170,7 @@ internal sealed class UnrecordedCalls(AgentContext work)
 
         var (tenant, mark) = (TenantId.TenantOf(message.Request.Id), PersonId.MarkOf(message.Request.Person));
         var caps = Cap.Select(work.Options.Caps, cap => cap.LimitsModels);
-        return Array.Find(caps, cap => cap.FindKey(tenant, mark) is not null) is { } found ? $"the cap '{found.Name}'" : null;
+        return Array.Find(caps, cap => cap.FindKey(tenant, mark) is not null) is { } found ? $"the quota '{found.Name}'" : null;
     }
 
     private async Task CheckAsync(List<FunctionCallContent> calls, ChatOptions? options, bool isHooked)

@@ -18,7 +18,7 @@ public sealed class CallVerdict
     /// <summary>Empty unless a person is asked.</summary>
     internal Addressee?[] Approvers { get; private init; } = [];
 
-    /// <param name="reason">The model reads it, and may repeat it to the person.</param>
+    /// <param name="reason">The model reads it, and may repeat it to the user.</param>
     public static CallVerdict Refuse(string reason)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(reason);

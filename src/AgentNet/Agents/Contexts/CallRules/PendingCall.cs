@@ -29,13 +29,13 @@ public sealed class PendingCall
     /// <summary>The member of that agent's team whose model makes the call, or null.</summary>
     public string? Member { get; internal init; }
 
-    /// <summary>The person to whom the task belongs, or null.</summary>
+    /// <summary>The user to whom the task belongs, or null.</summary>
     public string? Person => Request.Person == "" ? null : Request.Person;
 
     /// <summary>The tenant of the task, or null.</summary>
     public string? Tenant => TenantId.TenantOf(Request.Id) is { Length: > 0 } tenant ? tenant : null;
 
-    /// <summary>The calls of this task that neither a rule nor a person has refused, oldest first.</summary>
+    /// <summary>The calls of this task that neither a rule nor a user has refused, oldest first.</summary>
     public IReadOnlyList<EarlierCall> Earlier =>
         field ??= [.. EarlierVerdicts.Select(verdict => new EarlierCall(verdict.Tool, new CallArguments(verdict.Arguments)))];
 
