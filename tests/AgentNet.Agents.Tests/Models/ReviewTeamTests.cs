@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AgentNet.ReadyAgents.Tests.Models;
 
-/// <summary>Tests the agents of docs/start/tutorial.md, with the settings of the sample.</summary>
+/// <summary>Tests the agents of docs/ai/model-agents.md, with the settings of the sample.</summary>
 public sealed class ReviewTeamTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -55,7 +55,7 @@ public sealed partial class DocsTests
             ModelServer.Say("Come to our street party on Sunday!"),
             ModelServer.Call("ask-person", new { text = "When is it?" }),
             ModelServer.Say("Come on the 3rd of May!"));
-        const string first = "docs/start/tutorial.md", last = "docs/start/cluster.md";
+        const string first = "docs/ai/model-agents.md", last = "docs/start/cluster.md";
         var pages = Page.Paths.Except([first, last, .. NotTyped, .. GuideTests.Guides.Select(guide => guide.Page)])
             .Prepend(first).Append(last).Select(path => new Page(path)).ToList();
         var typed = pages.SelectMany(page => page.Commands).Select(shown => shown.Command).ToHashSet();

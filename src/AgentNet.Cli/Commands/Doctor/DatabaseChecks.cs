@@ -51,7 +51,7 @@ internal static class DatabaseChecks
         if (Is("full_page_writes", "off"))
             yield return Finding.Warning("durability", Name("full_page_writes"), "Set full_page_writes = on in postgresql.conf, unless the file system never writes half a page, like ZFS.");
         if (standbys > 0 && !hasSynchronous)
-            yield return Finding.Warning("durability", $"PostgreSQL has no synchronous standby, and {standbys} asynchronous: a failover loses the newest tasks", "Name them in synchronous_standby_names. docs/operations.md says more.");
+            yield return Finding.Warning("durability", $"PostgreSQL has no synchronous standby, and {standbys} asynchronous: a failover loses the newest tasks", "Name them in synchronous_standby_names. docs/deploy/database.md says more.");
 
         bool Is(string name, string value) => settings[name].Value == value;
         string Name(string name) => $"PostgreSQL has {name} = {settings[name].Value}, set by: {settings[name].Source}";

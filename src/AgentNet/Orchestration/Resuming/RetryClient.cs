@@ -13,7 +13,7 @@ namespace AgentNet.Retries;
 
 /// <summary>
 /// Continues tasks that have failed or are held, without repeating their finished work. A failed task stays failed: its retry is a new task.
-/// Refused requests throw an <see cref="AgentNetException"/>. See docs/durable/retrying.md.
+/// Refused requests throw an <see cref="AgentNetException"/>. See docs/durable/failures.md.
 /// </summary>
 public sealed partial class RetryClient
 {

@@ -1,6 +1,6 @@
 namespace AgentNet.Retries;
 
-/// <summary>What a retry does. See docs/durable/retrying.md.</summary>
+/// <summary>What a retry does. See docs/durable/failures.md.</summary>
 /// <param name="TaskId">The task that has failed or is held.</param>
 /// <param name="RetryId">The task that continues it. A held task continues under its own id.</param>
 public sealed record RetryPlan(string TaskId, string RetryId)
