@@ -48,9 +48,21 @@ internal sealed class AgentDoor(MessageClient messages)
         var methods = messages.FindOwn(agent)?.Methods.Where(method => method.InputType == sent.GetType()).DistinctBy(method => method.Name).ToList();
         if (methods is not [var only]) throw messages.RefuseUnsent(agent, sent.GetType().Name, Explain(agent, sent.GetType(), methods));
 
-        var reply = await AskAsync(agent, new AgentMessage { Type = only.Name, Content = Payload.FromObject(sent) }, line);
+        var reply = await AskAsync(agent, new AgentMessage { Type = only.Name, Content = Serialize(sent) }, line);
         if (reply.Problem is not null) throw new AgentNetException(reply.Problem);
         return (only.ResultType is { } type ? AgentJson.Read(reply.Content.Inline.Span, type) : null) ?? Akka.Done.Instance;
+    }
+
+    private static Payload Serialize(object sent)
+    {
+        try
+        {
+            return Payload.FromObject(sent);
+        }
+        catch (Exception error) when (error is JsonException or NotSupportedException)
+        {
+            throw new AgentNetException("invalid-json", $"This {sent.GetType().Name} cannot be written as JSON, so nothing was sent. {error.Message}", error);
+        }
     }
 
     private static Problem Explain(string agent, Type type, List<CapabilityMethod>? methods) => new(
@@ -73,11 +85,11 @@ internal sealed class AgentDoor(MessageClient messages)
             if (letter.Id is not null && messages.IsForHandler(message))
                 throw new AgentNetException("invalid-request", $"A handler would get '{letter.Type}' again if you repeat its id. Add \"durable\": true.");
 
-            return Letter.Answer(letter, await AskAsync(message.AgentId, message, line));
+            return letter.Answer(await AskAsync(message.AgentId, message, line));
         }
         catch (AgentNetException refused)
         {
-            return Letter.Answer(letter, new AgentReply { Problem = refused.Problem });
+            return (letter ?? Letter.FindIds(text)).Answer(new AgentReply { Problem = refused.Problem });
         }
     }
 

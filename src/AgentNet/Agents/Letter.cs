@@ -19,18 +19,34 @@ internal sealed record Letter(
         }
         catch (JsonException wrong)
         {
-            throw new AgentNetException("invalid-json", $"Send {{\"type\":\"...\",\"content\":...}}. {wrong.Message}");
+            throw new AgentNetException("invalid-json", $"Send {{\"type\":\"...\",\"content\":...}}. {wrong.Message.Replace(typeof(Letter).FullName!, "message")}");
         }
     }
 
+    /// <summary>Returns a letter with only the ids of a text that is no letter, so that its sender can match the answer.</summary>
+    public static Letter FindIds(string text)
+    {
+        Dictionary<string, string> texts = new(StringComparer.OrdinalIgnoreCase);
+        try
+        {
+            if (JsonElement.Parse(text) is { ValueKind: JsonValueKind.Object } sent)
+                foreach (var field in sent.EnumerateObject().Where(field => field.Value.ValueKind == JsonValueKind.String)) texts[field.Name] = $"{field.Value}";
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            texts.Clear();
+        }
+
+        return new Letter("", CorrelationId: texts.GetValueOrDefault("correlationId"), Id: texts.GetValueOrDefault("id"));
+    }
+
     /// <summary>Returns {"content":...} or {"problem":...}, with the ids that the letter had.</summary>
-    /// <param name="letter">Null if it could not be read.</param>
-    public static string Answer(Letter? letter, AgentReply reply) => Write(letter, letter?.Id, reply.Problem is { } problem
+    public string Answer(AgentReply reply) => Write(Id, reply.Problem is { } problem
         ? new() { ["problem"] = new { problem.Code, problem.Message } }
         : new() { ["content"] = JsonElement.Parse(reply.Content.Inline.Span) });
 
     /// <summary>Returns the answer to a durable letter, which says only that it is stored.</summary>
-    public string Confirm(string id) => Write(this, id, []);
+    public string Confirm(string id) => Write(id, []);
 
     public AgentMessage ToMessage(string agent, TimeProvider clock)
     {
@@ -51,10 +67,10 @@ internal sealed record Letter(
         return message;
     }
 
-    private static string Write(Letter? letter, string? id, Dictionary<string, object> fields)
+    private string Write(string? id, Dictionary<string, object> fields)
     {
         if (id is not null) fields["id"] = id;
-        if (letter?.CorrelationId is { } exchange) fields["correlationId"] = exchange;
+        if (CorrelationId is { } exchange) fields["correlationId"] = exchange;
         return JsonSerializer.Serialize(fields, AgentJson.Options);
     }
 }

@@ -14,7 +14,9 @@ internal static class InternalConstructors
     {
         var constructor = typeof(T).GetConstructors(BindingFlags.Instance | BindingFlags.NonPublic).Single();
         var arguments = Array.ConvertAll(constructor.GetParameters(), parameter =>
-            parameter.HasDefaultValue ? provider.GetService(parameter.ParameterType) : provider.GetRequiredService(parameter.ParameterType));
+            parameter.GetCustomAttribute<FromKeyedServicesAttribute>() is { } keyed ? provider.GetRequiredKeyedService(parameter.ParameterType, keyed.Key)
+            : parameter.HasDefaultValue ? provider.GetService(parameter.ParameterType)
+            : provider.GetRequiredService(parameter.ParameterType));
         return (T)constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, arguments, culture: null);
     });
 }

@@ -105,6 +105,21 @@ public sealed class GuestTests : IAsyncLifetime, IDisposable
         wrong.ShouldBeEmpty("Mark the parameter with [OfNode].");
     }
 
+    [Fact]
+    public async Task No_factory_gives_a_service_of_the_node_the_actor_system_of_the_application()
+    {
+        var host = await StartAsync("AddAkka last");
+
+        var wrong = from type in typeof(TaskClient).Assembly.GetTypes()
+                    from field in type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
+                    where field.FieldType == typeof(ActorSystem) && !type.ContainsGenericParameters
+                    let service = host.Services.GetService(type)
+                    where service is not null && field.GetValue(service) == SystemOf(host)
+                    select type.Name;
+
+        wrong.ShouldBeEmpty();
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()

@@ -39,6 +39,19 @@ public sealed class SelectionTests(SelectionTests.ShopNode node) : IClassFixture
     }
 
     [Fact]
+    public async Task A_record_that_breaks_its_own_type_gets_a_problem() =>
+        (await Should.ThrowAsync<AgentNetException>(() => Select("clerk").Ask(new Wish(null!), Patience))).Code.ShouldBe("invalid-json");
+
+    [Fact]
+    public async Task The_answer_to_a_misspelt_field_can_be_matched()
+    {
+        var answer = await AskAsync("clerk", """{ "type": "pay", "contnet": 19, "correlationId": "mine" }""");
+
+        ($"{answer["problem"]!["code"]}", $"{answer["correlationId"]}").ShouldBe(("invalid-json", "mine"));
+        $"{answer["problem"]!["message"]}".ShouldNotContain("Letter");
+    }
+
+    [Fact]
     public async Task A_task_that_has_begun_outlives_the_time_of_its_message()
     {
         var answer = await AskAsync("clerk", """{ "type": "refund", "content": 17, "id": "refund-17", "timeToLiveSeconds": 5 }""");
