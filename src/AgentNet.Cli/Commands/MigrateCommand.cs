@@ -17,15 +17,9 @@ internal static class MigrateCommand
         };
         command.SetAction(context =>
         {
-            using var database = new Database(context.Options);
-            if (!database.IsPostgres)
-            {
-                throw new AgentNetException(
-                    "invalid-request", "Only a store in PostgreSQL is migrated by hand: nodes upgrade the others themselves. Set AgentNet:Database, or use --config.");
-            }
-
             try
             {
+                using var database = Open(context.Options, isForOwner: context.Get(print));
                 if (database.Schema.HasStore) database.OpenForReading();
                 var (migration, schema) = (PostgresMigration.Plan(database, context.Get(grant) ?? []), database.Schema.Name);
                 var script = migration.ToScript(schema);
@@ -42,13 +36,29 @@ internal static class MigrateCommand
             }
             catch (DbException failure)
             {
-                throw new AgentNetException("store-unavailable", $"The migration has not finished, and can be repeated: {failure.Message}");
+                throw new AgentNetException("store-unavailable", $"The migration has failed: {failure.Message}. Check AgentNet:Database. It is safe to run it again.");
             }
         });
         return command;
     }
 
+    private static Database Open(AgentNetOptions options, bool isForOwner)
+    {
+        using (var named = new Database(options))
+        {
+            if (!named.IsPostgres)
+            {
+                throw new AgentNetException(
+                    "invalid-request", "Only a store in PostgreSQL is migrated by hand: nodes upgrade the others themselves. Set AgentNet:Database, or use --config.");
+            }
+
+            if (isForOwner) options.DatabaseSchema ??= PostgresMigration.FindOwnersSchema(named);
+        }
+
+        return new Database(options);
+    }
+
     private static string Describe(PostgresMigration migration, string schema) =>
         (migration.Changes.Count == 0 ? $"The schema '{schema}' is up to date." : $"Made {migration.Changes.Count} changes in the schema '{schema}'.")
-        + (migration.Roles.Count == 0 ? "" : $" Nodes can sign in as {string.Join(" or ", migration.Roles)}.");
+        + (migration.Roles.Count == 0 ? " If nodes sign in as another role, add --grant ROLE." : $" Nodes can sign in as {string.Join(" or ", migration.Roles)}.");
 }

@@ -32,7 +32,7 @@ internal sealed class NodeStarter(IServiceProvider services) : IHostedService
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        Get<Database>().Initialize();
+        Get<Database>().Initialize(cancellationToken);
         Get<DefaultsStore>().Open();
         Get<SealKeyStore>().Open();
         Get<AgentRegistry>().StandAlone();

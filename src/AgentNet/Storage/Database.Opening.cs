@@ -80,7 +80,10 @@ public sealed partial class Database
         if (IsPostgres ? !Schema.HasStore : _memory is null && !File.Exists(Path))
         {
             var place = IsPostgres ? $"in the schema '{Schema.Name}'" : Path;
-            throw new AgentNetException("store-unavailable", $"There is no store {place}. Set AgentNet:DataFolder or AgentNet:Database as on the nodes.");
+            throw new AgentNetException(
+                "store-unavailable",
+                $"There is no store {place}. Set AgentNet:DataFolder or AgentNet:Database as on the nodes."
+                + (IsPostgres ? " The first node creates a new one, and so does `agentnet migrate`." : ""));
         }
 
         ThrowIfMoved();

@@ -20,10 +20,11 @@ public sealed class DatabaseInspector(Database database)
         return database.Schema.Name;
     }
 
-    /// <summary>Describes what this release adds to an existing store in PostgreSQL, and what to do if its nodes may not. Null if that is nothing.</summary>
+    /// <summary>Describes what this release adds to a store in PostgreSQL, and what to do if its nodes may not. Null if there is nothing to report.</summary>
     internal (string Pending, string? Advice)? FindPendingChanges()
     {
-        if (!database.IsPostgres || !database.Schema.HasStore) return null;
+        if (!database.IsPostgres) return null;
+        if (!database.Schema.HasStore) return PostgresMigration.IsAllowed(database) ? null : ("The store has no tables yet", PostgresMigration.Advise(database));
 
         var tables = Tables.FindMissing(database.Read(PostgresCatalog.Read), database.Schema.Name).Select(change => change.LockedTable ?? change.Relation);
         return tables.Distinct().ToList() is [_, ..] changed

@@ -24,8 +24,11 @@ public sealed class StoreLock(Database database) : IDisposable
 
         var store = database.IsPostgres ? $"the schema '{database.Schema.Name}' of the database" : Path.GetDirectoryName(database.Path);
         var setting = database.IsPostgres ? "DatabaseSchema" : "DataFolder";
+        var ways = database.IsPostgres ? "AgentNet:Discovery=store, or with " : "";
         throw new AgentNetException(
-            "store-in-use", $"Another network uses {store}. Join it with --join and the address of one of its nodes, such as http://localhost:8080, or choose another AgentNet:{setting}.");
+            "store-in-use",
+            $"Another cluster uses {store}. Join it with {ways}--join and the address of one of its nodes, such as http://localhost:8080, "
+            + $"or choose another AgentNet:{setting}.");
     }
 
     /// <summary>On PostgreSQL, forming a network blocks for some seconds if nodes have lost their locks without leaving, since they may return.</summary>

@@ -51,12 +51,24 @@ public sealed class MigrationStoreTests : IDisposable
     }
 
     [PostgresFact]
+    public void A_role_without_rights_is_told_the_command_before_there_is_a_store_and_prints_the_script_of_the_owner()
+    {
+        var (name, role) = (Owner.DatabaseSchema!, ManagedDatabase.CreateRole(Owner));
+        Execute($"CREATE DATABASE {name}");
+        using var node = new Database(new AgentNetOptions { Database = $"{role};Database={name}" });
+
+        new DatabaseInspector(node).FindPendingChanges().ShouldBe(("The store has no tables yet", PostgresMigration.Advise(node)));
+        (node.Schema.Name, PostgresMigration.FindOwnersSchema(node)).ShouldBe(("public", "agentnet"));
+    }
+
+    [PostgresFact]
     public void The_printed_script_creates_a_new_store_of_this_release()
     {
         var database = _folder.CreateDatabase();
         var script = PostgresMigration.Plan(database, roles: []).ToScript(database.Schema.Name);
         _folder.CreateDatabase().Schema.HasStore.ShouldBeFalse();
 
+        Execute(script);
         Execute(script);
 
         var node = _folder.CreateDatabase();
@@ -127,10 +139,5 @@ public sealed class MigrationStoreTests : IDisposable
         session.Open();
         using var command = new NpgsqlCommand(sql, session);
         command.ExecuteNonQuery();
-    }
-
-    private sealed class PostgresFactAttribute : FactAttribute
-    {
-        public PostgresFactAttribute() => Skip = TestProfile.Has(Profile.Postgres) ? null : "It needs the profile 'postgres', which the gate's step 'store' has.";
     }
 }

@@ -38,8 +38,10 @@ internal sealed record PostgresMigration(List<string> Changes, List<string> Tran
         [
             "SELECT pg_advisory_xact_lock(1)",
             SchemaLocks.Limit.Sql,
-            .. catalog.Schemas.Contains(name) ? [] : (string[])[$"CREATE SCHEMA {schema}"],
-            .. changes,
+            .. catalog.Schemas.Contains(name) ? [] : (string[])[$"CREATE SCHEMA IF NOT EXISTS {schema}"],
+
+            // A node with the rights, or an earlier run, may have added a column since the plan was made.
+            .. changes.Select(change => change.Replace(" ADD COLUMN ", " ADD COLUMN IF NOT EXISTS ")),
             $"INSERT INTO settings(name, value) VALUES {string.Join(", ", settings)} ON CONFLICT DO NOTHING",
             .. granted.SelectMany(role => Grant(schema, new SqlName(role))),
         ];
@@ -47,9 +49,18 @@ internal sealed record PostgresMigration(List<string> Changes, List<string> Tran
             [.. changes, .. later.Select(IndexBuilder.CreateSql)], transaction, [.. later.SelectMany(IndexBuilder.RebuildSql)], granted);
     }
 
-    /// <summary>Whether the user of this connection may change the tables of an existing store.</summary>
+    /// <summary>Returns the schema that the owner of the database would migrate. A user with fewer rights chooses another one for a new store.</summary>
+    public static string FindOwnersSchema(Database database) =>
+        database.Schema.HasStore || database.Read(PostgresCatalog.Read).HasSearchPath ? database.Schema.Name : PostgresSchema.DefaultName;
+
+    /// <summary>Whether the user of this connection may create the store's tables, and change those that exist.</summary>
     public static bool IsAllowed(Database database) => database.Read(db => db.ReadValue<bool>(
-        $"SELECT pg_has_role(relowner, 'USAGE') AND has_schema_privilege(relnamespace, 'CREATE') FROM pg_class WHERE oid = to_regclass('settings')"));
+        $"""
+        SELECT coalesce(
+                (SELECT has_schema_privilege(oid, 'CREATE') FROM pg_namespace WHERE nspname::text = {database.Schema.Name}),
+                has_database_privilege(current_database(), 'CREATE'))
+            AND NOT EXISTS (SELECT FROM pg_class WHERE oid = to_regclass('settings') AND NOT pg_has_role(relowner, 'USAGE'))
+        """));
 
     /// <summary>Returns what to do for a user who may not change the schema.</summary>
     public static string Advise(Database database)
@@ -80,9 +91,7 @@ internal sealed record PostgresMigration(List<string> Changes, List<string> Tran
         void RunTransaction()
         {
             using var transaction = session.BeginTransaction();
-
-            // A node with the rights may have added a column since the plan was made.
-            foreach (var statement in Transaction) Execute(statement.Replace(" ADD COLUMN ", " ADD COLUMN IF NOT EXISTS "));
+            Transaction.ForEach(Execute);
             transaction.Commit();
         }
 
