@@ -22,7 +22,7 @@ internal sealed class DeploymentStore(Database database, NodeStore nodes, AgentN
 
         throw new AgentNetException(
             "store-deployed",
-            $"The store in the schema '{database.Schema.Name}' belongs to a deployed network, which nodes for development must not join. "
+            $"The store in the schema '{database.Schema.Name}' belongs to a deployed cluster, which nodes for development must not join. "
             + "Choose another AgentNet:Database or AgentNet:DatabaseSchema, or give the command the --url of a node. "
             + "To add a node on purpose, run your program in another environment than Development, or run `agentnet node`.");
     }
@@ -34,7 +34,7 @@ internal sealed class DeploymentStore(Database database, NodeStore nodes, AgentN
 
         throw new AgentNetException(
             "store-in-use",
-            $"A network with AgentNet:Discovery=store uses the schema '{database.Schema.Name}' of the database. Set that to join it, "
+            $"A cluster with AgentNet:Discovery=store uses the schema '{database.Schema.Name}' of the database. Set that to join it, "
             + "AgentNet:WaitForStore=true to replace it when it stops, or choose another AgentNet:DatabaseSchema.");
     }
 }

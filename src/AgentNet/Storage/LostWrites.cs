@@ -53,7 +53,7 @@ internal sealed class LostWrites(Database database, TimeProvider clock, ILogger<
         if (await database.WriteAsync([$"UPDATE settings SET value = {Write(next)} WHERE name = {_name} AND value >= {Write(last)}"], cancellationToken) == 0)
         {
             log.LogError(
-                "The database has lost writes that it had confirmed, up to {Time:u} or later. The network continues with what is left. "
+                "The database has lost writes that it had confirmed, up to {Time:u} or later. The cluster continues with what is left. "
                 + "Send the tasks and signals of that time again, with the same ids. A synchronous standby prevents this.",
                 last);
             await database.WriteAsync([Record(now), StoredSettings.Save(_name, Write(next))], cancellationToken);

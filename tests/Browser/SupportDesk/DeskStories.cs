@@ -6,7 +6,7 @@ using static BrowserTests.Chats.ChatWindow;
 namespace BrowserTests.SupportDesk;
 
 /// <summary>What customers and the staff do with the sample SupportDesk.</summary>
-/// <param name="pictures">The folder for the picture of the README; null for none.</param>
+/// <param name="pictures">The folder for the picture of the guide; null for none.</param>
 internal sealed class DeskStories(Visitor visitor, string? pictures)
 {
     private const string Lamp = """

@@ -39,7 +39,7 @@ public sealed partial class DocsTests
         "agentnet node", "agentnet dev --join", "agentnet logs n1 --follow", "agentnet mcp", "agentnet kill", "agentnet restore",
         "agentnet audit verify --head", "agentnet connect learn", "agentnet connect --url", "agentnet clients block", "agentnet clients unblock",
         "agentnet retry ID", "agentnet standby", "agentnet dashboard", "agentnet chat support", "agentnet check", "agentnet move", "agentnet retry --again",
-        "agentnet models try",
+        "agentnet models try", "agentnet migrate",
     ];
 
     /// <summary>One network serves all pages, with the options of every `agentnet dev` that they show. The last page kills a node.</summary>
@@ -47,7 +47,7 @@ public sealed partial class DocsTests
     [Trait("Speed", "Slow")]
     public async Task Commands_in_the_documentation_work()
     {
-        // The answers of the writer and the critic of the tutorial, in order. The last one is repeated.
+        // The answers of the writer and the critic of the first page, in order. The last one is repeated.
         await using var model = new ModelServer();
         model.Answer(
             ModelServer.Call("critic", new { input = "Come to our party." }),
@@ -57,7 +57,7 @@ public sealed partial class DocsTests
             ModelServer.Say("Come on the 3rd of May!"));
         const string first = "docs/ai/model-agents.md", last = "docs/start/cluster.md";
         var pages = Page.Paths.Except([first, last, .. NotTyped, .. GuideTests.Guides.Select(guide => guide.Page)])
-            .Prepend(first).Append(last).Select(path => new Page(path)).ToList();
+            .Append(last).Select(path => new Page(path)).Prepend(new Page(first, "Agents from settings")).ToList();
         var typed = pages.SelectMany(page => page.Commands).Select(shown => shown.Command).ToHashSet();
         var named = pages.SelectMany(page => page.NamedCommands).Distinct().Except(typed).Where(command => !Apart.Any(command.StartsWith)).ToList();
 

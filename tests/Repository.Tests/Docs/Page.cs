@@ -5,9 +5,9 @@ using AgentNet.Cli;
 namespace AgentNet.Repository.Tests.Docs;
 
 /// <summary>A page of the documentation, with its commands and the output that it shows for them.</summary>
-internal sealed partial class Page(string path)
+internal sealed partial class Page(string path, string? section = null)
 {
-    private readonly string _text = File.ReadAllText(RepositoryRoot.Find(path));
+    private readonly string _text = SectionOf(File.ReadAllText(RepositoryRoot.Find(path)), section);
 
     /// <summary>The paths of all pages, from the root of the repository.</summary>
     public static IReadOnlyList<string> Paths { get; } =
@@ -43,6 +43,9 @@ internal sealed partial class Page(string path)
 
     /// <summary>The complete commands within the text.</summary>
     public IEnumerable<string> NamedCommands => Named().Matches(_text).Select(found => found.Groups["command"].Value.ReplaceLineEndings(" ")).Where(IsWhole);
+
+    private static string SectionOf(string text, string? heading) =>
+        heading is null ? text : text.Split("\n## ").Single(part => part.StartsWith(heading, StringComparison.Ordinal));
 
     private static string[] LinesOf(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 

@@ -100,7 +100,7 @@ internal sealed class StoreCopier(IRowSource source, StoreTables target, Action<
         {
             if (row is [string task, string name] && name.Length > length) (owner, length) = (task, name.Length);
         });
-        return length < LongName ? "" : $"Task '{owner}' has a step whose name has {length} characters. Let that task expire, or forget its conversation. ";
+        return length < LongName ? "" : $"Task '{owner}' has a step whose name has {length} characters. Let that task expire, or forget its thread. ";
     }
 
     /// <summary>Returns the number of rows that the target had already.</summary>

@@ -22,7 +22,7 @@ internal static class UnusedStore
                 _ when file.IsReplica => "To take them along, stop all nodes, and run `agentnet move --to DATABASE` with the earlier settings.",
                 _ => $"To take them along, stop all nodes, and run with these settings: agentnet move --from \"{Path.GetDirectoryName(database.Path)}\".",
             };
-            return $"The tasks and conversations of the store in {file.Place} are not in the database that AgentNet:Database names. {advice} "
+            return $"The tasks and threads of the store in {file.Place} are not in the database that AgentNet:Database names. {advice} "
                 + "If you do not need that store, remove its file agentnet.db.";
         }
         catch (DbException)

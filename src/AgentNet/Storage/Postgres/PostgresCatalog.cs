@@ -90,7 +90,7 @@ internal sealed record PostgresCatalog(
 
         var advice = HasStore(schema)
             ? "Move the store's own tables to another schema with ALTER TABLE ... SET SCHEMA, and set AgentNet:DatabaseSchema to it."
-            : "Set AgentNet:DatabaseSchema to a schema for this network alone.";
+            : "Set AgentNet:DatabaseSchema to a schema for this cluster alone.";
         throw new AgentNetException(
             "store-unavailable", $"The store needs names that another program uses in the schema '{schema}': {string.Join(", ", foreign)}. Nothing was changed. {advice}");
     }

@@ -41,7 +41,7 @@ internal static class PostgresPooler
         server.Read();
         throw new AgentNetException(
             "invalid-setting",
-            "AgentNet:Database leads to a connection pooler in transaction mode, which would lose the lock that keeps a second network out of the store. "
+            "AgentNet:Database leads to a connection pooler in transaction mode, which would lose the lock that keeps a second cluster out of the store. "
             + Advise(first.Host!, first.Port, server.GetInt32(0), server.GetString(1)));
     }
 

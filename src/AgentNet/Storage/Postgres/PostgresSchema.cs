@@ -47,7 +47,7 @@ internal sealed partial record PostgresSchema(string Name, string ConnectionStri
         var lockSpace = (hasStore ? FindLockSpace(db, name) : 0) ?? throw new AgentNetException(
             "store-unavailable",
             $"The user of AgentNet:Database may not read the store in the schema '{name}'. Its owner can run `agentnet migrate --grant NAME`. "
-            + "For another network, set AgentNet:DatabaseSchema.");
+            + "For another cluster, set AgentNet:DatabaseSchema.");
         return new PostgresSchema(name, path, hasStore, lockSpace);
     }
 

@@ -107,7 +107,7 @@ internal sealed class ReplicaJoiner(
         {
             throw new AgentNetException(
                 "store-mismatch",
-                $"{stranger} belongs to another network than {settings.Folder}. Check the folders and the addresses of the replicas.");
+                $"{stranger} belongs to another cluster than {settings.Folder}. Check the folders and the addresses of the replicas.");
         }
 
         var lost = members.Disks.Count(disk => others.Any(other => other.Address == disk.Address && other.Reply is { } reply && reply.Disk != disk.Id));

@@ -57,7 +57,7 @@ internal sealed class StandbyManager(Database database, CancellationToken cancel
         // With a shorter lease, a take-over would not wait for nodes that still have the longer one.
         var isRepeated = state.IsEnabled && state.Slot == slot && state.Lease == lease;
         if (!isRepeated && !_store.TryAddLease(slot, lease))
-            throw new AgentNetException("standby-enabled", "The network has a lease already. To change it, run `agentnet standby disable` first.");
+            throw new AgentNetException("standby-enabled", "The cluster has a lease already. To change it, run `agentnet standby disable` first.");
 
         // Running nodes find the lease at their next reading.
         Pause(LeaseKeeper.IntervalWithoutLease);
@@ -126,7 +126,7 @@ internal sealed class StandbyManager(Database database, CancellationToken cancel
     }
 
     private static AgentNetException Disabled() => new(
-        "standby-disabled", "The network has no lease, so a take-over could not stop it. In the active region, run: agentnet standby enable SLOT");
+        "standby-disabled", "The cluster has no lease, so a take-over could not stop it. In the active region, run: agentnet standby enable SLOT");
 
     private static AgentNetException Silent(string slot) => new(
         "standby-behind",
