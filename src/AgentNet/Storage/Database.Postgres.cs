@@ -28,6 +28,9 @@ public sealed partial class Database
     /// <inheritdoc cref="PostgresConnector.Problem"/>
     internal string? ServerProblem => _connector?.Problem;
 
+    /// <summary>Whether the store is on PostgreSQL, and neither the connection string nor a pooler decides the size of the pool.</summary>
+    internal bool HasDefaultPool => IsPostgres && !_hasPoolSize && !Postgres.HasPooler;
+
     internal PostgresConnector Connector => Postgres.Connector;
 
     /// <inheritdoc cref="PostgresWriter.Writes"/>
@@ -62,7 +65,7 @@ public sealed partial class Database
         var options = PostgresSessions.CreateOptions(() => connector.Host.Pooled.CreateConnection(), retry)
             .UseInterceptor(new TableLock())
             .UseInterceptor(Counts);
-        return new PostgresAccess(connector, schema, options, new PostgresWriter(connector, retry, Lease));
+        return new PostgresAccess(connector, schema, options, new PostgresWriter(connector, retry, Lease), hasPooler);
     }
 
     private void UpdateSchema(CancellationToken cancellationToken, int triesLeft = 3)
@@ -115,5 +118,5 @@ public sealed partial class Database
         }
     }
 
-    private sealed record PostgresAccess(PostgresConnector Connector, PostgresSchema Schema, DataOptions Options, PostgresWriter Writer);
+    private sealed record PostgresAccess(PostgresConnector Connector, PostgresSchema Schema, DataOptions Options, PostgresWriter Writer, bool HasPooler);
 }

@@ -40,7 +40,7 @@ public sealed class PostgresConnectorTests : IDisposable
             source.ConnectionStringBuilder.Enlist = true;
         });
         var configured = new NpgsqlConnectionStringBuilder("Host=db1,db2;Enlist=true;Target Session Attributes=primary");
-        var host = new PostgresHost("db2", configured, setup, (_, _, _) => { });
+        var host = new PostgresHost("db2", configured, Database.DefaultPoolSize, setup, (_, _, _) => { });
 
         foreach (var source in (NpgsqlDataSource[])[host.Pooled, host.Unpooled, host.Plain])
         {
@@ -53,7 +53,7 @@ public sealed class PostgresConnectorTests : IDisposable
     public void Tokens_together_with_a_password_are_refused()
     {
         var setup = CreateSetup(new ConfigurationManager(), source => source.UsePasswordProvider(_ => "token", (_, _) => ValueTask.FromResult("token")));
-        var host = new PostgresHost("db", new NpgsqlConnectionStringBuilder("Host=db;Password=old"), setup, (_, _, _) => { });
+        var host = new PostgresHost("db", new NpgsqlConnectionStringBuilder("Host=db;Password=old"), Database.DefaultPoolSize, setup, (_, _, _) => { });
 
         Should.Throw<AgentNetException>(() => host.Pooled).Code.ShouldBe("invalid-setting");
     }

@@ -24,6 +24,7 @@ internal static class JoiningHosting
         .AddLeaderJob<NodeCleaner>()
         .AddActor<ReleaseGuard>("release-guard")
         .AddActor<StoreWitness>(StoreWitness.Name)
+        .AddActor<ConnectionSharer>("connection-sharer")
         .AddActor<MemberLog>("member-log");
 
     // Nodes on one machine have no certificate.

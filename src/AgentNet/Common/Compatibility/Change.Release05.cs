@@ -188,4 +188,11 @@ internal sealed partial class Change
         Before = "a pool keeps its 4 agents, which may share a node while others have none",
         After = "each pool is spread over the nodes, and one without a stated size gets an agent for each node",
     };
+
+    public static readonly Change ConnectionsFollowCluster = new("0.5", "deploy/database.md#connections-and-pgbouncer")
+    {
+        When = "the connection string sets no `Maximum Pool Size`",
+        Before = "each node opens up to 21 connections, so five busy nodes exceed PostgreSQL's default",
+        After = "the nodes divide the connections that PostgreSQL allows",
+    };
 }

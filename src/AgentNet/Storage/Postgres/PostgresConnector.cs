@@ -33,6 +33,7 @@ internal sealed class PostgresConnector : IDisposable
     private bool _hasReadOnlySessions;
     private DateTime? _primaryStartedAt;
     private long _rebuiltAt;
+    private int _poolSize = Database.DefaultPoolSize;
 
     // Grows whenever a primary has answered or the hosts are replaced. A search that began before is outdated.
     private long _knowledge;
@@ -115,6 +116,16 @@ internal sealed class PostgresConnector : IDisposable
         }
     }
 
+    /// <summary>Replaces the default size of the pool. Queries that have begun keep their connections.</summary>
+    public void ResizePool(int size)
+    {
+        lock (_lock)
+        {
+            _poolSize = size;
+            foreach (var host in _hosts) host.ResizePool(size);
+        }
+    }
+
     public void Dispose() => _timer.Dispose();
 
     // The inner exception makes it transient.
@@ -128,7 +139,7 @@ internal sealed class PostgresConnector : IDisposable
     }));
 
     private PostgresHost[] CreateHosts() =>
-        [.. _settings.Host!.Split(',').Select(name => new PostgresHost(name.Trim(), _settings, _setup, Admit))];
+        [.. _settings.Host!.Split(',').Select(name => new PostgresHost(name.Trim(), _settings, _poolSize, _setup, Admit))];
 
     private void Use(NpgsqlConnectionStringBuilder settings)
     {

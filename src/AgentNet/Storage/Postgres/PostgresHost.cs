@@ -7,24 +7,28 @@ namespace AgentNet.Storage.Postgres;
 internal sealed class PostgresHost
 {
     private static readonly TimeSpan TimeInUse = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan TimeToDrain = TimeSpan.FromSeconds(2);
 
     private readonly string _connectionString;
     private readonly string _name;
     private readonly PostgresSetup? _setup;
     private readonly Action<PostgresHost, PostgresState, Socket?> _admit;
-    private readonly Lazy<NpgsqlDataSource> _pooled;
     private readonly Lazy<NpgsqlDataSource> _unpooled;
     private readonly Lazy<NpgsqlDataSource> _plain;
+    private volatile Lazy<NpgsqlDataSource> _pooled;
+    private int _poolSize;
 
     /// <param name="name">With or without a port.</param>
     /// <param name="admit">Throws if a new connection must not be used.</param>
-    public PostgresHost(string name, NpgsqlConnectionStringBuilder settings, PostgresSetup? setup, Action<PostgresHost, PostgresState, Socket?> admit)
+    public PostgresHost(
+        string name, NpgsqlConnectionStringBuilder settings, int poolSize, PostgresSetup? setup, Action<PostgresHost, PostgresState, Socket?> admit)
     {
         _connectionString = new NpgsqlConnectionStringBuilder(settings.ConnectionString) { Host = name, TargetSessionAttributes = null }.ConnectionString;
         _name = name.Contains(':') ? name : $"{name}:{settings.Port}";
         _setup = setup;
         _admit = admit;
-        _pooled = new(() => CreateSource(_ => { }));
+        _poolSize = poolSize;
+        _pooled = CreatePool(poolSize);
         _unpooled = new(() => CreateSource(own => own.Pooling = false));
         _plain = new(() => Build(
             source =>
@@ -63,6 +67,17 @@ internal sealed class PostgresHost
         if (_pooled.IsValueCreated) Pooled.Clear();
     }
 
+    /// <summary>Npgsql cannot resize a pool, so a new one takes its place.</summary>
+    public void ResizePool(int size)
+    {
+        if (size == _poolSize) return;
+
+        var before = _pooled;
+        _poolSize = size;
+        _pooled = CreatePool(size);
+        if (before.IsValueCreated) _ = DrainAsync(before.Value);
+    }
+
     /// <summary>Called when other settings replace these. The pool is not disposed, since a query may be about to use it.</summary>
     public void Retire()
     {
@@ -78,6 +93,24 @@ internal sealed class PostgresHost
     }
 
     public override string ToString() => _name;
+
+    private static async Task DrainAsync(NpgsqlDataSource pool)
+    {
+        // Queries that wait for a connection of this pool still open new ones.
+        for (var waited = TimeSpan.Zero; waited < TimeInUse; waited += TimeToDrain)
+        {
+            pool.Clear();
+            await Task.Delay(TimeToDrain);
+        }
+
+        await pool.DisposeAsync();
+    }
+
+    // A size that ConfigurePostgres has set stays.
+    private Lazy<NpgsqlDataSource> CreatePool(int size) => new(() => CreateSource(own =>
+    {
+        if (own.MaxPoolSize == Database.DefaultPoolSize) own.MaxPoolSize = Math.Max(size, own.MinPoolSize);
+    }));
 
     private NpgsqlDataSource Build(Action<NpgsqlDataSourceBuilder> change)
     {
