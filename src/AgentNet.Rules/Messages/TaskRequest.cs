@@ -19,6 +19,9 @@ public sealed partial class TaskRequest
     /// <summary>Whether the id was created for this one submission, so that no stored task can have it. A copy of the request does not keep this.</summary>
     internal bool HasNewId { get; set; }
 
+    /// <summary>Set if the sender has looked the id up already. A copy of the request does not keep this.</summary>
+    internal FreeId? FreeId { get; set; }
+
     /// <summary>The JSON of the call that this question is about, which is stored beside it. A copy of the request does not keep this.</summary>
     internal byte[]? ApprovalCall { get; set; }
 

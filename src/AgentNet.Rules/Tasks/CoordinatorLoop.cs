@@ -270,6 +270,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             Node = task.Needs.Count > 0 ? task.Attempt!.Node : "", Memory = task.Info.Memory, IsFirstSend = isFirst, Route = task.Attempt!.Route,
             Undo = task.Info.Undo, Origin = tasks.DescribeOrigin(task), Untrusted = task.Info.Untrusted, UntrustedAtStart = task.Info.UntrustedAtStart,
             RenewedAt = tasks.Uptime - Math.Max(0, tasks.Now - task.RenewedAt), ClockEpoch = tasks.Epoch, TreeNumber = task.TreeNumber,
+            TaskNumber = task.Info.Number, SubmittedAt = task.Info.SubmittedAt,
         });
     }
 }

@@ -48,6 +48,7 @@ public sealed partial class TaskQueue
 
         // If agents are free, the most urgent tasks of the batch get them.
         var tasks = sorted.ConvertAll(request => _open[request.Id]);
+        if (submission.Tasks.Count == 1 && tasks is [{ Info: var only }]) (answer.Number, answer.SubmittedAt) = (only.Number, only.SubmittedAt);
         foreach (var task in tasks) EnterMessageLine(task);
         if (submission.IsAdmitted)
             foreach (var task in tasks) Exchanges.CountAwaited(task, 1);

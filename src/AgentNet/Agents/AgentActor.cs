@@ -68,7 +68,6 @@ public sealed class AgentActor : ReceivePersistentActor
             (_range, _followsNodes) = (options.RangeOf(_agent.Name), PoolScaler.FollowsNodes(_agent, options));
         }
 
-
         (JournalPluginId, SnapshotPluginId) = AgentPlugins.Of(Context.System);
         RecoverState();
 
@@ -159,9 +158,12 @@ public sealed class AgentActor : ReceivePersistentActor
         var (snapshotNr, events) = (0L, 0L);
         Recover<SnapshotOffer>(offer =>
         {
-            var snapshot = (AgentSnapshot)offer.Snapshot;
-            _state.Restore(snapshot);
-            _snapshotBytes = snapshot.CalculateSize();
+            foreach (var value in (offer.Snapshot as StoredAgent)?.Values ?? [(AgentSnapshot)offer.Snapshot])
+            {
+                if (value is AgentSnapshot snapshot) Restore(snapshot);
+                else Apply(value);
+            }
+
             snapshotNr = offer.Metadata.SequenceNr;
         });
         Recover<IMessage>(happened =>
@@ -179,6 +181,12 @@ public sealed class AgentActor : ReceivePersistentActor
             FindLeftovers();
             if (IsCutDue) Self.Tell(new CutJournal());
         });
+    }
+
+    private void Restore(AgentSnapshot snapshot)
+    {
+        _state.Restore(snapshot);
+        _snapshotBytes = snapshot.CalculateSize();
     }
 
     private string? Apply(IMessage happened)

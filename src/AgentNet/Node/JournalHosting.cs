@@ -22,6 +22,10 @@ internal static class JournalHosting
         akka.WithSharedJournal(isApart ? AgentPlugins.Name : Usual, database, isDefault: !isApart)
             .WithJournal("coordinator", database, isDefault: false)
             .WithPlugin<TurnJournal>("journal.coordinator");
+        if (isApart && database.Replicas is null) akka.WithPlugin<AgentSnapshots>($"snapshot-store.{AgentPlugins.Name}");
+
+        // The events of an agent come with its snapshot, so it must not start without that.
+        if (isApart) akka.AddHocon($"akka.persistence.snapshot-store.{AgentPlugins.Name}.snapshot-is-optional = false", HoconAddMode.Prepend);
         return akka.WithActors((system, _) => ReadStashSize(system));
     }
 

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using AgentNet.Messages;
+using Akka.Serialization;
 
 namespace AgentNet.Storage;
 
@@ -7,6 +9,27 @@ internal sealed class AgentJournal(Database database) : ITurnSource
 {
     private const string Prefix = SystemNames.AgentJournalPrefix;
     private const int BatchSize = 500;
+
+    /// <summary>The writes of this node that have not ended, by persistence id. The last write of an actor can outlive it.</summary>
+    public ConcurrentDictionary<string, Task> Writes { get; } = [];
+
+    /// <summary>Reads the snapshot and the events after it with one statement. Returns null if the agent has neither.</summary>
+    public async Task<StoredAgent?> ReadAsync(string persistenceId, Serialization serialization)
+    {
+        if (Writes.TryGetValue(persistenceId, out var write)) await write.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        var rows = await database.ReadRowsAsync(
+            $"""
+            SELECT sequence_number, 0, CASE WHEN NOT deleted THEN message END, identifier, manifest FROM journal WHERE persistence_id = {persistenceId}
+                AND sequence_number > COALESCE((SELECT MAX(sequence_number) FROM snapshot WHERE persistence_id = {persistenceId}), 0)
+            UNION ALL SELECT sequence_number, 1, snapshot, serializer_id, manifest FROM snapshot WHERE persistence_id = {persistenceId} ORDER BY 1, 2
+            """,
+            row => (Number: row.GetInt64(0), IsSnapshot: row.GetInt32(1) == 1, Content: row.GetValue(2) as byte[], Serializer: row.GetInt32(3),
+                Manifest: row.GetValue(4) as string));
+        var values = rows.Skip(Math.Max(0, rows.FindLastIndex(row => row.IsSnapshot))).Where(row => row.Content is not null)
+            .Select(row => (IMessage)serialization.Deserialize(row.Content, row.Serializer, row.Manifest));
+        return rows.Count == 0 ? null : new StoredAgent(rows[^1].Number, [.. values]);
+    }
 
     /// <summary>Replaces the events before this one by a snapshot. The newest event stays, since an agent exists as long as its journal has one.</summary>
     public Task CutAsync(string agentId, long sequenceNr, AgentSnapshot snapshot)

@@ -15,7 +15,8 @@ namespace AgentNet.Storage;
 /// </summary>
 internal class BatchingJournal : SqlWriteJournal
 {
-    private readonly ConcurrentDictionary<string, Task> _running = [];
+    private readonly ConcurrentDictionary<string, Task> _running = DependencyResolver.For(Context.System).Resolver.GetService<AgentJournal>().Writes;
+    private readonly bool _isOfAgents = AgentPlugins.IsOfAgents(Context.Self);
     private readonly Batcher<Event[], DbException?> _writes;
 
     public BatchingJournal(Config config)
@@ -28,8 +29,10 @@ internal class BatchingJournal : SqlWriteJournal
     /// <inheritdoc/>
     public override async Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
-        // The last write of an actor can outlive it.
+        // An agent has got its events from AgentSnapshots, unless a write has reached this plugin only since.
         if (_running.TryGetValue(persistenceId, out var write)) await write.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        else if (_isOfAgents && persistenceId.StartsWith(SystemNames.AgentJournalPrefix, StringComparison.Ordinal)) return fromSequenceNr;
+
         await Database.CatchUpAsync(cancellationToken);
         return await base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
     }

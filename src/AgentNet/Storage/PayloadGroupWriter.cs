@@ -17,15 +17,17 @@ internal sealed class PayloadGroupWriter(Database database)
     /// <summary>Returns the statements for a row, for a caller that writes on its own.</summary>
     public Statement[] Insert(Row row) => Insert(database, [row]);
 
-    /// <summary>Writes rows in one transaction of their own.</summary>
-    public static Task WriteAsync(Database database, Row[] rows)
+    /// <summary>Writes the rows of these callers in one transaction of their own.</summary>
+    public static Task WriteAsync(Database database, params List<Row[]> callers)
     {
         var now = database.Clock.GetUtcNow().ToUnixTimeMilliseconds();
 
         // The owners come first, for the same reason as PayloadStore.NoteWrite. They are sorted, so that two groups cannot wait for each other.
-        string[] owners = [.. rows.Where(row => row.Follows is null).Select(row => row.Owner).Distinct().Order(StringComparer.Ordinal)];
-        List<Statement> statements = owners.Length == 0 ? [] : [database.IsPostgres ? NoteInPostgres(owners, now) : NoteInSqlite(owners, now)];
-        foreach (var alike in rows.GroupBy(row => (IsFollowing: row.Follows is not null, row.MustBeNew)).OrderBy(alike => alike.Key))
+        // Each caller counts as a write, or one whose task is refused would delete the input of another.
+        var owners = callers.SelectMany(rows => rows.Where(row => row.Follows is null).Select(row => row.Owner).Distinct())
+            .CountBy(owner => owner).OrderBy(owner => owner.Key, StringComparer.Ordinal).ToList();
+        List<Statement> statements = owners.Count == 0 ? [] : [database.IsPostgres ? NoteInPostgres(owners, now) : NoteInSqlite(owners, now)];
+        foreach (var alike in callers.SelectMany(rows => rows).GroupBy(row => (IsFollowing: row.Follows is not null, row.MustBeNew)).OrderBy(alike => alike.Key))
             statements.AddRange(Insert(database, [.. alike]));
         return database.WriteHereAsync(statements, CancellationToken.None);
     }
@@ -35,23 +37,23 @@ internal sealed class PayloadGroupWriter(Database database)
     private static async Task<bool[]> TryWriteAsync(Database database, List<Row[]> group)
     {
         // Each caller meets a failure again, unless it concerned another one.
-        var write = WriteAsync(database, [.. group.SelectMany(some => some)]);
+        var write = WriteAsync(database, group);
         await write.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return [.. group.Select(_ => write.IsCompletedSuccessfully)];
     }
 
-    private static Statement NoteInSqlite(string[] owners, long now) =>
+    private static Statement NoteInSqlite(List<KeyValuePair<string, int>> owners, long now) =>
         $"""
-        INSERT INTO payload_owners(owner, written_at, writes) VALUES {new SqlRows(owners.Select(object[] (owner) => [owner, now, 1]))}
-        ON CONFLICT (owner) DO UPDATE SET written_at = excluded.written_at, writes = payload_owners.writes + 1
+        INSERT INTO payload_owners(owner, written_at, writes) VALUES {new SqlRows(owners.Select(object[] (owner) => [owner.Key, now, owner.Value]))}
+        ON CONFLICT (owner) DO UPDATE SET written_at = excluded.written_at, writes = payload_owners.writes + excluded.writes
         """;
 
-    private static Statement NoteInPostgres(string[] owners, long now) => Statement.Prepare(
+    private static Statement NoteInPostgres(List<KeyValuePair<string, int>> owners, long now) => Statement.Prepare(
         """
-        INSERT INTO payload_owners(owner, written_at, writes) SELECT unnest($1), $2, 1
-        ON CONFLICT (owner) DO UPDATE SET written_at = excluded.written_at, writes = payload_owners.writes + 1
+        INSERT INTO payload_owners(owner, written_at, writes) SELECT unnest($1), $2, unnest($3)
+        ON CONFLICT (owner) DO UPDATE SET written_at = excluded.written_at, writes = payload_owners.writes + excluded.writes
         """,
-        owners, now);
+        owners.ConvertAll(owner => owner.Key), now, owners.ConvertAll(owner => owner.Value));
 
     private static Statement InsertInSqlite(Row[] alike)
     {

@@ -17,16 +17,21 @@ public sealed class PayloadStore(Database database, PayloadSeal? seal)
     internal const int MaxInlineSize = 16 << 10;
     internal const int MaxSize = 64 << 20;
 
+    // Larger content has statements of its own, for which other tasks do not wait.
+    private const int MaxSharedSize = 256 << 10;
+
+    private readonly PayloadGroupReader _reads = new(database);
+
     public PayloadStore(Database database)
         : this(database, seal: null)
     {
     }
 
     /// <summary>The same store for running work: while the database is unavailable, it waits instead of failing.</summary>
-    public PayloadStore Patient => new(database, seal) { IsPatient = true };
+    public PayloadStore Patient => IsPatient ? this : field ??= new(database, seal) { IsPatient = true, Groups = Groups };
 
-    /// <summary>Shared by histories and transcripts, so that their writes of the same moment have one commit.</summary>
-    internal PayloadGroupWriter Groups => field ??= new(database);
+    /// <summary>Shared by histories, transcripts, inputs and results, so that their writes of the same moment have one commit.</summary>
+    internal PayloadGroupWriter Groups { get; private init; } = new(database);
 
     private bool IsPatient { get; init; }
 
@@ -64,7 +69,7 @@ public sealed class PayloadStore(Database database, PayloadSeal? seal)
         if (payload.TryRead(out var content)) return content;
         if (payload.BodyCase == Payload.BodyOneofCase.Inline) throw NewSealedException(payload.SealedFor, payload.Inline.Span);
 
-        return await FindAsync(payload.Stored.Owner, payload.Stored.Hash, cancellationToken)
+        return await FindAsync(payload.Stored, cancellationToken)
             ?? throw new PermanentTaskException("payload-missing", $"The payload {payload.Stored.Hash} of '{payload.Stored.Owner}' is no longer in the store.");
     }
 
@@ -168,10 +173,21 @@ public sealed class PayloadStore(Database database, PayloadSeal? seal)
         ON CONFLICT (owner) DO UPDATE SET written_at = excluded.written_at, writes = payload_owners.writes + 1
         """;
 
-    private Task InsertAsync(string owner, string name, byte[] content, CancellationToken cancellationToken)
+    private async Task InsertAsync(string owner, string name, byte[] content, CancellationToken cancellationToken)
     {
+        if (content.Length <= MaxSharedSize && await Groups.TryAddAsync([new(owner, name, ToStored(owner, content), MustBeNew: false)], cancellationToken))
+            return;
+
         var insert = Insert(owner, name, content);
-        return UseAsync(() => database.WriteAsync([NoteWrite(owner), insert], cancellationToken), cancellationToken);
+        await UseAsync(() => database.WriteAsync([NoteWrite(owner), insert], cancellationToken), cancellationToken);
+    }
+
+    private async Task<byte[]?> FindAsync(StoredPayload stored, CancellationToken cancellationToken)
+    {
+        if (stored.Size is 0 or > MaxSharedSize) return await FindAsync(stored.Owner, stored.Hash, cancellationToken);
+
+        var rows = await UseAsync(() => _reads.ReadAsync(stored.Owner, stored.Hash, $"{stored.Hash}0", cancellationToken), cancellationToken);
+        return Open(stored.Owner, rows.Find(row => row.Hash == stored.Hash)?.Content);
     }
 
     private static AgentNetException NewSealedException(string owner, ReadOnlySpan<byte> content) => new(

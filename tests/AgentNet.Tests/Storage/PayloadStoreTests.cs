@@ -45,6 +45,30 @@ public sealed class PayloadStoreTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    public async Task Large_values_of_the_same_moment_share_commits_and_queries()
+    {
+        var contents = Enumerable.Range(0, 200).Select(number => Enumerable.Repeat((byte)number, 20_000).ToArray()).ToList();
+        var before = _database.Counts.Totals;
+
+        var saved = await Task.WhenAll(contents.Select((content, number) => _payloads.Patient.SaveAsync($"task-{number}", content).AsTask()));
+        var read = await Task.WhenAll(saved.Select(payload => _payloads.Patient.ReadAsync(payload).AsTask()));
+
+        Enumerable.Range(0, 200).Count(number => read[number].Span.SequenceEqual(contents[number])).ShouldBe(200);
+        (_database.Counts.Totals.Writes - before.Writes).ShouldBeLessThan(100);
+        (_database.Counts.Totals.Queries - before.Queries).ShouldBeLessThan(100);
+    }
+
+    [Fact]
+    public async Task A_refused_task_keeps_the_input_of_another_client_in_the_same_commit()
+    {
+        await PayloadGroupWriter.WriteAsync(_database, [[new(TaskId, "mine", [1], MustBeNew: false)], [new(TaskId, "theirs", [2], MustBeNew: false)]]);
+
+        await _payloads.DeleteRefusedAsync(TaskId);
+
+        (await _payloads.FindAsync(TaskId, "theirs")).ShouldBe([2]);
+    }
+
+    [Fact]
     public async Task Only_earlier_memory_of_a_worker_is_deleted()
     {
         var content = new byte[20_000];

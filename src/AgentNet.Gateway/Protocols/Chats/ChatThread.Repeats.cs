@@ -24,10 +24,16 @@ internal sealed partial class ChatThread
     /// <summary>Finds the newest exchange of a message that was sent before.</summary>
     public async Task<Exchange?> FindSentAsync(string? messageId)
     {
-        var id = NewMessage.CheckId(messageId);
-        _salt ??= await Transcripts.FindSaltAsync(Conversation, Aborted);
-        var known = _salt is null ? null : await FindAsync(ExchangeIdOf(_salt, id));
-        while (known is { IsNewest: false } && await FindAsync(ExchangeIdOf(_salt!, KeyAfter(known))) is { } later) known = later;
+        var key = NewMessage.CheckId(messageId);
+        if (await FindSaltAsync() is not { } salt) return null;
+
+        // Most messages are new, and their submission needs the second answer.
+        var id = ExchangeIdOf(salt, key);
+        var (finding, checking) = (FindAsync(id), Tasks.CheckIdAsync(id, Aborted));
+        await Task.WhenAll(finding, checking);
+        _freeId = await checking;
+        var known = await finding;
+        while (known is { IsNewest: false } && await FindAsync(ExchangeIdOf(salt, KeyAfter(known))) is { } later) known = later;
         return known;
     }
 

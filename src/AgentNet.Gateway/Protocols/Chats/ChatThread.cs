@@ -24,6 +24,8 @@ internal sealed partial class ChatThread
 
     private readonly ChatRequest _request;
     private byte[]? _salt;
+    private bool _hasReadSalt;
+    private FreeId? _freeId;
 
     public ChatThread(ChatRequest request, string id)
     {
@@ -80,8 +82,9 @@ internal sealed partial class ChatThread
         var exchange = await exchanges.CreateRequestAsync(request.Agent, null, [message], new ChatOptions { ToolMode = ChatToolMode.None }, request.Aborted);
         exchange.Request.Only = CapabilityList.Of([]);
         using var admitted = await request.Get<TaskClient>().AdmitChatAsync(exchange.Request, request.Aborted);
-        var id = await SubmitAsync(request, exchange, $"{IdPrefix}{Guid.NewGuid():N}");
-        return new AnswerRun(new ExchangeView(id, "", request.Options), stop => exchanges.FollowAsync(id, stop));
+        exchange.Request.HasNewId = true;
+        var sent = await SubmitAsync(request, exchange, $"{IdPrefix}{Guid.NewGuid():N}");
+        return new AnswerRun(new ExchangeView(sent.Id, "", request.Options), stop => exchanges.FollowAsync(sent, stop));
     }
 
     public Task<AnswerRun> SendAsync(ChatMessage message) => SendAsync(message, message.MessageId!, replaced: null);
@@ -196,14 +199,31 @@ internal sealed partial class ChatThread
     // The coordinator remembers the ids of deleted tasks. With the salt, a thread does not share ids with a deleted one of the same name.
     private static string ExchangeIdOf(byte[] salt, string messageId) => $"{IdPrefix}{Hash($"{Convert.ToHexString(salt)}\n{messageId}")}";
 
-    private static async Task<string> SubmitAsync(ChatRequest request, NewExchange exchange, string id)
+    private static Task<SubmittedTask> SubmitAsync(ChatRequest request, NewExchange exchange, string id)
     {
         exchange.Request.Id = id;
         exchange.Request.Budget = request.Options.Budget?.ToMessage();
         exchange.Request.SubmittedBy(request.Http.User);
 
         // A message that has arrived is sent, even if the person closes the page at once.
-        await request.Get<ExchangeClient>().SendAsync(exchange, CancellationToken.None);
+        return request.Get<ExchangeClient>().SendAsync(exchange, CancellationToken.None);
+    }
+
+    private async Task<byte[]?> FindSaltAsync()
+    {
+        if (!_hasReadSalt) _salt = await Transcripts.FindSaltAsync(Conversation, Aborted);
+        _hasReadSalt = true;
+        return _salt;
+    }
+
+    /// <summary>Returns the id for a message, and gives a new thread its salt.</summary>
+    private async Task<string> CreateIdAsync(string key)
+    {
+        if (await FindSaltAsync() is { } salt) return ExchangeIdOf(salt, key);
+
+        (_salt, var isNew) = await Transcripts.AddSaltAsync(Conversation, Aborted);
+        var id = ExchangeIdOf(_salt, key);
+        if (isNew) _freeId = new FreeId(id);
         return id;
     }
 
@@ -220,20 +240,20 @@ internal sealed partial class ChatThread
             await EndAsync(replaced);
         }
 
-        _salt ??= await Transcripts.FindSaltAsync(Conversation, Aborted) ?? await Transcripts.AddSaltAsync(Conversation, Aborted);
-        var id = ExchangeIdOf(_salt, key);
+        var id = await CreateIdAsync(key);
+        exchange.Request.FreeId = _freeId;
         try
         {
-            await SubmitAsync(_request, exchange, id);
+            var sent = await SubmitAsync(_request, exchange, id);
+            return new AnswerRun(CreateView(id), stop => Client.FollowAsync(sent, stop));
         }
         catch (AgentNetException taken) when (taken.Code == "duplicate-id")
         {
             // Another request has sent this message at the same time, under an id of its own.
             var first = await ChatInput.ReadAsync((await Tasks.GetAsync(id, Aborted)).Request.Input, _request.Get<PayloadStore>(), Aborted);
             if (first.GetText() != message.Text) throw NotLast();
+            return new AnswerRun(CreateView(id), stop => Client.FollowAsync(id, stop));
         }
-
-        return new AnswerRun(CreateView(id), stop => Client.FollowAsync(id, stop));
     }
 
     private async Task<JsonElement?> FindEditsAsync(GivenAnswer answer, Exchange exchange, bool isOpen)

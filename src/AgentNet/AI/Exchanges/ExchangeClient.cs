@@ -8,6 +8,7 @@ using AgentNet.Storage;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Client;
 using AgentNet.Tasks.Inputs;
+using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Exchanges;
@@ -45,7 +46,7 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
         if (!ChatInput.Is(request.Input)) return await exchanges.Tasks.SubmitAsync(request, cancellationToken);
 
         using var admitted = await exchanges.Tasks.AdmitAsync(request, cancellationToken);
-        request = new TaskRequest(request) { IsAdmitted = request.IsAdmitted, HasNewId = request.HasNewId || request.Id == "" };
+        request = new TaskRequest(request) { IsAdmitted = request.IsAdmitted, HasNewId = request.HasNewId || request.Id == "", FreeId = request.FreeId };
         if (request.Id == "") request.Id = NewTaskId.Create();
         if (TaskRequestRules.Check(request) is { } wrong) throw new AgentNetException(wrong);
 
@@ -58,12 +59,18 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
 
         var turn = await exchanges.GetLastTurnAsync(cancellationToken);
         var submitted = await exchanges.Tasks.SubmitAsync(request, cancellationToken);
+        submitted.AfterTurn = turn;
+        if (!AgentId.IsConversation(request.Agent)) return submitted;
 
         // The transcript shows the message while it waits for its turn.
-        if (AgentId.IsConversation(request.Agent))
-            await exchanges.BeginAsync(await exchanges.Tasks.GetAsync(submitted.Id, cancellationToken), input, turn, cancellationToken);
+        var task = submitted.Accepted is { } accepted ? Tenant.Current.Leave(accepted) : await exchanges.Tasks.GetAsync(submitted.Id, cancellationToken);
+        await exchanges.BeginAsync(task, input, turn, cancellationToken);
         return submitted;
     }
+
+    /// <summary>Returns the answer to a message that was just sent, without asking for its task.</summary>
+    public IAsyncEnumerable<ExchangeUpdate> FollowAsync(SubmittedTask sent, CancellationToken cancellationToken) =>
+        new ExchangeReader(exchanges, questions, sent.Id) { Sent = sent }.ReadAsync(cancellationToken);
 
     /// <summary>Returns the answer of a task from its beginning, as it is written.</summary>
     public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, CancellationToken cancellationToken) =>

@@ -33,11 +33,12 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
     private string? _messageId;
     private string? _member;
     private bool _isPublished;
+    private long? _aloneAfter;
 
-    private ExchangeWriter(
-        ExchangeServices exchanges, string taskId, TaskInfo task, Token attempt, ChatInput input, List<TranscriptEntry> entries, Action<Payload>? publish,
-        CancellationToken stop)
+    public ExchangeWriter(
+        ExchangeServices exchanges, string taskId, ExchangeStart start, Token attempt, ChatInput input, Action<Payload>? publish, CancellationToken stop)
     {
+        (var task, var entries, _aloneAfter) = start;
         Services = exchanges;
         Info = task;
         Input = input;
@@ -63,7 +64,7 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
 
     public ExchangeServices Services { get; }
 
-    /// <summary>The task at the beginning of this attempt.</summary>
+    /// <summary>The task at the beginning of this attempt, see <see cref="ExchangeStart"/>.</summary>
     public TaskInfo Info { get; }
 
     public ChatInput Input { get; }
@@ -101,17 +102,13 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
 
     private bool HasStableId => AnswerId.IsOf(_taskId, _messageId);
 
-    public static Task<ExchangeWriter> OpenAsync(
-        ExchangeServices exchanges, string taskId, Token attempt, ChatInput input, Action<Payload>? publish, CancellationToken stop) =>
-        Retry.WhileUnavailableAsync(
-            async () =>
-            {
-                var task = await exchanges.Tasks.GetAsync(taskId, stop);
-                var entries = await exchanges.Store.ReadAsync(ExchangeServices.OwnerOf(task.Request), task.Number, 0, stop);
-                if (entries.Count == 0) entries.Add(await exchanges.BeginAsync(task, input, await exchanges.GetLastTurnAsync(stop), stop));
-                return new ExchangeWriter(exchanges, taskId, task, attempt, input, entries, publish, stop);
-            },
-            stop);
+    /// <summary>Returns the exchanges of the conversation after a position. The first call needs no query if this one was the only one.</summary>
+    public async Task<ILookup<long, TranscriptEntry>> ReadAfterAsync(long position, CancellationToken stop)
+    {
+        var isKnown = _aloneAfter == position;
+        _aloneAfter = null;
+        return isKnown ? _entries.ToLookup(_ => Info.Number) : await Services.Store.ReadAfterAsync(Owner, position, stop);
+    }
 
     /// <summary>Adds what the agent has streamed. Another id begins the next message.</summary>
     /// <param name="member">Null for the hosted agent itself.</param>

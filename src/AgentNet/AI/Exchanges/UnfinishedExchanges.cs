@@ -30,13 +30,20 @@ internal sealed record UnfinishedExchanges(List<ChatMessage> Ended, List<ChatMes
     /// <summary>Whether a later exchange has replaced that of the last turn, whose session must then not be continued.</summary>
     public bool IsLastTurnReplaced { get; private init; }
 
+    /// <summary>Returns the position after which the transcript has exchanges that these turns have not read, or that were still open.</summary>
+    public static long FindUnreadAfter(IReadOnlyList<ConversationTurn> history) => history.LastOrDefault(turn => turn.LastPosition > 0) switch
+    {
+        { OpenPositions: [_, ..] open } => open.Min() - 1,
+        var known => known?.LastPosition ?? 0,
+    };
+
     /// <param name="ofCaller">Names the exchanges of a keyed agent that were a part of an answer which its caller replaces.</param>
     public static async Task<UnfinishedExchanges> ReadAsync(
         ExchangeWriter own, IReadOnlyList<ConversationTurn> history, ReplacedCalls? ofCaller, CancellationToken stop)
     {
         var known = history.LastOrDefault(turn => turn.LastPosition > 0);
         var (last, wasOpen) = (known?.LastPosition ?? 0, known?.OpenPositions.ToHashSet() ?? []);
-        var all = await own.Services.Store.ReadAfterAsync(own.Owner, wasOpen.Count > 0 ? wasOpen.Min() - 1 : last, stop);
+        var all = await own.ReadAfterAsync(FindUnreadAfter(history), stop);
 
         // A retry repeats what its failed task has done.
         var handled = history.Select(turn => turn.TaskId).Concat(own.Info.Request.RetryOf.Select(Tenant.Current.Enter)).ToHashSet();

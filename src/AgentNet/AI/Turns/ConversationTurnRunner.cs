@@ -96,13 +96,20 @@ internal sealed class ConversationTurnRunner(
         // Any write would bring back a conversation that was deleted, so this comes first.
         var opening = sent?.Opening is null ? null : await ReadOpeningAsync(run, sent.Opening, stop);
 
+        var (input, publish) = sent is null ? (ChatInput.Of(ChatInput.TextOf(invocation.Input)), null) : (sent, invocation.Reports.Part);
+
+        // The sender of a message in a conversation writes its first entry. This only reads, so it need not wait for the journal.
+        var unreadAfter = invocation.Capability.Files is null ? (long?)null : UnfinishedExchanges.FindUnreadAfter(context.History);
+        var firstRun = isConversation && sent is not null && TaskHistories.IsFirstRun(run) && run is { TaskNumber: > 0, Undo: null }
+            ? ExchangeStart.ReadFirstRunAsync(exchanges, run, unreadAfter, stop)
+            : Task.FromResult<ExchangeStart?>(null);
+
         // A conversation exists once its journal has an entry, and an exchange that is stopped or waits adds none.
         if (isConversation && context.History.Count == 0 && !await context.Memory.GetAsync<bool>(AgentRunner.BegunKey, stop))
             await context.Memory.SetAsync(AgentRunner.BegunKey, true, stop);
 
-        var (input, publish) = sent is null ? (ChatInput.Of(ChatInput.TextOf(invocation.Input)), null) : (sent, invocation.Reports.Part);
-        turn.Exchange = await ExchangeWriter.OpenAsync(exchanges, context.TaskId, run.Attempt.Token, input, publish, stop);
-        turn.Exchange.History = context.TaskHistory;
+        var start = await firstRun ?? await ExchangeStart.ReadAsync(exchanges, context.TaskId, input, stop);
+        turn.Exchange = new ExchangeWriter(exchanges, context.TaskId, start, run.Attempt.Token, input, publish, stop) { History = context.TaskHistory };
         if (sent?.Opening is { IsInstruction: true }) turn.Exchange.Instruction = opening;
         else if (opening is not null) invocation.Method = _ => Task.FromResult(JsonSerializer.SerializeToUtf8Bytes(opening, AgentJson.Options));
         return turn.Exchange;

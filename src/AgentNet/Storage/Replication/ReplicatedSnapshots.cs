@@ -1,15 +1,13 @@
 using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Persistence;
-using Akka.Persistence.Sql.Snapshot;
 
 namespace AgentNet.Storage.Replication;
 
 /// <summary>The snapshot plugin of a replicated store. It reads like that of Akka.Persistence.Sql, but all nodes have to make each change.</summary>
-internal sealed class ReplicatedSnapshots(Config config) : SqlSnapshotStore(config)
+internal sealed class ReplicatedSnapshots(Config config) : AgentSnapshots(config)
 {
     private readonly Database _database = DependencyResolver.For(Context.System).Resolver.GetService<Database>();
-    private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
 
     /// <inheritdoc/>
     protected override async Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
@@ -21,7 +19,7 @@ internal sealed class ReplicatedSnapshots(Config config) : SqlSnapshotStore(conf
     /// <inheritdoc/>
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        var (content, manifest, serializer) = _system.Write(snapshot);
+        var (content, manifest, serializer) = System.Write(snapshot);
         return _database.WriteAsync(
             [
                 $"""

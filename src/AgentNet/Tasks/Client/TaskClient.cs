@@ -9,6 +9,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Storage;
 using AgentNet.Tasks.Client;
+using AgentNet.Tasks.Inputs;
 using AgentNet.Tasks.Store;
 using AgentNet.Telemetry;
 using AgentNet.Tenants;
@@ -122,15 +123,18 @@ public sealed partial class TaskClient(
             // The coordinator knows only recent tasks. Older ones are in the store.
             var named = new List<string>();
             foreach (var task in tasks)
-                if (task is { Id: not "", HasNewId: false }) named.Add(tenant.EnterNew(task.Id));
+                if (task is { Id: not "", HasNewId: false } && task.FreeId?.Covers(task.Id) != true) named.Add(tenant.EnterNew(task.Id));
             foreach (var task in requests)
                 if (task.Dependencies.Count > 0) named.AddRange(task.Dependencies);
             if (named.Count > 0) submission.EndedTasks.Add(await _ended.FindAsync(named, cancellationToken));
             if (submission.EndedTasks.Count > 0) size = submission.CalculateSize();
             var answer = await _submissions.SendAsync(submission, size).WaitAsync(cancellationToken);
             if (answer is Problem { Code: Problem.TaskDeleted }) answer = await ConfirmDeletionAsync(submission, answer, cancellationToken);
-            var accepted = SingletonAnswers.Unwrap<TasksSubmitted>(answer).Tasks;
-            return tenant.Name == "" && !tenant.IsRestricted ? accepted : [.. accepted.Select(tenant.Leave)];
+            var submitted = SingletonAnswers.Unwrap<TasksSubmitted>(answer);
+            IReadOnlyList<SubmittedTask> accepted = tenant.Name == "" && !tenant.IsRestricted ? submitted.Tasks : [.. submitted.Tasks.Select(tenant.Leave)];
+            if (submitted.Number > 0 && ChatInput.Is(requests[0].Input))
+                accepted[0].Accepted = new TaskInfo { Request = requests[0].Clone(), Number = submitted.Number, SubmittedAt = submitted.SubmittedAt };
+            return accepted;
         }
         catch (AgentNetException refused) when (refused.Code is not ("coordinator-unavailable" or "coordinator-timeout"))
         {
@@ -138,6 +142,13 @@ public sealed partial class TaskClient(
             if (upload is var (counts, bytes)) await admission.Uploads!.ReturnAsync(counts, bytes, cancellationToken);
             throw;
         }
+    }
+
+    /// <summary>Looks an id up ahead of its submission, so that the query can run beside others. Returns null if the store has such a task.</summary>
+    internal async Task<FreeId?> CheckIdAsync(string taskId, CancellationToken cancellationToken)
+    {
+        var free = new FreeId(taskId);
+        return (await _ended.FindAsync([Tenant.Current.EnterNew(taskId)], cancellationToken)).Any() ? null : free;
     }
 
     /// <summary>Repeats a submission if its task is not deleted, but has reached the store just after that was read. Returns the last answer.</summary>

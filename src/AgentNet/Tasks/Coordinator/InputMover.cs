@@ -22,7 +22,7 @@ internal sealed class InputMover(Database database, PayloadStore payloads)
             moved.Add((request, stored));
         }
 
-        await PayloadGroupWriter.WriteAsync(database, [.. rows]);
+        await PayloadGroupWriter.WriteAsync(database, rows.ToArray());
         return moved;
     }
 }

@@ -8,6 +8,7 @@ using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
+using AgentNet.Tenants;
 using Microsoft.Extensions.AI;
 using static AgentNet.AI.Exchanges.ExchangeUpdate;
 
@@ -27,6 +28,9 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
     private string? _storedId;
     private string? _pause;
 
+    /// <summary>The coordinator's answer, if this node has just submitted the task.</summary>
+    public SubmittedTask? Sent { get; init; }
+
     public async IAsyncEnumerable<ExchangeUpdate> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // A delay lasts until the answer goes on, however often its task probes the model.
@@ -41,13 +45,18 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
     private async IAsyncEnumerable<ExchangeUpdate> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var now = await exchanges.GetLastTurnAsync(cancellationToken);
-        await RefreshAsync(cancellationToken);
-        foreach (var update in await ReadEntriesAsync(from: 0, cancellationToken)) yield return update;
+        var events = await TryFollowSentAsync(now, cancellationToken);
+        if (events is null)
+        {
+            await RefreshAsync(cancellationToken);
+            foreach (var update in await ReadEntriesAsync(from: 0, cancellationToken)) yield return update;
+        }
+
         if (_task.EndedAt == 0)
         {
             var newest = _task.Attempts.LastOrDefault()?.Token;
             var storedId = _storedId ?? await _tasks.ResolveAsync(taskId, cancellationToken);
-            var events = await TryFollowNewAsync(storedId, now, cancellationToken);
+            events ??= await TryFollowNewAsync(storedId, now, cancellationToken);
             if (events is null)
             {
                 events = await FollowAsync(storedId, now, cancellationToken);
@@ -92,6 +101,17 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
 
     private async Task RefreshAsync(CancellationToken cancellationToken) =>
         _task = await Retry.WhileUnavailableAsync(() => _tasks.GetAsync(taskId, cancellationToken), cancellationToken);
+
+    /// <summary>Follows a message from before its submission. Its events then tell all that has happened since, so nothing is read.</summary>
+    private async Task<IAsyncEnumerable<TaskEvent>?> TryFollowSentAsync(long now, CancellationToken cancellationToken)
+    {
+        if (Sent is not { Accepted: { } accepted }) return null;
+
+        _task = Tenant.Current.Leave(accepted);
+        _storedId = accepted.Request.Id;
+        _afterTurn = Sent.AfterTurn;
+        return await TryFollowNewAsync(_storedId, now, cancellationToken);
+    }
 
     /// <summary>Follows a new exchange from before its method began, so no sub-task or pause needs a search. Null for any other.</summary>
     private async Task<IAsyncEnumerable<TaskEvent>?> TryFollowNewAsync(string storedId, long now, CancellationToken cancellationToken)

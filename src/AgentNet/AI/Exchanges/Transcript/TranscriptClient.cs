@@ -48,13 +48,10 @@ public sealed class TranscriptClient
     internal async Task<Exchange?> FindAsync(string conversation, string taskId, CancellationToken cancellationToken)
     {
         // A task that a backend has submitted for a person keeps its id.
-        foreach (var id in ((string[])[Tenant.Current.Enter(taskId), TenantId.Add(Tenant.Current.Name, taskId)]).Distinct())
-        {
-            if (await _exchanges.Store.FindPositionAsync(OwnerOf(conversation), id, cancellationToken) is { } position)
-                return (await ReadAsync(conversation, position + 1, limit: 1, cancellationToken)).Find(exchange => exchange.TaskId == taskId);
-        }
-
-        return null;
+        string[] ids = [Tenant.Current.Enter(taskId), TenantId.Add(Tenant.Current.Name, taskId)];
+        return await _exchanges.Store.FindPositionsAsync(OwnerOf(conversation), ids.Distinct(), cancellationToken) is [var position, ..]
+            ? (await ReadAsync(conversation, position + 1, limit: 1, cancellationToken)).Find(exchange => exchange.TaskId == taskId)
+            : null;
     }
 
     /// <summary>Returns a title for each of these conversations: the beginning of its first message, or null if that has no text.</summary>
@@ -76,7 +73,7 @@ public sealed class TranscriptClient
     internal Task<byte[]?> FindSaltAsync(string conversation, CancellationToken cancellationToken) =>
         _exchanges.Store.FindSaltAsync(OwnerOf(conversation), cancellationToken);
 
-    internal Task<byte[]> AddSaltAsync(string conversation, CancellationToken cancellationToken) =>
+    internal Task<(byte[] Salt, bool IsNew)> AddSaltAsync(string conversation, CancellationToken cancellationToken) =>
         _exchanges.Store.AddSaltAsync(OwnerOf(conversation), cancellationToken);
 
     private async Task<List<Exchange>> ReadAsync(string conversation, long before, int limit, CancellationToken cancellationToken)

@@ -49,14 +49,24 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
     public async Task<long?> FindPositionAsync(string owner, string taskId, CancellationToken cancellationToken) =>
         await payloads.FindAsync(owner, PositionNameOf(taskId), cancellationToken) is { } found ? JsonSerializer.Deserialize<long>(found) : null;
 
+    /// <summary>Returns the positions of those of these tasks that have an exchange, in the order of the ids.</summary>
+    public async Task<List<long>> FindPositionsAsync(string owner, IEnumerable<string> taskIds, CancellationToken cancellationToken)
+    {
+        var names = taskIds.Select(PositionNameOf).ToList();
+        var rows = await database.ReadAsync(db => db.ReadListAsync<PayloadRow>(
+            $"SELECT owner, hash, content FROM payloads WHERE owner = {owner} AND hash IN ({names})", cancellationToken));
+        return [.. rows.OrderBy(row => names.IndexOf(row.Hash)).Select(row => JsonSerializer.Deserialize<long>(PayloadStore.Open(owner, row.Content)))];
+    }
+
     public Task<byte[]?> FindSaltAsync(string owner, CancellationToken cancellationToken) => payloads.FindAsync(owner, SaltName, cancellationToken);
 
-    /// <summary>Stores a random value that is deleted with the conversation. Returns the one of the first writer.</summary>
-    public async Task<byte[]> AddSaltAsync(string owner, CancellationToken cancellationToken)
+    /// <summary>Stores a random value that is deleted with the conversation. Returns the one of the first writer, and whether that is this one.</summary>
+    public async Task<(byte[] Salt, bool IsNew)> AddSaltAsync(string owner, CancellationToken cancellationToken)
     {
         var salt = JsonSerializer.SerializeToUtf8Bytes(Guid.NewGuid());
-        await database.WriteAsync([payloads.NoteWrite(owner), payloads.Insert(owner, SaltName, salt)], cancellationToken);
-        return await FindSaltAsync(owner, cancellationToken) ?? salt;
+        return await TryAddAsync([new(owner, SaltName, payloads.ToStored(owner, salt), MustBeNew: true)], cancellationToken)
+            ? (salt, true)
+            : (await payloads.AddAsync(owner, SaltName, salt, cancellationToken), false);
     }
 
     /// <summary>Does nothing if the conversation was forgotten meanwhile.</summary>
@@ -99,11 +109,14 @@ internal sealed class TranscriptStore(Database database, PayloadStore payloads)
     public async Task<string?> FindOpeningAsync(string owner, Opening opening, CancellationToken cancellationToken) =>
         await payloads.FindAsync(owner, opening.Name, cancellationToken) is { } found ? JsonSerializer.Deserialize<string>(found) : null;
 
+    /// <summary>Waits while this node writes the first entry of an exchange. An agent that misses the entry would write it again.</summary>
+    public Task WaitForBeginningAsync(long position, CancellationToken cancellationToken) =>
+        _beginnings.TryGetValue(position, out var beginning) ? beginning.WaitAsync(cancellationToken) : Task.CompletedTask;
+
     /// <summary>Returns the entries of one exchange, from an index on.</summary>
     public async Task<List<TranscriptEntry>> ReadAsync(string owner, long position, int from, CancellationToken cancellationToken)
     {
-        // An agent that misses the first entry writes it again.
-        if (_beginnings.TryGetValue(position, out var beginning)) await beginning.WaitAsync(cancellationToken);
+        await WaitForBeginningAsync(position, cancellationToken);
         return (await ReadAsync(owner, NameOf(position, from), NameOf(position + 1, 0), cancellationToken)).ConvertAll(row => row.Entry);
     }
 
