@@ -26,7 +26,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} nodes cannot be reached by other nodes."
-          description: "`agentnet cluster` shows which. Usually they return or are removed from the network within seconds."
+          description: "`agentnet cluster` shows which. Usually they return or are removed from the cluster within seconds."
           runbook: docs/operations.md#the-network-is-split
 
       - alert: AgentNetNodeIsSick
