@@ -29,6 +29,7 @@ public sealed class PayloadStoreTests : IDisposable
             $"DROP TABLE IF EXISTS journal", $"CREATE TABLE journal(persistence_id TEXT, created INTEGER)",
             $"DROP TABLE IF EXISTS snapshot", $"CREATE TABLE snapshot(persistence_id TEXT)",
         ]);
+        if (_database.IsPostgres) _database.Write([$"ALTER TABLE journal REPLICA IDENTITY FULL", $"ALTER TABLE snapshot REPLICA IDENTITY FULL"]);
     }
 
     private enum Happens

@@ -111,6 +111,7 @@ public sealed class StateTests(GatewayNode node)
     }
 
     [Fact]
+    [NotUnder(Profile.Managed, "It changes a table of its node.")]
     public async Task What_the_database_could_not_take_has_counted_and_is_stored_later()
     {
         var store = node.Services.GetRequiredService<StateStore>();

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AgentNet.Gateway.Tests.Tasks;
 
-[NotUnder(Profile.Replicated | Profile.Tenant, "It changes a table of its node.")]
+[NotUnder(Profile.Replicated | Profile.Tenant | Profile.Managed, "It changes a table of its node.")]
 public sealed class UnavailableStoreTests(GatewayNode node) : IClassFixture<GatewayNode>
 {
     [Fact]

@@ -16,6 +16,7 @@ public sealed class FitnessTests
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     [Fact]
+    [NotUnder(Profile.Tight, "A node runs only 20 attempts at once.")]
     public async Task Synchronous_methods_that_block_leave_the_thread_pool_to_others()
     {
         using var released = new ManualResetEventSlim();
