@@ -11,8 +11,11 @@ namespace AgentNet.Storage;
 /// </summary>
 internal class AgentSnapshots(Config config) : SqlSnapshotStore(config)
 {
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
+
     private readonly AgentJournal _agents = DependencyResolver.For(Context.System).Resolver.GetService<AgentJournal>();
     private readonly bool _isOfAgents = AgentPlugins.IsOfAgents(Context.Self);
+    private Task? _journalStart;
 
     protected ExtendedActorSystem System { get; } = (ExtendedActorSystem)Context.System;
 
@@ -22,8 +25,14 @@ internal class AgentSnapshots(Config config) : SqlSnapshotStore(config)
         if (!_isOfAgents || !persistenceId.StartsWith(SystemNames.AgentJournalPrefix, StringComparison.Ordinal))
             return await base.LoadAsync(persistenceId, criteria, cancellationToken);
 
+        if (_journalStart is not { IsFaulted: false }) _journalStart = WaitForJournalAsync();
+        await _journalStart.WaitAsync(cancellationToken);
         return await _agents.ReadAsync(persistenceId, System.Serialization).WaitAsync(cancellationToken) is { } stored
             ? new SelectedSnapshot(new SnapshotMetadata(persistenceId, stored.LastSequenceNr, DateTime.MinValue), stored)
             : null;
     }
+
+    /// <summary>In a new store, the journal plugin creates its table before it answers.</summary>
+    private async Task WaitForJournalAsync() => await Persistence.Instance.Apply(System).JournalFor($"akka.persistence.journal.{AgentPlugins.Name}")
+        .Ask<object>(asker => new ReplayMessages(1, 0, 0, SystemNames.AgentJournalPrefix, asker), StartTimeout, CancellationToken.None);
 }
