@@ -78,6 +78,25 @@ public sealed class MigrationStoreTests : IDisposable
     }
 
     [PostgresFact]
+    public void Two_stores_that_were_planned_in_an_empty_database_get_their_own_locks()
+    {
+        var name = Owner.DatabaseSchema!;
+        Execute($"CREATE DATABASE {name}");
+        using var first = Open("first");
+        using var second = Open("second");
+        var (firstPlan, secondPlan) = (PostgresMigration.Plan(first, roles: []), PostgresMigration.Plan(second, roles: []));
+
+        firstPlan.Run(first, report: _ => { }, default);
+        secondPlan.Run(second, report: _ => { }, default);
+        firstPlan.Run(first, report: _ => { }, default);
+
+        first.Read(db => db.FindSetting(PostgresSchema.LockSetting)).ShouldBeNull();
+        second.Read(db => db.FindSetting(PostgresSchema.LockSetting)).ShouldNotBeNull();
+
+        Database Open(string schema) => new(new AgentNetOptions { Database = $"{Owner.Database};Database={name}", DatabaseSchema = schema });
+    }
+
+    [PostgresFact]
     public void A_migration_keeps_the_release_that_has_used_the_store_last()
     {
         _folder.CreateStoreWithJournal();

@@ -12,6 +12,15 @@ namespace AgentNet.Storage.Postgres;
 /// <param name="Roles">The roles that get the rights of a node.</param>
 internal sealed record PostgresMigration(List<string> Changes, List<string> Transaction, List<string> Afterwards, List<string> Roles)
 {
+    // Does the same as PostgresSchema.AssignLockSpace when it runs, since the database may get another store after the plan was made.
+    private static readonly string AssignLockSpace =
+        $"""
+        INSERT INTO settings(name, value) SELECT '{PostgresSchema.LockSetting}', oid::text FROM pg_namespace AS own
+        WHERE nspname = current_schema() AND NOT EXISTS (SELECT FROM settings) AND EXISTS (
+            SELECT FROM pg_class WHERE relnamespace <> own.oid AND relname IN ('{string.Join("', '", PostgresCatalog.FirstTables)}')
+            GROUP BY relnamespace HAVING count(*) = {PostgresCatalog.FirstTables.Count})
+        """;
+
     /// <summary>Reads what is missing, and changes nothing.</summary>
     /// <param name="roles">They get the rights of a node, like those that have them already.</param>
     /// <exception cref="AgentNetException">A role does not exist, or another program uses a name of the store.</exception>
@@ -29,10 +38,6 @@ internal sealed record PostgresMigration(List<string> Changes, List<string> Tran
 
         // The changes hide which release has used the store last.
         var release = hasStore ? DefaultsStore.ReadRelease(database) : EarlierRelease.None;
-        List<string> settings = [$"('{DefaultsStore.ReleaseSetting}', '{release.Name}')"];
-        if (!hasStore && catalog.Schemas.Any(catalog.HasStore))
-            settings.Add($"('{PostgresSchema.LockSetting}', (SELECT oid::text FROM pg_namespace WHERE nspname = current_schema()))");
-
         List<string> granted = [.. roles.Select(role => RequireRole(db, role)).Union(hasStore ? FindRoles(db) : [])];
         List<string> transaction =
         [
@@ -42,7 +47,8 @@ internal sealed record PostgresMigration(List<string> Changes, List<string> Tran
 
             // A node with the rights, or an earlier run, may have added a column since the plan was made.
             .. changes.Select(change => change.Replace(" ADD COLUMN ", " ADD COLUMN IF NOT EXISTS ")),
-            $"INSERT INTO settings(name, value) VALUES {string.Join(", ", settings)} ON CONFLICT DO NOTHING",
+            .. hasStore ? [] : (string[])[AssignLockSpace],
+            $"INSERT INTO settings(name, value) VALUES ('{DefaultsStore.ReleaseSetting}', '{release.Name}') ON CONFLICT DO NOTHING",
             .. granted.SelectMany(role => Grant(schema, new SqlName(role))),
         ];
         return new PostgresMigration(
