@@ -20,6 +20,7 @@ public sealed class AkkaShopTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task The_carts_outlive_a_killed_process_with_agents_as_they_do_without()
     {
         (await ShopAsync(hasAgents: false)).ShouldAllBe(receipt => receipt == "book, pen");
