@@ -27,6 +27,6 @@ internal enum Profile
     /// <summary>Nodes have the oldest defaults instead of the newest, see <see cref="TestDefaults"/>.</summary>
     Oldest = 64,
 
-    /// <summary>With <see cref="Postgres"/>: see <see cref="ManagedDatabase"/>.</summary>
+    /// <summary>A <see cref="ManagedDatabase"/>. It needs <see cref="Postgres"/>.</summary>
     Managed = 128,
 }

@@ -15,6 +15,7 @@ public sealed class CoordinatorHealthCheckTests : IDisposable
     private readonly StoreFolder _folder = new();
     private readonly FakeTimeProvider _clock = new();
     private readonly GivenCoordinator _coordinator;
+    private readonly DatabaseHealthCheck _store;
     private CoordinatorHealthCheck _check;
     private volatile bool _isRefusing;
 
@@ -23,7 +24,8 @@ public sealed class CoordinatorHealthCheckTests : IDisposable
         var coordinator = _system.ActorOf(actor => actor.Receive<FindTasks>((_, context) =>
             context.Sender.Tell(_isRefusing ? new Problem("coordinator-unavailable", "It cannot write.") : new TasksFound())));
         _coordinator = new GivenCoordinator(coordinator);
-        _check = new CoordinatorHealthCheck(_coordinator, new DatabaseHealthCheck(_folder.CreateStore()), _clock);
+        _store = new DatabaseHealthCheck(_folder.CreateStore());
+        _check = new CoordinatorHealthCheck(_coordinator, _store, _clock);
     }
 
     public void Dispose()
@@ -48,7 +50,7 @@ public sealed class CoordinatorHealthCheckTests : IDisposable
     [Fact]
     public async Task With_the_defaults_of_0_5_only_a_node_that_was_never_ready_is_unready_for_that()
     {
-        _check = new CoordinatorHealthCheck(_coordinator, new DatabaseHealthCheck(_folder.CreateStore()), _clock) { StaysReady = true };
+        _check = new CoordinatorHealthCheck(_coordinator, _store, _clock) { StaysReady = true };
         _isRefusing = true;
         (await CheckAfterAsync(seconds: 0)).ShouldBe(HealthStatus.Unhealthy);
 

@@ -19,8 +19,8 @@ public sealed partial class DocsTests
         "docs/deploy/production.md", "docs/deploy/replicated.md", "docs/deploy/standby.md", "docs/deploy/versions.md", "docs/secure/sealed-values.md",
         "docs/secure/tenants.md", "docs/deploy/moving.md", "docs/deploy/check.md",
 
-        // .ci/containers/compose types these on a container engine.
-        "docs/deploy/hosting.md",
+        // .ci/containers/compose types these on a container engine, and tests/Kubernetes on a kubelet.
+        "docs/deploy/hosting.md", "k8s/README.md",
 
         // This needs a provider. ModelsCommandTests tries its settings.
         "docs/ai/providers.md",

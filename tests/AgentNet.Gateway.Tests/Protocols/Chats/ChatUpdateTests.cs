@@ -53,10 +53,21 @@ public sealed class ChatUpdateTests : NodeFixture
         await WaitForAsync(one => one["isHeld"]?.GetValue<bool>() == true);
         response["isHeld"]!.GetValue<bool>().ShouldBeTrue();
 
-        var held = await Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { Held = true, Limit = 2 });
-        await Services.GetRequiredService<RetryClient>().RetryAsync(held.Single().Request.Id, new RetryOptions { Again = true, Confirm = true });
+        await Wait.UntilAsync(DropAsync, state => state == "completed");
         StatesOf(await WaitForAsync(one => $"{one["state"]}" == "completed"), "pay").ShouldBe(["failed"]);
         _assistant.Effects.Select(effect => effect.Job).ShouldBe([1001]);
+
+        // A deployment wakes each held task once, and the operator's request is refused at that moment.
+        async Task<string> DropAsync()
+        {
+            if (await Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { Held = true, Limit = 2 }) is [var held])
+            {
+                var retry = Services.GetRequiredService<RetryClient>().RetryAsync(held.Request.Id, new RetryOptions { Again = true, Confirm = true });
+                (await Record.ExceptionAsync(() => retry) is null or AgentNetException).ShouldBeTrue();
+            }
+
+            return $"{(await WaitForAsync(_ => true))["state"]}";
+        }
     }
 
     [Fact]
