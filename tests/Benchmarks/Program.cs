@@ -11,6 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks [-- --postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- network CONNECTION|replicated
 //   dotnet run -c Release --project tests/Benchmarks -- cost
+//   dotnet run -c Release --project tests/Benchmarks -- curve CONNECTION
 //   dotnet run -c Release --project tests/Benchmarks -- durable|rounds [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- turns [SECONDS] [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- chats PEOPLE [--postgres CONNECTION]
@@ -55,6 +56,7 @@ return args switch
     ["rounds", "--postgres", var connection] => await InFolderAsync(folder => DurableWork.MeasureRoundsAsync(folder, connection)),
     ["turns", .. var rest, "--postgres", var connection] => await MeasureTurnsAsync(rest, connection),
     ["turns", .. var rest] => await MeasureTurnsAsync(rest, postgres: null),
+    ["curve", var connection] => await InFolderAsync(folder => ScalingCurve.MeasureAsync(folder, connection)),
     ["cost"] => await MeasureCostAsync(),
     ["network", var connection] => await InFolderAsync(folder => MeasureNetworkAsync(folder, connection)),
     ["--postgres", var connection] => await MeasureAsync(connection),
@@ -205,6 +207,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | durable|rounds [--postgres CONNECTION] | turns [SECONDS] [--postgres CONNECTION] | chats PEOPLE [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | orders NUMBER --awake | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports|orders|check NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | curve CONNECTION | durable|rounds [--postgres CONNECTION] | turns [SECONDS] [--postgres CONNECTION] | chats PEOPLE [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | orders NUMBER --awake | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports|orders|check NUMBER");
     return 2;
 }
