@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks [-- --postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- network CONNECTION|replicated
 //   dotnet run -c Release --project tests/Benchmarks -- cost
-//   dotnet run -c Release --project tests/Benchmarks -- curve CONNECTION
+//   dotnet run --project tests/Benchmarks -- curve CONNECTION
 //   dotnet run -c Release --project tests/Benchmarks -- durable|rounds [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- turns [SECONDS] [--postgres CONNECTION]
 //   dotnet run -c Release --project tests/Benchmarks -- chats PEOPLE [--postgres CONNECTION]
