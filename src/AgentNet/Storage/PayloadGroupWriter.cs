@@ -27,8 +27,8 @@ internal sealed class PayloadGroupWriter(Database database)
         var owners = callers.SelectMany(rows => rows.Where(row => row.Follows is null).Select(row => row.Owner).Distinct())
             .CountBy(owner => owner).OrderBy(owner => owner.Key, StringComparer.Ordinal).ToList();
         List<Statement> statements = owners.Count == 0 ? [] : [database.IsPostgres ? NoteInPostgres(owners, now) : NoteInSqlite(owners, now)];
-        foreach (var alike in callers.SelectMany(rows => rows).GroupBy(row => (IsFollowing: row.Follows is not null, row.MustBeNew)).OrderBy(alike => alike.Key))
-            statements.AddRange(Insert(database, [.. alike]));
+        var kinds = callers.SelectMany(rows => rows).GroupBy(row => (IsFollowing: row.Follows is not null, row.MustBeNew));
+        foreach (var alike in kinds.OrderBy(alike => alike.Key)) statements.AddRange(Insert(database, [.. alike]));
         return database.WriteHereAsync(statements, CancellationToken.None);
     }
 

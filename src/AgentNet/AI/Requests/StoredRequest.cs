@@ -189,7 +189,8 @@ internal sealed class StoredRequest(
         if (Run.IsStored && Run.Policy.StoresFailures && !StepScope.IsEntered(_context)) await (_failures = new RequestFailures(_context, Step)).RepeatAsync();
 
         // The loop above adds what it gets from here to the conversation, also a message of the user.
-        using var sender = Run.Host?.CreateSender(this) ?? new PlainSender(_context, client.Model, client.Pipeline, messages, Options, isStreaming, RecordAsync);
+        using var sender = Run.Host?.CreateSender(this)
+            ?? new PlainSender(_context, client.Model, client.Pipeline, messages, Options, isStreaming, RecordAsync);
         _steering = await sender.SteerAsync();
         foreach (var steering in _steering) yield return new(ChatRole.User, steering.Contents) { MessageId = steering.MessageId };
 
