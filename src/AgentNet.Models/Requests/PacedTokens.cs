@@ -44,6 +44,7 @@ internal sealed class PacedTokens(IChatClient model, TokenPace pace, TimeProvide
         ValueTask<bool>? reading = null;
         long? sentAt = null;
         var undelayed = 0;
+        var wasShortened = false;
         pace.AddStreams(1);
         try
         {
@@ -53,7 +54,7 @@ internal sealed class PacedTokens(IChatClient model, TokenPace pace, TimeProvide
                 var isReady = next.IsCompletedSuccessfully;
                 if (!isReady && !piece.IsEmpty)
                 {
-                    undelayed = piece.Count == 1 ? PiecesAfterMiss : 0;
+                    undelayed = piece.Count == 1 && !wasShortened ? PiecesAfterMiss : 0;
                     sentAt = clock.GetTimestamp();
                     reading = next;
                     yield return piece.Take();
@@ -72,7 +73,9 @@ internal sealed class PacedTokens(IChatClient model, TokenPace pace, TimeProvide
                 if (delay > TimeSpan.Zero && !isReady && clock.GetElapsedTime(began) >= MinWaitForModel && undelayed-- <= 0)
                 {
                     piece.Begin(update);
-                    await Task.Delay(delay, clock, cancellationToken);
+                    var aligned = pace.Align(delay, clock);
+                    wasShortened = aligned < delay / 2;
+                    await Task.Delay(aligned, clock, cancellationToken);
                     continue;
                 }
 

@@ -29,6 +29,20 @@ public sealed class PacedTokensTests
     }
 
     [Fact]
+    public void Streams_wake_together_but_none_later_than_it_wants()
+    {
+        var pace = new TokenPace(cores: 2);
+        pace.Align(8 * Gap, _clock).ShouldBe(8 * Gap);
+        _clock.Advance(3 * Gap);
+
+        pace.Align(8 * Gap, _clock).ShouldBe(5 * Gap);
+        pace.Align(2 * Gap, _clock).ShouldBe(2 * Gap);
+
+        _clock.Advance(5 * Gap);
+        pace.Align(8 * Gap, _clock).ShouldBe(8 * Gap);
+    }
+
+    [Fact]
     public Task An_idle_node_passes_each_token_on_at_once() => RunAsync(streams: 0, () =>
     {
         Write("a", "b", "c");
