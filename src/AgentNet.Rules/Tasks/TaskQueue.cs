@@ -237,6 +237,7 @@ public sealed partial class TaskQueue(
         var ended = new TaskEnded { State = state, Result = result, Problem = problem, Version = attempt?.Version ?? "" };
         ended.ParentWaits = LeavesParentWithoutPlace(task);
         ended.Untrusted = task.Info.Untrusted;
+        if (task is { IsConversation: true, Info.Usage: { } usage }) (ended.InputTokens, ended.OutputTokens) = (usage.InputTokens, usage.OutputTokens);
         if (attempt is null) Waiting.Remove(task);
         else (ended.AgentId, ended.Node, ended.StartedAt) = (attempt.AgentId, attempt.Node, attempt.StartedAt);
         SetAlarm(task, 0);

@@ -66,7 +66,11 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
             if (_task.ModelWait is not null) yield return new Delayed(true);
             await foreach (var arrival in ChatInput.Is(_task.Request.Input) ? exchanges.Live.AddTo(events, _task, cancellationToken) : events)
             {
-                if (arrival is TaskEvent { Ended: not null } end && end.TaskId == storedId) break;
+                if (arrival is TaskEvent { Ended: not null } end && end.TaskId == storedId)
+                {
+                    TakeCompletion(end);
+                    break;
+                }
 
                 if (arrival is TaskEvent { Started.Node: [_, ..] node } start && start.TaskId == storedId) exchanges.Live.Locate(_task.Number, node);
 
@@ -82,7 +86,7 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
                 foreach (var update in updates) yield return update;
             }
 
-            await RefreshAsync(cancellationToken);
+            if (_task.EndedAt == 0) await RefreshAsync(cancellationToken);
             foreach (var update in await ReadEntriesAsync(_answer.Next, cancellationToken)) yield return update;
         }
 
@@ -101,6 +105,15 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
 
     private async Task RefreshAsync(CancellationToken cancellationToken) =>
         _task = await Retry.WhileUnavailableAsync(() => _tasks.GetAsync(taskId, cancellationToken), cancellationToken);
+
+    /// <summary>Saves the query for a completed task. A coordinator of an earlier release reports no tokens with the end.</summary>
+    private void TakeCompletion(TaskEvent end)
+    {
+        if (end.Ended is not { State: TaskState.Completed, Result: not null, OutputTokens: > 0 } ended) return;
+
+        var usage = new Usage { InputTokens = ended.InputTokens, OutputTokens = ended.OutputTokens };
+        _task = new TaskInfo(_task) { State = ended.State, Result = ended.Result, EndedAt = end.At, Usage = usage };
+    }
 
     /// <summary>Follows a message from before its submission. Its events then tell all that has happened since, so nothing is read.</summary>
     private async Task<IAsyncEnumerable<TaskEvent>?> TryFollowSentAsync(long now, CancellationToken cancellationToken)
