@@ -14,6 +14,9 @@ internal static class AgentHosting
     /// <summary>The settings of the node's regions, if the application has regions of its own in the node's system.</summary>
     public const string ShardingPath = "agentnet.sharding";
 
+    // Sharding stores one move after the other on most nodes, and the messages of a shard wait for all moves that began with its own.
+    private const int ThreadShardsPerBatch = 20;
+
     public static IServiceCollection AddAgents(this IServiceCollection services) => services
         .AddSingleton<AgentRegions>()
         .AddSingleton<AgentClient>()
@@ -45,8 +48,8 @@ internal static class AgentHosting
         };
         actors.Register<AgentRegions.Pool>(
             await StartAsync(options.Service, settings.WithPassivateIdleAfter(TimeSpan.Zero), new(pools, interval, versions: null)));
-        actors.Register<AgentRegions.Conversations>(
-            await StartAsync(AgentRegions.ConversationsOf(options.Service), settings, new(CreateEven(), interval, versions)));
+        var threads = new FitAllocationStrategy(CreateEven(), interval, versions) { BatchSize = ThreadShardsPerBatch };
+        actors.Register<AgentRegions.Conversations>(await StartAsync(AgentRegions.ConversationsOf(options.Service), settings, threads));
 
         IActorSystemDependentAllocationStrategy CreateEven() => (IActorSystemDependentAllocationStrategy)sharding.DefaultShardAllocationStrategy(settings);
 

@@ -19,6 +19,10 @@ internal sealed class FitAllocationStrategy(IActorSystemDependentAllocationStrat
 
     private readonly Stopwatch _sinceRound = Stopwatch.StartNew();
     private Cluster _cluster = null!;
+    private bool _isRoundUnfinished;
+
+    /// <summary>The most moves that the other strategy may begin together. Its round then continues as soon as they have ended.</summary>
+    public int BatchSize { get; init; } = int.MaxValue;
 
     public void Start(ActorSystem system)
     {
@@ -32,16 +36,19 @@ internal sealed class FitAllocationStrategy(IActorSystemDependentAllocationStrat
         return inner.AllocateShard(requester, shardId, versions?.Filter(_cluster, working) ?? working);
     }
 
-    public Task<IImmutableSet<string>> Rebalance(IImmutableDictionary<IActorRef, IImmutableList<string>> regions, IImmutableSet<string> moving)
+    public async Task<IImmutableSet<string>> Rebalance(IImmutableDictionary<IActorRef, IImmutableList<string>> regions, IImmutableSet<string> moving)
     {
         // A move needs an answer from every node, and its shard gets no messages meanwhile.
         var resting = FindResting(regions);
         var room = _cluster.State.Unreachable.IsEmpty ? MaxMoves - moving.Count : 0;
         IImmutableSet<string> moves = [.. resting.SelectMany(region => regions[region]).Except(moving).Take(room)];
-        if (moves.Count > 0 || _sinceRound.Elapsed < interval - (CheckInterval / 2)) return Task.FromResult(moves);
+        var isDue = _isRoundUnfinished ? moving.Count == 0 : _sinceRound.Elapsed >= interval - (CheckInterval / 2);
+        if (moves.Count > 0 || !isDue) return moves;
 
         _sinceRound.Restart();
-        return inner.Rebalance(regions.RemoveRange(resting), moving);
+        var wanted = await inner.Rebalance(regions.RemoveRange(resting), moving);
+        _isRoundUnfinished = wanted.Count > BatchSize;
+        return _isRoundUnfinished ? [.. wanted.Take(BatchSize)] : wanted;
     }
 
     /// <summary>Returns none if they are all that sharding knows.</summary>

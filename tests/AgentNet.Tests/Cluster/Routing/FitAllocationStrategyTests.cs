@@ -1,0 +1,44 @@
+using System.Collections.Immutable;
+using AgentNet.Routing;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Regions = System.Collections.Immutable.IImmutableDictionary<Akka.Actor.IActorRef, System.Collections.Immutable.IImmutableList<string>>;
+
+namespace AgentNet.Tests.Routing;
+
+public sealed class FitAllocationStrategyTests
+{
+    private static readonly Regions NoRegions = ImmutableDictionary<IActorRef, IImmutableList<string>>.Empty;
+
+    [Fact]
+    public async Task A_large_round_moves_in_batches_each_after_the_one_before_has_ended()
+    {
+        await using var network = await LocalCluster.StartAsync(nodes: 1, _ => { });
+        var inner = new WantedMoves { Shards = [.. Enumerable.Range(0, 50).Select(shard => $"{shard}")] };
+        var strategy = new FitAllocationStrategy(inner, interval: TimeSpan.Zero, versions: null) { BatchSize = 20 };
+        strategy.Start(network.Get<ActorSystem>());
+
+        List<int> batches = [];
+        while (await strategy.Rebalance(NoRegions, moving: []) is { Count: > 0 } batch)
+        {
+            batches.Add(batch.Count);
+            inner.Shards = inner.Shards.Except(batch);
+            if (inner.Shards.Count > 0) (await strategy.Rebalance(NoRegions, moving: batch)).ShouldBeEmpty();
+        }
+
+        batches.ShouldBe([20, 20, 10]);
+    }
+
+    private sealed class WantedMoves : IActorSystemDependentAllocationStrategy
+    {
+        public IImmutableSet<string> Shards { get; set; } = [];
+
+        public void Start(ActorSystem system)
+        {
+        }
+
+        public Task<IActorRef> AllocateShard(IActorRef requester, string shardId, Regions currentShardAllocations) => Task.FromResult(requester);
+
+        public Task<IImmutableSet<string>> Rebalance(Regions currentShardAllocations, IImmutableSet<string> rebalanceInProgress) => Task.FromResult(Shards);
+    }
+}
