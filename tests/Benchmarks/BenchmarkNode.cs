@@ -27,6 +27,9 @@ internal static class BenchmarkNode
         return app;
     }
 
+    /// <summary>Applies to all nodes that start from now on, also in other processes that this one starts.</summary>
+    public static void SetClusterSize(int nodes) => Environment.SetEnvironmentVariable("AgentNet__ClusterSize", $"{nodes}");
+
     /// <summary>Starts several nodes in this process, one after the other. The first one has the coordinator.</summary>
     public static async Task<IReadOnlyList<WebApplication>> StartNetworkAsync(string folder, string? postgres, int count, Action<AgentNetBuilder>? configure = null)
     {
@@ -96,5 +99,5 @@ internal static class BenchmarkNode
         return app;
     }
 
-    private static Cluster ClusterOf(WebApplication node) => Cluster.Get(node.Services.GetRequiredService<ActorSystem>());
+    public static Cluster ClusterOf(WebApplication node) => Cluster.Get(node.Services.GetRequiredService<ActorSystem>());
 }

@@ -1,51 +1,57 @@
 using System.Diagnostics;
 using System.Globalization;
 using AgentNet;
+using AgentNet.Agents;
+using AgentNet.Registry;
 using AgentNet.Tests.Tasks;
 using Akka.Actor;
+using Akka.Cluster;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Benchmarks;
 
 /// <summary>
-/// Runs a network under load, and kills a tenth of its nodes, among them the coordinator's and a relay. There are three processes: one with the nodes
-/// that die, this one with the clients, and one with the rest.
+/// Runs a cluster with ten agents for each node under load. Then it kills a tenth of the nodes, among them the coordinator's and a relay, or freezes the
+/// coordinator's node. There are three processes: one with the victims, this one with the clients, and one with the rest.
 /// </summary>
 internal static class BusyNodes
 {
     private const string Joined = "joined ";
-    private const int OldestVictims = 2;
+    private const int AgentsPerNode = 10;
+    private const int MaxClients = 14;
     private const int PeriodsOfWork = 3;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(5);
 
-    public static async Task MeasureAsync(string folder, int count)
+    public static async Task MeasureAsync(string folder, int count, string? postgres, bool freezes)
     {
         var clock = Stopwatch.StartNew();
-        var dying = Math.Max(count / 10, OldestVictims);
+        var (oldest, dying) = freezes ? (1, 1) : (2, Math.Max(count / 10, 2));
         var own = (count - dying + 1) / 2;
-        using var victims = StartHost(folder);
-        using var rest = StartHost(folder);
+        BenchmarkNode.SetClusterSize(count);
+        using var victims = StartHost(folder, postgres);
+        using var rest = StartHost(folder, postgres);
         try
         {
-            var seed = await AddAsync(victims, seed: "", running: 0, OldestVictims);
-            var nodes = await BenchmarkNode.JoinAsync(folder, postgres: null, seed, OldestVictims, own, Configure);
-            await AddAsync(victims, seed, OldestVictims + own, dying - OldestVictims);
+            var seed = await AddAsync(victims, seed: "", running: 0, oldest);
+            var nodes = await BenchmarkNode.JoinAsync(folder, postgres, seed, oldest, own, Configure);
+            await AddAsync(victims, seed, oldest + own, dying - oldest);
             await AddAsync(rest, seed, dying + own, count - dying - own);
-            Console.WriteLine($"{count} nodes are one network after {clock.Elapsed.TotalSeconds:0} s. {own} of them have a client.");
+            Console.WriteLine($"{count} nodes are one cluster after {clock.Elapsed.TotalSeconds:0} s.");
+            await AddAgentsAsync(nodes[0], Math.Min(count * AgentsPerNode, AgentDefinition.MaxPoolSize));
 
-            var load = new ClientLoad(nodes);
+            var load = new ClientLoad(nodes.TakeLast(MaxClients));
             for (var period = 0; period < PeriodsOfWork; period++) await PrintPeriodAsync(load, nodes);
-            if (!BenchmarkNode.HaveMembers(nodes, count)) throw new InvalidOperationException("The network has lost nodes. Try fewer on this machine.");
+            if (!BenchmarkNode.HaveMembers(nodes, count)) throw new InvalidOperationException("The cluster has lost nodes. Try fewer on this machine.");
 
-            victims.Kill();
-            Console.WriteLine($"Killed {dying} nodes.");
-            for (clock.Restart(); !BenchmarkNode.HaveMembers(nodes, count - dying); await PrintPeriodAsync(load, nodes))
-                if (clock.Elapsed > RecoveryTimeout) throw new TimeoutException($"The other {count - dying} nodes are not one network.");
-
-            Console.WriteLine($"The other {count - dying} nodes are one network.");
+            if (freezes) await Process.Start("kill", ["-STOP", $"{victims.Id}"]).WaitForExitAsync();
+            else victims.Kill();
+            Console.WriteLine(freezes ? "Froze the coordinator's node." : $"Killed {dying} nodes.");
+            var removal = PrintRemovalAsync(nodes, count - dying).WaitAsync(RecoveryTimeout);
+            while (!removal.IsCompleted) await PrintPeriodAsync(load, nodes);
+            await removal;
             for (var period = 0; period < PeriodsOfWork; period++) await PrintPeriodAsync(load, nodes);
             Console.WriteLine(await load.StopAsync().WaitAsync(RecoveryTimeout));
         }
@@ -57,21 +63,24 @@ internal static class BusyNodes
     }
 
     /// <summary>Starts nodes for each line of the input, and answers with the address of the seed.</summary>
-    public static async Task<int> HostAsync(string folder)
+    public static async Task<int> HostAsync(string folder, string? postgres)
     {
         while ((await Console.In.ReadLineAsync())?.Split(' ') is [var seed, .. var rest])
         {
             var (running, count) = (int.Parse(rest[0], CultureInfo.InvariantCulture), int.Parse(rest[1], CultureInfo.InvariantCulture));
-            if (seed == "") seed = BenchmarkNode.AddressOf((await BenchmarkNode.StartNetworkAsync(folder, postgres: null, count, Configure))[0]);
-            else await BenchmarkNode.JoinAsync(folder, postgres: null, seed, running, count, Configure);
+            if (seed == "") seed = BenchmarkNode.AddressOf((await BenchmarkNode.StartNetworkAsync(folder, postgres, count, Configure))[0]);
+            else await BenchmarkNode.JoinAsync(folder, postgres, seed, running, count, Configure);
             Console.WriteLine(Joined + seed);
         }
 
         return 0;
     }
 
-    private static Process StartHost(string folder) =>
-        Process.Start(new ProcessStartInfo(Environment.ProcessPath!, ["host", folder]) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+    private static Process StartHost(string folder, string? postgres) => Process.Start(
+        new ProcessStartInfo(Environment.ProcessPath!, postgres is null ? ["host", folder] : ["host", folder, postgres])
+        {
+            RedirectStandardInput = true, RedirectStandardOutput = true,
+        })!;
 
     private static async Task<string> AddAsync(Process host, string seed, int running, int count)
     {
@@ -81,6 +90,25 @@ internal static class BusyNodes
         return await host.StandardOutput.ReadLineAsync() is { } line && line.StartsWith(Joined, StringComparison.Ordinal)
             ? line[Joined.Length..]
             : throw new InvalidOperationException($"The nodes after the first {running} could not join.");
+    }
+
+    private static async Task AddAgentsAsync(WebApplication node, int count)
+    {
+        var (clock, registry) = (Stopwatch.StartNew(), node.Services.GetRequiredService<AgentRegistry>());
+        await node.Services.GetRequiredService<AgentClient>().ScaleAsync("busy", count);
+        for (; registry.View.Agents.Count(agent => agent.Capabilities.Contains("work")) < count; await Task.Delay(500))
+            if (clock.Elapsed > RecoveryTimeout) throw new TimeoutException($"The {count} agents have not started.");
+        Console.WriteLine($"{count} agents run after {clock.Elapsed.TotalSeconds:0} s.");
+    }
+
+    private static async Task PrintRemovalAsync(List<WebApplication> nodes, int left)
+    {
+        var clock = Stopwatch.StartNew();
+        while (!nodes.Exists(node => BenchmarkNode.ClusterOf(node).State.Members.Count(member => member.Status == MemberStatus.Up) == left))
+            await Task.Delay(100);
+        var decided = clock.Elapsed;
+        while (!BenchmarkNode.HaveMembers(nodes, left)) await Task.Delay(100);
+        Console.WriteLine($"The removal was decided after {decided.TotalSeconds:0.0} s, and gossip had completed it after {clock.Elapsed.TotalSeconds:0.0} s.");
     }
 
     private static async Task PrintPeriodAsync(ClientLoad load, List<WebApplication> nodes)
@@ -93,10 +121,5 @@ internal static class BusyNodes
         static long Received(WebApplication node) => EventCounter.Read(node.Services.GetRequiredService<ActorSystem>());
     }
 
-    private static void Configure(AgentNetBuilder net)
-    {
-        net.AddAgent<BusyAgent>();
-        ManyNodes.UseLargeNetwork(net);
-        EventCounter.AddTo(net);
-    }
+    private static void Configure(AgentNetBuilder net) => EventCounter.AddTo(net.AddAgent<BusyAgent>());
 }

@@ -16,11 +16,11 @@ internal sealed class ClientLoad
     private readonly Stopwatch _sinceResult = Stopwatch.StartNew();
     private readonly Task<int[]> _clients;
     private double _longestPauseSeconds;
-    private double _slowestSeconds;
     private volatile bool _isStopping;
 
-    public ClientLoad(IEnumerable<WebApplication> nodes) =>
-        _clients = Task.WhenAll(nodes.Select((node, number) => RunAsync(node.Services.GetRequiredService<TaskClient>(), streams: number % 5 == 4)));
+    /// <param name="threads">The number of threads among which each task chooses one, or 0 for tasks of the pool.</param>
+    public ClientLoad(IEnumerable<WebApplication> nodes, int threads = 0) => _clients = Task.WhenAll(
+        nodes.Select((node, number) => RunAsync(node.Services.GetRequiredService<TaskClient>(), streams: number % 5 == 4, threads)));
 
     /// <summary>Describes the tasks that have ended since the last call.</summary>
     public string TakeFigures()
@@ -31,7 +31,9 @@ internal sealed class ClientLoad
             var figures = _period.Count == 0
                 ? "no results"
                 : $"{_period.Count / _periodTime.Elapsed.TotalSeconds:0} tasks/s on {_period.DistinctBy(task => task.Node).Count()} nodes, "
-                    + $"{_period[_period.Count / 2].Milliseconds:0} ms median, {_period[_period.Count * 99 / 100].Milliseconds:0} ms p99";
+                    + $"{_period[_period.Count / 2].Milliseconds:0} ms median, {_period[_period.Count * 99 / 100].Milliseconds:0} ms p99, "
+                    + $"{_period[^1].Milliseconds:0} ms at most, {_longestPauseSeconds:0.0} s without a result";
+            _longestPauseSeconds = 0;
             _period.Clear();
             _periodTime.Restart();
             return figures;
@@ -42,18 +44,17 @@ internal sealed class ClientLoad
     public async Task<string> StopAsync()
     {
         _isStopping = true;
-        var count = (await _clients).Sum();
-        return $"All {count} tasks had the right result. The longest time without a result was {_longestPauseSeconds:0.0} s, "
-            + $"and the slowest task took {_slowestSeconds:0.0} s.";
+        return $"All {(await _clients).Sum()} tasks had the right result. The last ones: {TakeFigures()}";
     }
 
-    private async Task<int> RunAsync(TaskClient tasks, bool streams)
+    private async Task<int> RunAsync(TaskClient tasks, bool streams, int threads)
     {
         var count = 0;
         for (; !_isStopping; count++)
         {
             var (id, time) = ($"{Guid.CreateVersion7()}", Stopwatch.StartNew());
             var request = new TaskRequest(TaskClient.CreateRequest("work", id, typeof(string), options: null)) { Id = id };
+            if (threads > 0) request.Agent = $"busy@{Random.Shared.Next(threads)}";
             var ended = await (streams ? StreamAsync(tasks, request) : Retry.WhileUnavailableAsync(() => tasks.RunAsync(request), CancellationToken.None));
             if (await tasks.ReadAsync<string[]>(ended.Result) is not [var text, var node] || text != id)
                 throw new InvalidOperationException($"Task {id} has ended with {ended}.");
@@ -61,7 +62,6 @@ internal sealed class ClientLoad
             lock (_period)
             {
                 _period.Add((time.Elapsed.TotalMilliseconds, node));
-                _slowestSeconds = Math.Max(_slowestSeconds, time.Elapsed.TotalSeconds);
                 _longestPauseSeconds = Math.Max(_longestPauseSeconds, _sinceResult.Elapsed.TotalSeconds);
                 _sinceResult.Restart();
             }

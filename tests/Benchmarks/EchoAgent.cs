@@ -35,8 +35,8 @@ internal sealed class ManyAgent
     public string Echo(string text) => text;
 }
 
-/// <summary>An agent for each of a hundred nodes. Its tasks take some time, so that a node that dies has some.</summary>
-[Agent("busy", Instances = 100)]
+/// <summary>An agent whose tasks take some time, so that a node that dies has some.</summary>
+[Agent("busy", Instances = 1)]
 internal sealed class BusyAgent(AgentNetOptions options)
 {
     [Capability("work")]

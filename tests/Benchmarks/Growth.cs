@@ -49,7 +49,7 @@ internal static class Growth
     }
 
     /// <summary>Runs tasks, and returns how many ended per second.</summary>
-    private static async Task<double> RunAsync(WebApplication app, int count, Func<int, TaskRequest> create)
+    public static async Task<double> RunAsync(WebApplication app, int count, Func<int, TaskRequest> create)
     {
         var (clock, tasks) = (Stopwatch.StartNew(), app.Services.GetRequiredService<TaskClient>());
         await Parallel.ForEachAsync(Enumerable.Range(0, count).Chunk(BatchSize), new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (numbers, stop) =>

@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using AgentNet;
 using AgentNet.Messages;
-using Akka.Hosting;
 
 namespace Benchmarks;
 
@@ -12,12 +10,12 @@ namespace Benchmarks;
 internal static class ManyNodes
 {
     private const int NodesPerProcess = 50;
-    private const int SmallNetwork = 30;
 
     public static async Task MeasureAsync(string folder, int count)
     {
         var clock = Stopwatch.StartNew();
-        var nodes = await BenchmarkNode.StartNetworkAsync(folder, postgres: null, Math.Min(count, NodesPerProcess), count > SmallNetwork ? UseLargeNetwork : null);
+        BenchmarkNode.SetClusterSize(count);
+        var nodes = await BenchmarkNode.StartNetworkAsync(folder, postgres: null, Math.Min(count, NodesPerProcess));
         var others = new List<Process>();
         try
         {
@@ -40,12 +38,9 @@ internal static class ManyNodes
     /// <summary>Runs more nodes, until the process that measures them ends.</summary>
     public static async Task<int> JoinAsync(string folder, string seed, int running, int count)
     {
-        await BenchmarkNode.JoinAsync(folder, postgres: null, seed, running, count, UseLargeNetwork);
+        await BenchmarkNode.JoinAsync(folder, postgres: null, seed, running, count, configure: null);
         Console.WriteLine("joined");
         await Console.In.ReadToEndAsync();
         return 0;
     }
-
-    public static void UseLargeNetwork(AgentNetBuilder net) =>
-        net.ConfigureAkka((akka, _) => akka.AddHoconFile(Path.Combine(AppContext.BaseDirectory, "large-network.conf"), HoconAddMode.Prepend));
 }

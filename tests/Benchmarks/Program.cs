@@ -18,8 +18,8 @@ using Microsoft.Extensions.DependencyInjection;
 //   dotnet run -c Release --project tests/Benchmarks -- streams ANSWERS TOKENS_PER_SECOND
 //   dotnet run -c Release --project tests/Benchmarks -- sleepers NUMBER --signals
 //   dotnet run -c Release --project tests/Benchmarks -- orders NUMBER --awake
-//   dotnet run -c Release --project tests/Benchmarks -- nodes NUMBER --load
-//   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|tenants|reports|orders|check NUMBER
+//   dotnet run -c Release --project tests/Benchmarks -- nodes NUMBER --load|--freeze CONNECTION
+//   dotnet run -c Release --project tests/Benchmarks -- agents|conversations|tasks|sleepers|nodes|joins|tenants|reports|orders|check NUMBER
 //   dotnet run -c Release --project tests/Benchmarks -- start PROGRAM... | idle PROGRAM
 // The program also starts itself again, as an HTTP client, as a node whose restart is measured, and for more nodes than fit into a process.
 return args switch
@@ -44,8 +44,12 @@ return args switch
     ["streams", var count, var rate] =>
         await GrowAsync((folder, answers) => TokenStreams.MeasureAsync(folder, answers, int.Parse(rate, CultureInfo.InvariantCulture)), count),
     ["nodes", var count] => await GrowAsync(ManyNodes.MeasureAsync, count),
-    ["nodes", var count, "--load"] when int.TryParse(count, out var nodes) && nodes is >= 10 and <= 110 => await GrowAsync(BusyNodes.MeasureAsync, count),
-    ["host", var folder] => await BusyNodes.HostAsync(folder),
+    ["nodes", var count, "--load"] when int.TryParse(count, out var nodes) && nodes is >= 10 and <= 110 =>
+        await InFolderAsync(folder => BusyNodes.MeasureAsync(folder, nodes, postgres: null, freezes: false)),
+    ["nodes", var count, "--freeze", var connection] when int.TryParse(count, out var nodes) && nodes is >= 10 and <= 110 =>
+        await InFolderAsync(folder => BusyNodes.MeasureAsync(folder, nodes, connection, freezes: true)),
+    ["host", var folder, ..] => await BusyNodes.HostAsync(folder, args.ElementAtOrDefault(2)),
+    ["joins", var count] => await GrowAsync(JoiningNodes.MeasureAsync, count),
     ["tenants", var count] => CompareTenants(count),
     ["start" or "idle", _, ..] when args[1..].FirstOrDefault(program => !File.Exists(program)) is { } missing => RefuseMissing(missing),
     ["start", _, ..] => await InFolderAsync(folder => NodeProcesses.MeasureStartAsync(folder, args[1..])),
@@ -207,6 +211,6 @@ static int RefuseMissing(string program)
 
 static int Usage()
 {
-    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | curve CONNECTION | durable|rounds [--postgres CONNECTION] | turns [SECONDS] [--postgres CONNECTION] | chats PEOPLE [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | orders NUMBER --awake | nodes 10..110 --load | agents|conversations|tasks|sleepers|nodes|tenants|reports|orders|check NUMBER");
+    Console.Error.WriteLine("usage: Benchmarks [--postgres CONNECTION] | network CONNECTION|replicated | curve CONNECTION | durable|rounds [--postgres CONNECTION] | turns [SECONDS] [--postgres CONNECTION] | chats PEOPLE [--postgres CONNECTION] | streams ANSWERS TOKENS_PER_SECOND | cost | start PROGRAM... | idle PROGRAM | sleepers NUMBER --signals | orders NUMBER --awake | nodes 10..110 --load|--freeze CONNECTION | agents|conversations|tasks|sleepers|nodes|joins|tenants|reports|orders|check NUMBER");
     return 2;
 }

@@ -141,6 +141,7 @@ internal static class NodeHosting
         akka.AddHocon(ReadHocon("node.conf"), HoconAddMode.Prepend)
             .AddHocon(ProtobufSerializer.Bindings, HoconAddMode.Prepend)
             .AddHocon($"akka.coordinated-shutdown.phases.service-requests-done.timeout = {timeToFinish}ms", HoconAddMode.Prepend);
+        if (options.ClusterSize > ClusterTimers.SmallCluster) akka.AddHocon(ClusterTimers.For(options.ClusterSize.Value), HoconAddMode.Prepend);
         return settings.IsEmpty ? akka : akka.AddHocon(settings, HoconAddMode.Prepend);
     }
 

@@ -21,6 +21,28 @@ internal static class SilenceStory
         await traffic.StopAsync();
     }
 
+    /// <summary>With the timers of a hundred nodes, only a roll call removes a node in time. It must not remove one that some node reaches.</summary>
+    public static async Task RunInLargeClusterAsync(Stage stage)
+    {
+        var cluster = stage.Cluster;
+        await RestartAsync(["--AgentNet:ClusterSize", "100"]);
+        var traffic = stage.StartTraffic();
+        await TakeOverAsync(stage, "frozen", node => node.Freeze(), node => node.Thaw(), promisedSeconds: 10);
+        await TakeOverAsync(stage, "cut off", node => cluster.Network.CutOff(node.Host), _ => cluster.Network.Heal(), promisedSeconds: 10);
+        stage.Expect(cluster.Nodes.Any(node => File.ReadAllText(node.Log).Contains("does not answer most", StringComparison.Ordinal)), "no roll was called");
+        await StayAsync(stage, "frozen", TimeSpan.FromSeconds(4), node => node.Freeze(), node => node.Thaw());
+        var other = await stage.FindOtherAsync();
+        await StayAsync(stage, "separated", TimeSpan.FromSeconds(12), node => cluster.Network.Separate(node.Host, other.Host), _ => cluster.Network.Heal());
+        await traffic.StopAsync();
+        await RestartAsync([]);
+
+        Task RestartAsync(string[] settings)
+        {
+            cluster.KillAll(settings);
+            return cluster.StartAsync();
+        }
+    }
+
     private static async Task StayAsync(Stage stage, string fault, TimeSpan duration, Action<NodeProcess> begin, Action<NodeProcess> end)
     {
         var victim = await stage.Cluster.FindCoordinatorAsync();
@@ -34,7 +56,7 @@ internal static class SilenceStory
         stage.Tell($"{fault} for {duration.TotalSeconds} s and still a member");
     }
 
-    private static async Task TakeOverAsync(Stage stage, string fault, Action<NodeProcess> begin, Action<NodeProcess> end)
+    private static async Task TakeOverAsync(Stage stage, string fault, Action<NodeProcess> begin, Action<NodeProcess> end, double promisedSeconds = 8)
     {
         var (victim, witness) = (await stage.Cluster.FindCoordinatorAsync(), await stage.FindOtherAsync());
         begin(victim);
@@ -49,7 +71,7 @@ internal static class SilenceStory
             await Task.WhenAny([.. submissions, Task.Delay(SubmitInterval)]);
         }
 
-        stage.Time($"{fault}, and accepted again after", DateTime.UtcNow - beganAt, promisedSeconds: 8);
+        stage.Time($"{fault}, and accepted again after", DateTime.UtcNow - beganAt, promisedSeconds);
         await Task.WhenAll(submissions);
         end(victim);
         await stage.ExpectEndAsync(victim, exitCode: 75);

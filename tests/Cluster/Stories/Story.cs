@@ -57,6 +57,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("blocked-threads", BlockedThreadsStory.RunAsync),
             new("partition", PartitionStory.RunAsync),
             new("silence", SilenceStory.RunAsync),
+            new("large-silence", SilenceStory.RunInLargeClusterAsync),
             new("broken-link", BrokenLinkStory.RunAsync),
             new("survivor", SurvivorStory.RunAsync),
             new("state", StateStory.RunAsync),

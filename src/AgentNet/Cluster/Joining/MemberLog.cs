@@ -4,13 +4,23 @@ namespace AgentNet.Joining;
 internal sealed class MemberLog : ReceiveActor
 {
     private readonly Cluster _cluster = Cluster.Get(Context.System);
+    private bool _hasAdvisedSize;
 
-    public MemberLog(ILogger<MemberLog> logger)
+    public MemberLog(AgentNetOptions options, ILogger<MemberLog> logger)
     {
-        Receive<ClusterEvent.MemberUp>(joined => logger.LogInformation("{Node} has joined the cluster.", NodeId.NameOf(joined.Member)));
+        Receive<ClusterEvent.MemberUp>(joined =>
+        {
+            logger.LogInformation("{Node} has joined the cluster.", NodeId.NameOf(joined.Member));
+            if (_hasAdvisedSize || options.ClusterSize > ClusterTimers.SmallCluster || _cluster.State.Members.Count <= ClusterTimers.SmallCluster) return;
+
+            _hasAdvisedSize = true;
+            logger.LogWarning(
+                "The cluster has over {Count} nodes, and this node has the timers of a smaller one. Set AgentNet:ClusterSize on all nodes.",
+                ClusterTimers.SmallCluster);
+        });
 
         // Akka.NET reports an unreachable node a second time just before it removes the node.
-        Receive<ClusterEvent.UnreachableMember>(silent => silent.Member.Status != MemberStatus.Down, silent => logger.LogWarning(
+        Receive<ClusterEvent.UnreachableMember>(IsStillMember, silent => logger.LogWarning(
             "{Node} at {Host}:{Port} does not answer. If this lasts, the store decides which nodes continue.", NodeId.NameOf(silent.Member), silent.Member.Address.Host, silent.Member.Address.Port));
         Receive<ClusterEvent.ReachableMember>(back => logger.LogInformation("{Node} answers again.", NodeId.NameOf(back.Member)));
         Receive<ClusterEvent.MemberRemoved>(gone =>
@@ -24,4 +34,7 @@ internal sealed class MemberLog : ReceiveActor
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.ReachabilityEvent));
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);
+
+    private bool IsStillMember(ClusterEvent.UnreachableMember silent) =>
+        silent.Member.Status != MemberStatus.Down && _cluster.State.Members.Contains(silent.Member);
 }

@@ -200,6 +200,10 @@ public sealed partial class AgentNetOptions
     [Range(1, int.MaxValue)]
     public int? MaxAgents { get; set; }
 
+    /// <summary>The number of nodes that the cluster may grow to, if that is over 30. The cluster's timers follow it. All nodes need the same one.</summary>
+    [Range(1, 1000)]
+    public int? ClusterSize { get; set; }
+
     /// <summary>Workers whose programs the nodes start, such as AgentNet:HostedWorkers:countdown:Command.</summary>
     public Dictionary<string, HostedWorkerOptions> HostedWorkers { get; set; } = [];
 
