@@ -12,6 +12,7 @@ public sealed class ChatCostTests(ChatApplication app)
     private readonly Database _database = app.Services.GetRequiredService<Database>();
 
     [Theory]
+    [NotUnder(Profile.Oldest, "With earlier defaults, the recovery of an agent takes several queries.")]
     [InlineData(true, 5, 9)]
     [InlineData(false, 6, 7)]
     public async Task A_message_stays_within_its_queries_and_commits(bool isNewThread, int maxQueries, int maxCommits)

@@ -131,7 +131,8 @@ public sealed class ChatNodeTests : IDisposable
         async Task<string> SayAsync(string user)
         {
             var body = new { stream = true, messages = new[] { MessageOf("user", "Hello", "") } };
-            return (await (page with { Headers = new(page.Headers) { ["X-OpenWebUI-User-Id"] = user } }).PostAsync(ChatPage.OpenAI, body)).Text;
+            var answer = await (page with { Headers = new(page.Headers) { ["X-OpenWebUI-User-Id"] = user } }).PostAsync(ChatPage.OpenAI, body);
+            return answer.Text == "" ? $"{answer}" : answer.Text;
         }
     }
 
