@@ -23,6 +23,9 @@ public sealed class BegunWorkRuleTests : IDisposable
     private const string Text = "order 7";
     private const string Begun = "begun", Refused = "refused", Approved = "begun after an approval", CannotWait = "cannot wait";
 
+    // These networks have the newest defaults under each profile, so a call is judged again after its last yes.
+    private const int Rechecks = 1;
+
     private static readonly CallVerdict Refusal = CallVerdict.Refuse("Not today.");
     private static readonly CallVerdict Ask = CallVerdict.Ask(Addressee.Role("staff"));
     private static readonly string[] Places = ["task", "handler", "durable handler"];
@@ -80,7 +83,7 @@ public sealed class BegunWorkRuleTests : IDisposable
             (await TryAsync(network, place, row.Begin, Ask)).ShouldBe(row.Waits ? Approved : CannotWait, place);
         }
 
-        _judged.Count.ShouldBe((row.Waits ? 3 + TestDefaults.Rechecks : 3) * Places.Length);
+        _judged.Count.ShouldBe((row.Waits ? 3 + Rechecks : 3) * Places.Length);
         _judged.ShouldAllBe(call => call.Arguments.Json.GetString() == Text);
         var audit = await network.Services.GetRequiredService<AuditLog>().FindAsync(new FindAudit());
         audit.Where(found => found.Entry.Action == "tasks.use.refund").Sum(found => found.Count).ShouldBe(_judged.Count);
@@ -107,7 +110,7 @@ public sealed class BegunWorkRuleTests : IDisposable
         foreach (var place in Places)
             (await TryAsync(network, place, work => work.Bank.RunAsync(Text), CallVerdict.Allow)).ShouldBe(Begun);
 
-        _judged.Count.ShouldBe(1 + TestDefaults.Rechecks + Places.Length);
+        _judged.Count.ShouldBe(1 + Rechecks + Places.Length);
     }
 
     [Fact]
@@ -207,7 +210,7 @@ public sealed class BegunWorkRuleTests : IDisposable
         ended.State.ShouldBe(ofLegal == "yes" ? TaskState.Completed : TaskState.Failed);
         (ended.Problem?.Code).ShouldBe(ofLegal == "yes" ? null : "not-allowed");
         _script.Paid.ShouldBe(ofLegal == "yes" ? ["small", "large"] : ["small"]);
-        _judged.Count.ShouldBe(ofLegal == "yes" ? 3 + TestDefaults.Rechecks : 3);
+        _judged.Count.ShouldBe(ofLegal == "yes" ? 3 + Rechecks : 3);
     }
 
     private static TaskClient TasksOf(TestNetwork network) => network.Services.GetRequiredService<TaskClient>();
