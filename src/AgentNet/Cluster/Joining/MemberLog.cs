@@ -25,6 +25,9 @@ internal sealed class MemberLog : ReceiveActor
         Receive<ClusterEvent.ReachableMember>(back => logger.LogInformation("{Node} answers again.", NodeId.NameOf(back.Member)));
         Receive<ClusterEvent.MemberRemoved>(gone =>
         {
+            // A node that ends reports all others as removed.
+            if (_cluster.IsTerminated && gone.Member.UniqueAddress != _cluster.SelfUniqueAddress) return;
+
             if (gone.PreviousStatus == MemberStatus.Down) logger.LogWarning("{Node} was removed from the cluster. Other nodes take over its tasks and agents.", NodeId.NameOf(gone.Member));
             else logger.LogInformation("{Node} has left the cluster.", NodeId.NameOf(gone.Member));
         });

@@ -50,13 +50,10 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
     {
         Context.ActorOf(DependencyResolver.For(Context.System).Props<CrashWatcher>(), "crashes");
         Context.ActorOf(DependencyResolver.For(Context.System).Props<LaggardRemover>(_margin), "laggards");
+        Context.ActorOf(DependencyResolver.For(Context.System).Props<RollCaller>(_margin), "roll-call");
         Context.ActorOf(Props.Create<GossipWitness>(_cluster), GossipWitness.Name);
         Context.System.EventStream.Subscribe(Self, typeof(ClusterEvent.UnreachableMember));
         StartTimer();
-
-        var resolver = DependencyResolver.For(Context.System);
-        if (resolver.Resolver.GetService<AgentNetOptions>().ClusterSize > ClusterTimers.SmallCluster)
-            Context.ActorOf(resolver.Props<RollCaller>(_margin), RollCaller.Name);
     }
 
     // Once the store has been asked, a shorter interval would only repeat its errors.

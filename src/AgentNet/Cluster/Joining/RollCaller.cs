@@ -11,8 +11,6 @@ namespace AgentNet.Joining;
 /// </summary>
 internal sealed class RollCaller : ReceiveActor
 {
-    public const string Name = "roll-call";
-
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AnswerTimeout = 2 * ProbeTimeout;
 
@@ -20,9 +18,11 @@ internal sealed class RollCaller : ReceiveActor
     private readonly ActorPath _path = Context.Self.Path;
 
     /// <param name="margin">How long the removed node has to end, before its agents and singletons start on the others.</param>
-    public RollCaller(TimeSpan margin, NodeStore nodes, ILogger<RollCaller> logger)
+    public RollCaller(TimeSpan margin, AgentNetOptions options, NodeStore nodes, ILogger<RollCaller> logger)
     {
+        // A node without the setting answers too, since the others may have got it first.
         Receive<ProbeNode>(probe => ProbeAsync(probe.Node).PipeTo(Sender));
+        if (options.ClusterSize > ClusterTimers.SmallCluster) Context.System.EventStream.Subscribe(Self, typeof(ClusterEvent.UnreachableMember));
         Receive<ClusterEvent.UnreachableMember>(silent =>
         {
             if (silent.Member.Status == MemberStatus.Up && !_cluster.FailureDetector.IsAvailable(silent.Member.Address)) _ = RemoveAsync(silent.Member);
@@ -48,8 +48,6 @@ internal sealed class RollCaller : ReceiveActor
             if (_cluster.State.Members.Contains(silent)) _cluster.Down(silent.Address);
         }
     }
-
-    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(ClusterEvent.UnreachableMember));
 
     /// <summary>A node that reaches the silent one answers before all that wait for their probe's timeout.</summary>
     private async Task<bool> IsSilentForMostAsync(Member silent)

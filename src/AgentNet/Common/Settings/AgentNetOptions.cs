@@ -200,7 +200,7 @@ public sealed partial class AgentNetOptions
     [Range(1, int.MaxValue)]
     public int? MaxAgents { get; set; }
 
-    /// <summary>The number of nodes that the cluster may grow to, if that is over 30. The cluster's timers follow it. All nodes need the same one.</summary>
+    /// <summary>The number of nodes that the cluster may grow to, up to 1,000. Above 30, the timers of the cluster follow it. Set it on all nodes.</summary>
     [Range(1, 1000)]
     public int? ClusterSize { get; set; }
 
