@@ -124,7 +124,10 @@ public sealed class WaitingTests : IAsyncLifetime
 
         await Wait.UntilAsync(() => shop.Set<OutboxEntry>().CountAsync(), entries => entries == 0);
         (await GetAsync(app, $"/v1/tasks/{taskId}", Key)).StatusCode.ShouldBe(HttpStatusCode.OK);
-        _warnings.Text.Split('\n').ShouldAllBe(line => line.StartsWith("This node waits") || line.Contains("the chat was refused with node-waiting"));
+
+        // On a busy machine, Akka.NET reports late heartbeats.
+        _warnings.Text.Split('\n').Where(line => !line.Contains("heartbeat was delayed"))
+            .ShouldAllBe(line => line.StartsWith("This node waits") || line.Contains("the chat was refused with node-waiting"));
         await Wait.UntilAsync(() => LocalNode.FindOn(_folder.Path), nodes => nodes is [var own] && own.Url == new Uri(app.Urls.First()));
     }
 

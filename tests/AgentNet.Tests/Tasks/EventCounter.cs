@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using AgentNet.Common;
 using AgentNet.Messages;
 using Akka.Actor;
 using Akka.Hosting;
@@ -17,7 +18,8 @@ internal sealed class EventCounter(ExtendedActorSystem actors) : SerializerWithS
 
     public override int Identifier => _inner.Identifier;
 
-    public static void AddTo(AgentNetBuilder net) => net.ConfigureAkka((akka, _) =>
+    // ConfigureAkka refuses to replace the node's serializer.
+    public static void AddTo(AgentNetBuilder net) => net.Services.AddAkkaSetup((akka, _) =>
         akka.AddHocon($"akka.actor.serializers.agentnet = \"{typeof(EventCounter).AssemblyQualifiedName}\"", HoconAddMode.Prepend));
 
     public static long Read(ActorSystem node) => Interlocked.Read(ref Counts.GetOrCreateValue(node).Events);

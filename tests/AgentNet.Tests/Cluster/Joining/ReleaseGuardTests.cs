@@ -55,7 +55,7 @@ public sealed class ReleaseGuardTests : IAsyncLifetime
         await StartNodeAsync(await FormOtherAsync(OldFormat, "pool-keeper"));
 
         await Wait.UntilAsync(() => IsStopping);
-        _log.Text.ShouldContain("Update all nodes to 0.2c or 0.3 first, or stop all of them for the update.");
+        _log.Text.ShouldContain("Update all nodes to 0.2c or 0.3 or 0.4 first, or stop all of them for the update.");
         _joined.ShouldHaveSingleItem();
         StoredFormat.ShouldBe(Feature.Sleep);
     }
