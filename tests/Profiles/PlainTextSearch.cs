@@ -3,6 +3,7 @@ using System.Collections;
 using System.Data.Common;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using AgentNet.Messages;
 using AgentNet.Storage;
 using Google.Protobuf;
@@ -26,7 +27,7 @@ internal sealed class PlainTextSearch(IServiceProvider services) : IHostedServic
     private static readonly string[] OpenFields =
     [
         ".id", "_id", ".owner", ".hash", ".name", ".labels", ".capability", ".agent", ".topic", ".awaited_signals", ".trace_parent", ".message", ".code",
-        ".person", "TaskStep.what", "TaskStep.member", "audit.action", "state.content", "descriptors.content",
+        ".person", ".addressee", "TaskStep.what", "TaskStep.member", "audit.action", "state.content", "descriptors.content",
     ];
 
     private readonly HashSet<string> _secrets = [];
@@ -60,8 +61,15 @@ internal sealed class PlainTextSearch(IServiceProvider services) : IHostedServic
         var open = string.Join('\n', _open.Distinct());
         var secrets = _secrets.Where(secret => !open.Contains(secret, StringComparison.Ordinal)).ToArray();
         var any = SearchValues.Create(secrets, StringComparison.Ordinal);
-        foreach (var (place, content) in _closed.Where(place => place.Content.AsSpan().ContainsAny(any)))
-            _findings.UnionWith(secrets.Where(content.Contains).Select(secret => $"'{secret}' is readable in {place}"));
+        foreach (var (place, content) in _closed)
+        {
+            // A search for each secret by itself would take many minutes in a large store.
+            for (var from = 0; content.AsSpan(from).IndexOfAny(any) is >= 0 and var offset; from += offset + 1)
+            {
+                var rest = content.Substring(from + offset, Math.Min(MaxLength, content.Length - from - offset));
+                _findings.Add($"'{Array.Find(secrets, secret => rest.StartsWith(secret, StringComparison.Ordinal))}' is readable in {place}");
+            }
+        }
 
         return _findings.Count == 0 ? Task.CompletedTask : throw new InvalidOperationException($"The store is sealed, but:\n{string.Join('\n', _findings)}");
     }
@@ -169,7 +177,9 @@ internal sealed class PlainTextSearch(IServiceProvider services) : IHostedServic
 
     private void AddSecret(string text)
     {
-        // The addresses of connected servers are also in shared state. After they are deleted there, they stay in the log of a replica.
-        if (text.Length >= MinLength && !text.StartsWith("http://", StringComparison.Ordinal)) _secrets.Add(text[..Math.Min(text.Length, MaxLength)]);
+        // The addresses of connected servers are also in shared state, and a tenant with the hash of a user is an id. After they are deleted
+        // there, they stay in the log of a replica.
+        var isOpen = text.StartsWith("http://", StringComparison.Ordinal) || Regex.IsMatch(text, "^[a-z]+ p[0-9a-f]{24}$");
+        if (text.Length >= MinLength && !isOpen) _secrets.Add(text[..Math.Min(text.Length, MaxLength)]);
     }
 }
