@@ -50,11 +50,20 @@ internal sealed partial class ChatStories
             Expect(sent == approved, $"With seed {seed}, {approved} was approved, and {sent} was sent.");
         }
 
-        await clerk.ClickAsync("Past decisions");
+        await Wait.UntilAsync(CountDecisionsAsync, count => count == Letters);
         await clerk.SeeAsync("Changed: Copies 2");
         Expect(await clerk.Page.GetByText("Changed:").CountAsync() == Letters * 2 / 3, "A form that nobody has touched counts as an edit.");
         await CheckAsync(clerk, "inbox-decisions");
         Expect(clerk.Faults is [], "The inbox has an error in a script.");
+
+        // A decision is listed about a second after its answer.
+        async Task<int> CountDecisionsAsync()
+        {
+            await clerk.Page.ReloadAsync();
+            await clerk.ClickAsync("Past decisions");
+            await clerk.SeeAsync("Send it?");
+            return await clerk.Page.GetByText("Send it?").CountAsync();
+        }
 
         string Text() => string.Concat(random.GetItems(Pieces, random.Next(0, 8)));
 

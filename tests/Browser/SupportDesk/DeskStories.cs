@@ -91,7 +91,6 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         var others = await Task.WhenAll(nodes.StartAsync("n2", settings), nodes.StartAsync("n3", settings));
         addresses["n2"] = others[0];
         addresses["n3"] = others[1];
-        nodes.Query("CREATE TABLE Payouts (Id); CREATE TRIGGER Pay AFTER UPDATE OF IsRefunded ON Orders BEGIN INSERT INTO Payouts VALUES (new.Id); END");
 
         await visitor.StartAnewAsync();
         var photo = await DrawPhotoAsync();
@@ -131,7 +130,7 @@ internal sealed class DeskStories(Visitor visitor, string? pictures)
         await ada.SeeAnswerAsync("One moment.", "It is refunded.");
         await ada.ReloadUntilAsync("Refunded.");
         await ada.SeeAnswerAsync("One moment.", "It is refunded.");
-        Expect(nodes.Query("SELECT group_concat(Id) FROM Payouts") is "1", "There was not exactly one refund.");
+        Expect(nodes.Query("SELECT group_concat(OrderId) FROM Payouts") is "1", "There was not exactly one refund.");
         await sam.Page.GotoAsync(new Uri(survivors[0], "staff").ToString());
         await sam.SeeAsync("No questions are waiting for you.");
 

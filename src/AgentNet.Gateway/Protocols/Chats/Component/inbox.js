@@ -67,6 +67,11 @@ export class Inbox {
   /** Returns whether the task that has asked is held. @param {string} id @param {object} answer @returns {Promise<boolean>} */
   async answer(id, answer) {
     const response = await this.#api.request(`${pathOf(id)}?wait=${holdWait}`, { body: answer });
+
+    // The list would offer this question until its next read. A read that is under way may still have it.
+    if (this.page) this.page = { ...this.page, questions: this.page.questions.filter(question => question.id !== id) };
+    this.#poll.abort();
+    this.#onChange();
     return !!(await response.json().catch(() => ({}))).isHeld;
   }
 
