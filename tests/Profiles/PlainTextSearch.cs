@@ -27,7 +27,7 @@ internal sealed class PlainTextSearch(IServiceProvider services) : IHostedServic
     private static readonly string[] OpenFields =
     [
         ".id", "_id", ".owner", ".hash", ".name", ".labels", ".capability", ".agent", ".topic", ".awaited_signals", ".trace_parent", ".message", ".code",
-        ".person", ".addressee", "TaskStep.what", "TaskStep.member", "audit.action", "state.content", "descriptors.content",
+        ".person", ".addressee", "TaskStep.what", "TaskStep.member", "decisions.tool", "audit.action", "state.content", "descriptors.content",
     ];
 
     private readonly HashSet<string> _secrets = [];
