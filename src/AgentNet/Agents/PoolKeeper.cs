@@ -13,6 +13,7 @@ public sealed class PoolKeeper : ReceiveActor, IWithTimers
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(2);
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
+    private readonly WakeShare _share = new(TimeProvider.System);
     private readonly AgentCatalog _catalog;
     private readonly AgentRegistry _registry;
     private readonly AgentNetOptions _options;
@@ -23,7 +24,9 @@ public sealed class PoolKeeper : ReceiveActor, IWithTimers
         Receive<Look>(_ =>
         {
             var missing = FindMissing();
-            foreach (var id in missing.Shuffle().Take(Portion).Concat(FindOwn().Shuffle().Take(Portion)).Distinct())
+            var keepers = FindKeepers();
+            var share = _share.Choose(missing, keepers.IndexOf(_cluster.SelfUniqueAddress), keepers.Count);
+            foreach (var id in share.Shuffle().Take(Portion).Concat(FindOwn().Shuffle().Take(Portion)).Distinct())
                 regions.RegionOf(id).Tell(new WakeAgent { AgentId = id });
             Timers.StartSingleTimer("look", new Look(), missing.Count > 0 ? BetweenPortions : BetweenLooks);
         });
@@ -60,6 +63,18 @@ public sealed class PoolKeeper : ReceiveActor, IWithTimers
         var others = state.Members.Except(state.Unreachable).Where(member => member.Status == MemberStatus.Up && member.UniqueAddress != _cluster.SelfUniqueAddress)
             .Select(member => NodeId.Of(member.UniqueAddress)).ToHashSet();
         return FindKnown().Where(agent => !others.Contains(agent.Node)).Select(agent => agent.Id);
+    }
+
+    /// <summary>Finds the working nodes of this program, in the same order on each of them.</summary>
+    private List<UniqueAddress> FindKeepers()
+    {
+        var state = _cluster.State;
+        return
+        [
+            .. from member in state.Members.Except(state.Unreachable)
+               where member.Status == MemberStatus.Up && member.HasRole(_options.Service)
+               select member.UniqueAddress,
+        ];
     }
 
     private IEnumerable<RegisteredAgent> FindKnown() => _registry.View.Agents.Where(agent => agent.Service == _options.Service);
