@@ -11,7 +11,7 @@ internal static class ClusterTimers
     public static Config For(int nodes) => ConfigurationFactory.ParseString($$"""
         akka.cluster {
           # Each message of gossip lists all nodes.
-          gossip-interval = {{Math.Clamp(5 * nodes, 250, 1000)}}ms
+          gossip-interval = {{Math.Min(10 * nodes, 1000)}}ms
           leader-actions-interval = 500ms
           unreachable-nodes-reaper-interval = 500ms
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using AgentNet.Common;
 using AgentNet.Storage;
+using Akka.Configuration;
 
 namespace AgentNet.Joining;
 
@@ -12,6 +13,7 @@ namespace AgentNet.Joining;
 internal sealed class SidecarDetector([OfNode] ActorSystem system, AgentNetOptions options, Database database)
 {
     private readonly Cluster _cluster = Cluster.Get(system);
+    private readonly Config _transport = system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp");
     private List<Address> _others = [];
     private bool _isDetected;
 
@@ -30,14 +32,16 @@ internal sealed class SidecarDetector([OfNode] ActorSystem system, AgentNetOptio
 
     private bool HasOtherPublicAddress()
     {
-        var transport = system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp");
-        var (host, port) = (transport.GetString("public-hostname", ""), transport.GetInt("public-port", 0));
+        var (host, port) = (_transport.GetString("public-hostname", ""), _transport.GetInt("public-port", 0));
         return (host != "" && host != options.Host) || (port != 0 && port != options.Port);
     }
 
     // A busy machine has many connections, so they are listed only when the members have changed.
     private bool IsCalledLocally()
     {
+        // On loopback, no connection can show a proxy.
+        if (IPAddress.TryParse(_transport.GetString("hostname", ""), out var own) && IPAddress.IsLoopback(own)) return false;
+
         var self = _cluster.SelfAddress;
         var others = _cluster.State.Members.Select(member => member.Address).Where(address => !address.Equals(self)).ToList();
         if (others.SequenceEqual(_others)) return _isDetected;
