@@ -43,16 +43,17 @@ internal static class BusyNodes
             await AddAgentsAsync(nodes[0], Math.Min(count * AgentsPerNode, AgentDefinition.MaxPoolSize));
 
             var load = new ClientLoad(nodes.TakeLast(MaxClients));
-            for (var period = 0; period < PeriodsOfWork; period++) await PrintPeriodAsync(load, nodes);
+            Console.WriteLine($"{ClientLoad.Header} | events at the median node  at a relay");
+            for (var period = 0; period < PeriodsOfWork; period++) await PrintPeriodAsync("before", load, nodes);
             if (!BenchmarkNode.HaveMembers(nodes, count)) throw new InvalidOperationException("The cluster has lost nodes. Try fewer on this machine.");
 
             if (freezes) await Process.Start("kill", ["-STOP", $"{victims.Id}"]).WaitForExitAsync();
             else victims.Kill();
             Console.WriteLine(freezes ? "Froze the coordinator's node." : $"Killed {dying} nodes.");
             var removal = PrintRemovalAsync(nodes, count - dying).WaitAsync(RecoveryTimeout);
-            while (!removal.IsCompleted) await PrintPeriodAsync(load, nodes);
+            while (!removal.IsCompleted) await PrintPeriodAsync("with the fault", load, nodes);
             await removal;
-            for (var period = 0; period < PeriodsOfWork; period++) await PrintPeriodAsync(load, nodes);
+            for (var period = 0; period < PeriodsOfWork; period++) await PrintPeriodAsync("after", load, nodes);
             Console.WriteLine(await load.StopAsync().WaitAsync(RecoveryTimeout));
         }
         finally
@@ -63,7 +64,7 @@ internal static class BusyNodes
     }
 
     /// <summary>Starts nodes for each line of the input, and answers with the address of the seed.</summary>
-    public static async Task<int> HostAsync(string folder, string? postgres)
+    public static async Task HostAsync(string folder, string? postgres)
     {
         while ((await Console.In.ReadLineAsync())?.Split(' ') is [var seed, .. var rest])
         {
@@ -72,8 +73,6 @@ internal static class BusyNodes
             else await BenchmarkNode.JoinAsync(folder, postgres, seed, running, count, Configure);
             Console.WriteLine(Joined + seed);
         }
-
-        return 0;
     }
 
     private static Process StartHost(string folder, string? postgres) => Process.Start(
@@ -111,12 +110,12 @@ internal static class BusyNodes
         Console.WriteLine($"The removal was decided after {decided.TotalSeconds:0.0} s, and gossip had completed it after {clock.Elapsed.TotalSeconds:0.0} s.");
     }
 
-    private static async Task PrintPeriodAsync(ClientLoad load, List<WebApplication> nodes)
+    private static async Task PrintPeriodAsync(string period, ClientLoad load, List<WebApplication> nodes)
     {
         var before = nodes.ConvertAll(Received);
         await Task.Delay(Period);
         var events = nodes.Zip(before, (node, earlier) => Received(node) - earlier).Order().ToList();
-        Console.WriteLine($"{load.TakeFigures()}; events received: {events[events.Count / 2]} by the median node, at most {events[^1]}");
+        Console.WriteLine($"{load.TakeFigures(period).PadRight(ClientLoad.Header.Length)} | {events[events.Count / 2],25} {events[^1],11}");
 
         static long Received(WebApplication node) => EventCounter.Read(node.Services.GetRequiredService<ActorSystem>());
     }

@@ -33,15 +33,14 @@ internal static class CheckedOrders
         if (check.ExitCode != 0) throw new InvalidOperationException($"The check has not passed: {report}");
 
         Console.WriteLine($"{count:n0} sleeping orders checked in {clock.Elapsed.TotalSeconds:0.0} s, with the start of the process");
-        Console.WriteLine(report);
         await app.StopAsync();
     }
 
-    /// <summary>The check ends this process while its host is built, so this returns only if there was no check.</summary>
-    public static async Task<int> HostAsync(string folder)
+    /// <summary>Builds the host, during which the check ends this process.</summary>
+    public static async Task HostAsync(string folder)
     {
         await using var app = await StartAsync(folder);
-        return 2;
+        throw new InvalidOperationException("The host was built without a check.");
     }
 
     private static Task<WebApplication> StartAsync(string folder) =>

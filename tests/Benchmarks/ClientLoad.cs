@@ -11,6 +11,8 @@ namespace Benchmarks;
 /// <summary>A client on each node, which runs one task after another and checks its result. Every fifth client reads the events of its tasks.</summary>
 internal sealed class ClientLoad
 {
+    public const string Header = "                 tasks/s  on nodes  median ms  slowest ms  longest pause s";
+
     private readonly List<(double Milliseconds, string Node)> _period = [];
     private readonly Stopwatch _periodTime = Stopwatch.StartNew();
     private readonly Stopwatch _sinceResult = Stopwatch.StartNew();
@@ -22,17 +24,16 @@ internal sealed class ClientLoad
     public ClientLoad(IEnumerable<WebApplication> nodes, int threads = 0) => _clients = Task.WhenAll(
         nodes.Select((node, number) => RunAsync(node.Services.GetRequiredService<TaskClient>(), streams: number % 5 == 4, threads)));
 
-    /// <summary>Describes the tasks that have ended since the last call.</summary>
-    public string TakeFigures()
+    /// <summary>Describes the tasks that have ended since the last call, in the columns of <see cref="Header"/>.</summary>
+    public string TakeFigures(string period)
     {
         lock (_period)
         {
             _period.Sort();
             var figures = _period.Count == 0
-                ? "no results"
-                : $"{_period.Count / _periodTime.Elapsed.TotalSeconds:0} tasks/s on {_period.DistinctBy(task => task.Node).Count()} nodes, "
-                    + $"{_period[_period.Count / 2].Milliseconds:0} ms median, {_period[_period.Count * 99 / 100].Milliseconds:0} ms p99, "
-                    + $"{_period[^1].Milliseconds:0} ms at most, {_longestPauseSeconds:0.0} s without a result";
+                ? $"{period,-16} {0,7}"
+                : $"{period,-16} {_period.Count / _periodTime.Elapsed.TotalSeconds,7:0} {_period.DistinctBy(task => task.Node).Count(),9} "
+                    + $"{_period[_period.Count / 2].Milliseconds,10:0} {_period[^1].Milliseconds,11:0} {_longestPauseSeconds,16:0.0}";
             _longestPauseSeconds = 0;
             _period.Clear();
             _periodTime.Restart();
@@ -44,7 +45,8 @@ internal sealed class ClientLoad
     public async Task<string> StopAsync()
     {
         _isStopping = true;
-        return $"All {(await _clients).Sum()} tasks had the right result. The last ones: {TakeFigures()}";
+        var count = (await _clients).Sum();
+        return $"{TakeFigures("the last tasks")}\nAll {count:n0} tasks had the right result.";
     }
 
     private async Task<int> RunAsync(TaskClient tasks, bool streams, int threads)

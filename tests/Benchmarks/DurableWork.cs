@@ -24,7 +24,7 @@ internal static class DurableWork
 
         await PrintAsync("ten steps", () => tasks.CallAsync<int>("steps"));
         await PrintAsync("ten sub-tasks", () => tasks.CallAsync<int>("calls"));
-        await PrintAsync("start, signal, result", async () => await SignalAsync(await SubmitAsync()));
+        await PrintAsync("start, signal and result", async () => await SignalAsync(await SubmitAsync()));
 
         var (sleeping, times) = (await Task.WhenAll(Enumerable.Range(0, 300).Select(_ => SubmitAsync())), new List<double>());
         while ((await tasks.GetStatisticsAsync()).Sleeping < sleeping.Length) await Task.Delay(100);
@@ -35,7 +35,7 @@ internal static class DurableWork
             times.Add(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
         }
 
-        Console.WriteLine($"{"signal and result of a sleeping task",-38} {times.Order().ElementAt(times.Count / 2):0.0} ms median");
+        Measure.Print("signal and result of a sleeping task", $"{times.Order().ElementAt(times.Count / 2):0.0} ms");
         await app.StopAsync();
 
         async Task<string> SubmitAsync() => (await tasks.SubmitAsync(new TaskRequest { Capability = "signal" })).Id;
@@ -73,8 +73,8 @@ internal static class DurableWork
     private static async Task PrintAsync(string name, Func<Task> run)
     {
         var rate = await Measure.RateAsync(50, run);
-        var (median, p99) = await Measure.LatencyAsync(run);
-        Console.WriteLine($"{name,-38} {median:0.0} ms median, {p99:0.0} ms p99; {rate:0} per second with 50 in flight");
+        Measure.Print(name, $"{(await Measure.LatencyAsync(run)).Median:0.0} ms");
+        Measure.Print($"{name}: runs a second", $"{rate:n0}");
     }
 
     [Agent("durable")]

@@ -25,31 +25,32 @@ internal static class Growth
         var (clock, registry) = (Stopwatch.StartNew(), app.Services.GetRequiredService<AgentRegistry>());
         if (count < AgentDefinition.MaxPoolSize) throw new ArgumentException($"At least {AgentDefinition.MaxPoolSize} agents.");
         while (registry.View.Agents.Count(agent => agent.Capabilities.Contains("many")) < pools * AgentDefinition.MaxPoolSize) await Task.Delay(100);
-        var started = $"registered after {clock.Elapsed.TotalSeconds:0} s";
-        await PrintAsync(app, folder, $"{count:n0} agents", started, () => new TaskRequest { Capability = "many" });
+        await PrintAsync(app, folder, clock.Elapsed, () => new TaskRequest { Capability = "many" });
         await app.StopAsync();
     }
 
     public static async Task MeasureConversationsAsync(string folder, int count)
     {
         await using var app = await BenchmarkNode.StartAsync(folder, postgres: null);
-        var rate = await RunAsync(app, count, number => new TaskRequest { Capability = "echo", Agent = $"echo@{number}" });
-        await PrintAsync(app, folder, $"{count:n0} conversations", $"{rate:0} begun per second", () => new TaskRequest { Capability = "echo", Agent = $"echo@{Random.Shared.Next(count)}" });
+        var time = await RunAsync(app, count, number => new TaskRequest { Capability = "echo", Agent = $"echo@{number}" });
+        await PrintAsync(app, folder, time, () => new TaskRequest { Capability = "echo", Agent = $"echo@{Random.Shared.Next(count)}" });
         await app.StopAsync();
     }
 
     public static async Task MeasureTasksAsync(string folder, int count)
     {
         await using var app = await BenchmarkNode.StartAsync(folder, postgres: null);
-        var rate = await RunAsync(app, count, _ => new TaskRequest { Capability = "echo" });
-        var (clock, tasks) = (Stopwatch.StartNew(), app.Services.GetRequiredService<TaskClient>());
-        await tasks.FindAsync(new FindTasks { Limit = 50 });
-        await PrintAsync(app, folder, $"{count:n0} ended tasks", $"{rate:0} per second, the newest 50 in {clock.Elapsed.TotalMilliseconds:0} ms", () => new TaskRequest { Capability = "echo" });
+        var time = await RunAsync(app, count, _ => new TaskRequest { Capability = "echo" });
+        await PrintAsync(app, folder, time, () => new TaskRequest { Capability = "echo" });
+
+        var clock = Stopwatch.StartNew();
+        await app.Services.GetRequiredService<TaskClient>().FindAsync(new FindTasks { Limit = 50 });
+        Measure.Print("list of the newest 50 tasks", $"{clock.Elapsed.TotalMilliseconds:0} ms");
         await app.StopAsync();
     }
 
-    /// <summary>Runs tasks, and returns how many ended per second.</summary>
-    public static async Task<double> RunAsync(WebApplication app, int count, Func<int, TaskRequest> create)
+    /// <summary>Runs tasks, and returns how long they took.</summary>
+    public static async Task<TimeSpan> RunAsync(WebApplication app, int count, Func<int, TaskRequest> create)
     {
         var (clock, tasks) = (Stopwatch.StartNew(), app.Services.GetRequiredService<TaskClient>());
         await Parallel.ForEachAsync(Enumerable.Range(0, count).Chunk(BatchSize), new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (numbers, stop) =>
@@ -57,11 +58,11 @@ internal static class Growth
             var batch = await tasks.SubmitAsync([.. numbers.Select(create).Select(WithInput)], stop);
             await Task.WhenAll(batch.Select(task => tasks.WaitAsync(task.Id, stop)));
         });
-        return count / clock.Elapsed.TotalSeconds;
+        return clock.Elapsed;
     }
 
     /// <param name="others">Other processes whose processor time and memory count too.</param>
-    public static async Task PrintAsync(WebApplication app, string folder, string what, string how, Func<TaskRequest> create, params IEnumerable<Process> others)
+    public static async Task PrintAsync(WebApplication app, string folder, TimeSpan timeToCreate, Func<TaskRequest> create, params IEnumerable<Process> others)
     {
         // Idle conversations are unloaded after a minute.
         await Task.Delay(TimeSpan.FromSeconds(70));
@@ -73,8 +74,12 @@ internal static class Growth
         all.ForEach(one => one.Refresh());
         var processor = (all.Sum(one => one.TotalProcessorTime.TotalSeconds) - before) / Quiet.TotalSeconds;
         var disk = new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length) >> 20;
-        var (median, p99) = await Measure.LatencyAsync(() => app.Services.GetRequiredService<TaskClient>().RunAsync(WithInput(create())));
-        Console.WriteLine($"{what}: {how}, {processor:0.0%} of a core when idle, {all.Sum(one => one.WorkingSet64) >> 20} MB of memory, {disk} MB of disk, a task takes {median:0.0} ms ({p99:0.0} ms p99)");
+        var (median, _) = await Measure.LatencyAsync(() => app.Services.GetRequiredService<TaskClient>().RunAsync(WithInput(create())));
+        Measure.Print("time to create", $"{timeToCreate.TotalSeconds:0} s");
+        Measure.Print("share of a core when idle", $"{processor:0.0 %}");
+        Measure.Print("memory", $"{all.Sum(one => one.WorkingSet64) >> 20:n0} MB");
+        Measure.Print("disk", $"{disk:n0} MB");
+        Measure.Print("median latency of a task", $"{median:0.0} ms");
     }
 
     public static TaskRequest WithInput(TaskRequest task)

@@ -17,17 +17,18 @@ internal static class JoiningNodes
         var nodes = await BenchmarkNode.StartNetworkAsync(folder, postgres: null, count, Configure);
         await Growth.RunAsync(nodes[0], Threads, number => new TaskRequest { Capability = "echo", Agent = $"echo@{number}" });
         var load = new ClientLoad(nodes, Threads);
-        await PrintPeriodAsync("before");
+        Console.WriteLine(ClientLoad.Header);
+        await PrintPeriodAsync($"{count} nodes");
 
         await BenchmarkNode.JoinAsync(folder, postgres: null, BenchmarkNode.AddressOf(nodes[0]), count, count, Configure);
-        Console.WriteLine($"while {count} nodes join: {load.TakeFigures()}");
-        for (var period = 1; period <= Periods; period++) await PrintPeriodAsync($"until {period * Period.TotalSeconds} s after");
+        Console.WriteLine(load.TakeFigures($"{count} more join"));
+        for (var period = 1; period <= Periods; period++) await PrintPeriodAsync($"{period * Period.TotalSeconds} s later");
         Console.WriteLine(await load.StopAsync());
 
         async Task PrintPeriodAsync(string name)
         {
             await Task.Delay(Period);
-            Console.WriteLine($"{name}: {load.TakeFigures()}");
+            Console.WriteLine(load.TakeFigures(name));
         }
     }
 

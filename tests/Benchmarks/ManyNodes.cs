@@ -26,7 +26,7 @@ internal static class ManyNodes
                 if (await others[^1].StandardOutput.ReadLineAsync() != "joined") throw new InvalidOperationException($"The nodes after the first {running} could not join.");
             }
 
-            await Growth.PrintAsync(nodes[^1], folder, $"{count:n0} nodes", $"one network after {clock.Elapsed.TotalSeconds:0} s", () => new TaskRequest { Capability = "echo" }, others);
+            await Growth.PrintAsync(nodes[^1], folder, clock.Elapsed, () => new TaskRequest { Capability = "echo" }, others);
             if (!BenchmarkNode.HaveMembers(nodes, count)) throw new InvalidOperationException("The network has lost nodes meanwhile, so these figures do not count.");
         }
         finally
@@ -36,11 +36,10 @@ internal static class ManyNodes
     }
 
     /// <summary>Runs more nodes, until the process that measures them ends.</summary>
-    public static async Task<int> JoinAsync(string folder, string seed, int running, int count)
+    public static async Task JoinAsync(string folder, string seed, int running, int count)
     {
         await BenchmarkNode.JoinAsync(folder, postgres: null, seed, running, count, configure: null);
         Console.WriteLine("joined");
         await Console.In.ReadToEndAsync();
-        return 0;
     }
 }

@@ -8,6 +8,9 @@ internal static class Measure
     private static readonly TimeSpan Warmup = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(8);
 
+    /// <summary>Prints a figure as a row of a table. <see cref="PageText"/> takes two spaces as the end of its name.</summary>
+    public static void Print(string figure, string value) => Console.WriteLine($"{figure,-48}  {value}");
+
     /// <summary>Returns the number of operations per second, with this many at the same time.</summary>
     public static async Task<double> RateAsync(int inFlight, Func<Task> work)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 
 namespace Benchmarks;
 
@@ -9,21 +10,22 @@ internal static class NodeProcesses
 {
     private const int Starts = 15;
     private const int IdleNodes = 3;
-    private const int IdleMinutes = 10;
+    private const int IdleMinutes = 3;
     private static readonly TimeSpan TimeToStart = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Starts the programs in turns, so that a busy machine slows all of them alike.</summary>
-    public static async Task MeasureStartAsync(string folder, string[] programs)
+    public static async Task MeasureStartAsync(string folder)
     {
+        (string Name, string Path)[] programs = [("compiled ahead of time", await PublishAheadAsync()), ("portable", await PublishAsync("portable"))];
         var starts = new List<(string Program, TimeSpan Time, TimeSpan Used)>();
         for (var round = 0; round < Starts; round++)
         {
             foreach (var program in programs)
             {
                 var clock = Stopwatch.StartNew();
-                using var node = await StartAsync(program, Path.Combine(folder, $"{starts.Count}"), []);
-                starts.Add((program, clock.Elapsed, node.TotalProcessorTime));
+                using var node = await StartAsync(program.Path, Path.Combine(folder, $"{starts.Count}"), []);
+                starts.Add((program.Name, clock.Elapsed, node.TotalProcessorTime));
                 Kill(node);
             }
         }
@@ -34,8 +36,9 @@ internal static class NodeProcesses
         static double Median(IEnumerable<TimeSpan> times) => times.Order().ElementAt(Starts / 2).TotalSeconds;
     }
 
-    public static async Task MeasureIdleAsync(string folder, string program)
+    public static async Task MeasureIdleAsync(string folder)
     {
+        var program = await PublishAheadAsync();
         var (nodes, seed) = (new List<Process>(), FindFreePort());
         try
         {
@@ -61,6 +64,15 @@ internal static class NodeProcesses
         {
             nodes.ForEach(Kill);
         }
+    }
+
+    private static Task<string> PublishAheadAsync() => PublishAsync("ahead", "-r", RuntimeInformation.RuntimeIdentifier);
+
+    private static async Task<string> PublishAsync(string name, params string[] options)
+    {
+        var output = Path.GetFullPath($".artifacts/{name}");
+        await Programs.ReadAsync(new("dotnet", ["publish", "src/AgentNet.Cli", "-o", output, "--disable-build-servers", .. options]));
+        return Path.Combine(output, "AgentNet.Cli");
     }
 
     /// <summary>Runs `agentnet node`, and returns when it is ready.</summary>

@@ -21,15 +21,16 @@ internal static class SleepingTasks
         {
             var clock = Stopwatch.StartNew();
             await SubmitAsync(app, count, _ => DateTimeOffset.UtcNow.AddDays(3));
-            await Growth.PrintAsync(app, folder, $"{count:n0} sleeping tasks", $"{count / clock.Elapsed.TotalSeconds:0} per second", () => new TaskRequest { Capability = "echo" });
+            await Growth.PrintAsync(app, folder, clock.Elapsed, () => new TaskRequest { Capability = "echo" });
             using var db = app.Services.GetRequiredService<Database>().Open();
-            Console.WriteLine($"largest snapshot: {db.Execute<long>("SELECT COALESCE(MAX(LENGTH(snapshot)), 0) FROM snapshot WHERE persistence_id = 'coordinator'") >> 10} kB");
+            var snapshot = db.Execute<long>("SELECT COALESCE(MAX(LENGTH(snapshot)), 0) FROM snapshot WHERE persistence_id = 'coordinator'");
+            Measure.Print("the coordinator's snapshot", $"{snapshot >> 10:n0} kB");
             await app.StopAsync();
         }
 
         var restart = Stopwatch.StartNew();
         await using var again = await BenchmarkNode.StartAsync(folder, postgres: null);
-        Console.WriteLine($"restart: {restart.Elapsed.TotalSeconds:0.0} s");
+        Measure.Print("restart", $"{restart.Elapsed.TotalSeconds:0.0} s");
 
         var begin = DateTimeOffset.UtcNow.AddMinutes(1);
         var ids = await SubmitAsync(again, WokenInMinute, number => begin.AddMinutes((double)number / WokenInMinute));
@@ -43,7 +44,7 @@ internal static class SleepingTasks
         }
 
         late.Sort();
-        Console.WriteLine($"{WokenInMinute:n0} that wake in a minute: started {late[late.Count / 2]:0} ms after their time (median), {late[late.Count * 99 / 100]:0} ms (p99)");
+        Measure.Print($"delay of {WokenInMinute:n0} that wake in a minute", $"{late[late.Count / 2]:0} ms, p99 {late[late.Count * 99 / 100]:0} ms");
         await again.StopAsync();
     }
 
@@ -55,26 +56,19 @@ internal static class SleepingTasks
         foreach (var keys in Enumerable.Range(0, count).Chunk(BatchSize))
             await tasks.SubmitAsync([.. keys.Select(key => new TaskRequest { Id = $"wait-{key}", Capability = "wait", Input = Payload.FromObject($"{key}") })]);
         while ((await tasks.GetStatisticsAsync()).Sleeping < count) await Task.Delay(100);
-        await Growth.PrintAsync(app, folder, $"{count:n0} tasks that wait for signals", $"{count / clock.Elapsed.TotalSeconds:0} fell asleep per second", () => new TaskRequest { Capability = "echo" });
+        await Growth.PrintAsync(app, folder, clock.Elapsed, () => new TaskRequest { Capability = "echo" });
 
-        var first = Math.Min(count, BatchSize);
-        await SendSignalsAsync(app, 0, first);
-        if (count > first) await SendSignalsAsync(app, first, count - first);
+        await SendSignalsAsync(app, count);
         await app.StopAsync();
     }
 
-    private static async Task SendSignalsAsync(WebApplication app, int first, int count)
+    private static async Task SendSignalsAsync(WebApplication app, int count)
     {
         var (clock, tasks, signals) = (Stopwatch.StartNew(), app.Services.GetRequiredService<TaskClient>(), app.Services.GetRequiredService<SignalClient>());
         var ended = (await tasks.GetStatisticsAsync()).Totals.Completed + count;
-        using var process = Process.GetCurrentProcess();
-        var before = process.TotalProcessorTime;
-        await Parallel.ForEachAsync(Enumerable.Range(first, count), new ParallelOptions { MaxDegreeOfParallelism = 50 }, async (key, stop) => await signals.SendAsync("go", $"{key}", "now", cancellationToken: stop));
-        var sent = clock.Elapsed.TotalSeconds;
+        await Parallel.ForEachAsync(Enumerable.Range(0, count), new ParallelOptions { MaxDegreeOfParallelism = 50 }, async (key, stop) => await signals.SendAsync("go", $"{key}", "now", cancellationToken: stop));
         while ((await tasks.GetStatisticsAsync()).Totals.Completed < ended) await Task.Delay(50);
-        process.Refresh();
-        var processor = (process.TotalProcessorTime - before).TotalSeconds;
-        Console.WriteLine($"{count:n0} signals: sent in {sent:0.0} s, all tasks completed after {clock.Elapsed.TotalSeconds:0.0} s ({count / clock.Elapsed.TotalSeconds:0} per second), {processor * 1000 / count:0.0} ms of processor time each");
+        Measure.Print("tasks that a signal completes, a second", $"{count / clock.Elapsed.TotalSeconds:n0}");
     }
 
     private static async Task<List<string>> SubmitAsync(WebApplication app, int count, Func<int, DateTimeOffset> startAt)

@@ -28,7 +28,7 @@ internal static class WaitingOrders
     }
 
     /// <summary>Runs the node, and does what the lines of its input say.</summary>
-    public static async Task<int> HostAsync(string folder)
+    public static async Task HostAsync(string folder)
     {
         await using var app = await BenchmarkNode.StartAsync(folder, postgres: null, net => net.AddAgent<ShopAgent>());
         var (tasks, signals) = (app.Services.GetRequiredService<TaskClient>(), app.Services.GetRequiredService<SignalClient>());
@@ -42,8 +42,6 @@ internal static class WaitingOrders
             var what = command == "start" ? "began to wait" : "were paid and completed";
             Console.WriteLine(count == 0 ? "" : $"{count:n0} orders {what} in {clock.Elapsed.TotalSeconds:0} s, heap: {GC.GetTotalMemory(true) >> 20} MiB");
         }
-
-        return 0;
     }
 
     /// <summary>Returns the median time from the start of a process to the result of its first task. Each process is killed.</summary>

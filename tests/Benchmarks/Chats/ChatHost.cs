@@ -20,7 +20,7 @@ internal static class ChatHost
     public const string Plain = "plain";
 
     /// <param name="store">A data folder, or <see cref="Plain"/>.</param>
-    public static async Task<int> RunAsync(string model, string store, string? postgres)
+    public static async Task RunAsync(string model, string store, string? postgres)
     {
         var lookUp = AIFunctionFactory.Create((int order) => $"{order} {RandomNumberGenerator.GetHexString(500)}", "look_up");
         var client = new OpenAIClient(new ApiKeyCredential("none"), new() { Endpoint = new(model) }).GetChatClient("stand-in").AsIChatClient();
@@ -36,8 +36,6 @@ internal static class ChatHost
             var compiling = JitInfo.GetCompilationTime();
             Console.WriteLine(JsonSerializer.Serialize(new Used(Environment.CpuUsage.TotalTime - compiling, compiling, GC.GetTotalAllocatedBytes())));
         }
-
-        return 0;
     }
 
     private static async Task<WebApplication> StartPlainAsync(AIAgent agent)

@@ -20,9 +20,14 @@ internal static class StreamedTurns
     {
         var model = new ModelServer();
         await using var server = await model.StartAsync();
-        Console.WriteLine($"{"",-9} turns/s | each turn: processor ms  JIT ms  allocated KB | each token: median ms  p99 ms");
-        await MeasureAsync("plain", model, people, [server.Urls.First(), ChatHost.Plain]);
-        await MeasureAsync("AgentNet", model, people, [server.Urls.First(), folder, .. postgres is null ? [] : (string[])[postgres]]);
+        Console.WriteLine($"{"",-22} turns/s | each turn: processor ms  JIT ms  allocated KB | each token: median ms  p99 ms");
+        string[] node = [server.Urls.First(), folder, .. postgres is null ? [] : (string[])[postgres]];
+        await MeasureAsync("Agent Framework alone", model, people, [server.Urls.First(), ChatHost.Plain]);
+        await MeasureAsync("a node", model, people, node);
+
+        // The next host inherits this.
+        Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "1");
+        await MeasureAsync("a node with PGO", model, people, node);
     }
 
     private static async Task MeasureAsync(string name, ModelServer model, int people, string[] arguments)
@@ -47,7 +52,7 @@ internal static class StreamedTurns
 
             var turns = (double)sorted.Count / ModelServer.Tokens;
             Console.WriteLine(
-                $"{name,-9} {turns / MeasuredTime.TotalSeconds,7:0.0} | {(after.Processor - before.Processor).TotalMilliseconds / turns,23:0.0} "
+                $"{name,-22} {turns / MeasuredTime.TotalSeconds,7:0.0} | {(after.Processor - before.Processor).TotalMilliseconds / turns,23:0.0} "
                 + $"{(after.Compiling - before.Compiling).TotalMilliseconds / turns,7:0.0} {(after.Allocated - before.Allocated) / 1024.0 / turns,13:0} | "
                 + $"{sorted[sorted.Count / 2],21:0.0} {sorted[sorted.Count * 99 / 100],7:0.0}");
         }

@@ -1,4 +1,4 @@
-// Measures BullMQ as ../Program.cs measures AgentNet: from the submission of a job until the submitter has its result.
+// Measures BullMQ as ../TaskRates.cs measures AgentNet: from the submission of a job until the submitter has its result.
 // Redis writes each change to the disk before it answers, as AgentNet does. This program starts it, and needs redis-server.
 import { fork, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { Queue, QueueEvents, Worker } from 'bullmq'
+import { findLatency, findRate, print } from './measure.js'
 
 const port = Number(process.argv[2] ?? await findPort())
 const connection = { host: '127.0.0.1', port, maxRetriesPerRequest: null }
@@ -51,33 +52,12 @@ async function connect() {
 }
 
 async function measure(run) {
-  const times = []
-  for (let count = 0; count < 600; count++) {
-    const began = performance.now()
-    await run(1)
-    if (count >= 100) times.push(performance.now() - began)
-    await sleep(5)
-  }
-
-  times.sort((one, other) => one - other)
-  print('one at a time, idle', `${times[250].toFixed(1)} ms median, ${times[495].toFixed(1)} ms p99`)
-  print('one by one, 50 in flight', `${await findRate(50, () => run(1))} tasks/s`)
-  print('one by one, 200 in flight', `${await findRate(200, () => run(1))} tasks/s`)
-  print('in batches of 100', `${100 * await findRate(8, () => run(100))} tasks/s`)
-}
-
-async function findRate(inFlight, work) {
-  await repeat(6)
-  return Math.round(await repeat(8) / 8)
-
-  async function repeat(seconds) {
-    const end = performance.now() + 1000 * seconds
-    let done = 0
-    await Promise.all(Array.from({ length: inFlight }, async () => {
-      for (; performance.now() < end; done++) await work()
-    }))
-    return done
-  }
+  const { median, p99 } = await findLatency(() => run(1))
+  print('median latency when idle', median)
+  print('99th percentile', p99)
+  print('tasks a second, 50 in flight', await findRate(50, () => run(1)))
+  print('200 in flight', await findRate(200, () => run(1)))
+  print('in batches of 100', 100 * await findRate(8, () => run(100)))
 }
 
 function findPort() {
@@ -87,8 +67,4 @@ function findPort() {
       server.close(() => found(port))
     })
   })
-}
-
-function print(figure, value) {
-  console.log(figure.padEnd(32), value)
 }
