@@ -10,18 +10,15 @@ internal sealed class FitnessMonitor(NodeFitness fitness, NodeExaminer examiner,
 {
     private const string ReceiverName = "agentnet-fitness";
 
-    // A message between nodes may be lost.
-    private const int AllClearRepeats = 3;
-
     // A process is slow while it compiles its code.
     private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(10);
 
     // A step that has finished meanwhile is stored if the database returns, and runs again otherwise.
     private static readonly TimeSpan TimeWithoutStore = TimeSpan.FromSeconds(8);
 
+    private readonly ReportSchedule _schedule = new();
     private TimeSpan _upFor;
     private TimeSpan _withoutStore;
-    private int _reportsToSend;
     private bool _isSymptomLogged;
 
     public void Start(ActorSystem system)
@@ -68,11 +65,11 @@ internal sealed class FitnessMonitor(NodeFitness fitness, NodeExaminer examiner,
         fitness.Receive(report);
         fitness.ForgetOldReports();
 
-        _reportsToSend = report.IsQuiet ? Math.Max(0, _reportsToSend - 1) : AllClearRepeats + 1;
-        if (_reportsToSend == 0) return;
-
-        var others = fitness.Cluster!.State.Members.Where(member => member.UniqueAddress != fitness.Cluster.SelfUniqueAddress);
-        foreach (var member in others.Where(member => NodeId.FormatOf(member) >= Feature.Fitness)) system.ActorOn(member, ReceiverName).Tell(report);
+        foreach (var member in _schedule.Choose(report, fitness.Cluster!.State.Members))
+        {
+            if (member.UniqueAddress != fitness.Cluster.SelfUniqueAddress && NodeId.FormatOf(member) >= Feature.Fitness)
+                system.ActorOn(member, ReceiverName).Tell(report);
+        }
     }
 
     private void Log(FitnessReport before, FitnessReport now)
