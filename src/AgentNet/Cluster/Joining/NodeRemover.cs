@@ -128,7 +128,7 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
     private SeenNode See(Member member, ClusterEvent.CurrentClusterState state)
     {
         // The state never lists this node as unreachable.
-        var isReachable = member.Equals(_cluster.SelfMember)
+        var isReachable = member.UniqueAddress == _cluster.SelfUniqueAddress
             ? state.Unreachable.All(other => !HasGossip(other, state) || _cluster.FailureDetector.IsAvailable(other.Address))
             : !state.Unreachable.Contains(member);
         return new SeenNode(IdOf(member), isReachable, HasGossip(member, state));

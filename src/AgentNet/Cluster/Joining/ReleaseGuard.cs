@@ -32,8 +32,11 @@ internal sealed class ReleaseGuard : ReceiveActor
 
     private void Joining()
     {
-        // Events arrive one by one, and only a snapshot has all members.
-        Receive<ClusterEvent.IMemberEvent>(_ => _cluster.SendCurrentClusterState(Self));
+        // Events arrive one by one, and only a snapshot has all members. Its cost grows with the square of their number, so ask only when it matters.
+        Receive<ClusterEvent.IMemberEvent>(changed =>
+        {
+            if (changed.Member.UniqueAddress == _cluster.SelfUniqueAddress) _cluster.SendCurrentClusterState(Self);
+        });
         Receive<ClusterEvent.CurrentClusterState>(state =>
         {
             if (!state.Members.Any(member => member.UniqueAddress == _cluster.SelfUniqueAddress)) return;
@@ -52,7 +55,10 @@ internal sealed class ReleaseGuard : ReceiveActor
 
     private void Admitted()
     {
-        Receive<ClusterEvent.IMemberEvent>(_ => _cluster.SendCurrentClusterState(Self));
+        Receive<ClusterEvent.IMemberEvent>(changed =>
+        {
+            if (IsTooOld(changed.Member)) _cluster.SendCurrentClusterState(Self);
+        });
         Receive<ClusterEvent.CurrentClusterState>(state =>
         {
             foreach (var old in state.Members.Where(IsTooOld))

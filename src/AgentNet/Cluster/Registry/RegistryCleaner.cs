@@ -18,7 +18,12 @@ public sealed class RegistryCleaner : ReceiveActor, IWithTimers
         Receive<Look>(_ =>
         {
             registry.SeeNodes();
-            var gone = registry.View.Agents.Where(agent => registry.NodeNameOf(agent) is null && !IsRunning(agent)).ToLookup(agent => agent.Service);
+
+            // While a program has other nodes, they take over what one of them had.
+            var stopped = registry.View.Agents.Select(agent => agent.Service).Distinct()
+                .Where(service => !cluster.State.Members.Any(member => member.HasRole(service))).ToHashSet();
+            var gone = registry.View.Agents.Where(agent => stopped.Contains(agent.Service) && registry.NodeNameOf(agent) is null)
+                .ToLookup(agent => agent.Service);
             foreach (var service in _goneSince.Keys.Where(service => !gone.Contains(service)).ToList()) _goneSince.Remove(service);
             foreach (var agents in gone)
             {
@@ -33,9 +38,6 @@ public sealed class RegistryCleaner : ReceiveActor, IWithTimers
                 }
             }
         });
-
-        // Its other nodes take over what one of them had.
-        bool IsRunning(RegisteredAgent agent) => cluster.State.Members.Any(member => member.HasRole(agent.Service));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;

@@ -13,6 +13,7 @@ public sealed class RegistryView : IKnownAgents
         new([.. Enumerable.Repeat(AgentBucket.Empty, BucketKey<AgentBucket>.All.Length)]);
 
     private readonly ImmutableArray<AgentBucket> _buckets;
+    private readonly Lazy<IReadOnlyList<RegisteredAgent>> _agents;
     private readonly Lazy<Dictionary<string, RegisteredAgent[]>> _byCapability;
     private readonly Lazy<Dictionary<string, RegisteredAgent[]>> _versionsByCapability;
     private readonly Lazy<ILookup<string, RegisteredAgent>> _byPool;
@@ -21,6 +22,7 @@ public sealed class RegistryView : IKnownAgents
     private RegistryView(ImmutableArray<AgentBucket> buckets)
     {
         _buckets = buckets;
+        _agents = new(() => [.. _buckets.SelectMany(bucket => bucket.Entries.Values).Where(agent => agent.Status != AgentStatus.Removed)]);
         _byPool = new(() => Agents.ToLookup(agent => agent.Name));
         _placed = new(() => [.. Agents.Where(agent => agent.Place != "")]);
         _byCapability = new(() => Agents
@@ -33,8 +35,7 @@ public sealed class RegistryView : IKnownAgents
     /// <summary>Whether a capability is only for the network itself. Its name begins with a dot, and it is in no list.</summary>
     public static bool IsInternal(string capability) => capability.StartsWith('.');
 
-    public IEnumerable<RegisteredAgent> Agents =>
-        _buckets.SelectMany(bucket => bucket.Entries.Values).Where(agent => agent.Status != AgentStatus.Removed);
+    public IEnumerable<RegisteredAgent> Agents => _agents.Value;
 
     public RegisteredAgent? Find(string id) => _buckets[BucketKey<AgentBucket>.For(id).Number].Entries.GetValueOrDefault(id);
 

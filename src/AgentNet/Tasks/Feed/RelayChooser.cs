@@ -17,6 +17,7 @@ internal sealed class RelayChooser : ReceiveActor, IWithTimers
     private readonly TaskResults _results;
     private readonly int _relayCount;
     private Member? _relay;
+    private bool _awaitsState;
 
     public RelayChooser(TaskResults results, AgentNetOptions options)
     {
@@ -24,7 +25,12 @@ internal sealed class RelayChooser : ReceiveActor, IWithTimers
         _relayCount = options.Tasks.Relays;
 
         Receive<ClusterEvent.CurrentClusterState>(Choose);
-        Receive<ClusterEvent.IClusterDomainEvent>(_ => _cluster.SendCurrentClusterState(Self));
+        Receive<ClusterEvent.IClusterDomainEvent>(_ =>
+        {
+            // A snapshot costs much in a large cluster, and it includes all events that arrive before it.
+            if (!_awaitsState) _cluster.SendCurrentClusterState(Self);
+            _awaitsState = true;
+        });
         Receive<ResultsRelayed>(relayed =>
         {
             foreach (var end in relayed.Ends) results.Add(end.TaskId, end.Ended);
@@ -48,6 +54,7 @@ internal sealed class RelayChooser : ReceiveActor, IWithTimers
 
     private void Choose(ClusterEvent.CurrentClusterState state)
     {
+        _awaitsState = false;
         var candidates = FindCandidates(state);
         if (_relay is null ? candidates.Count == 0 : candidates.Contains(_relay)) return;
 
