@@ -51,6 +51,8 @@ internal sealed class PostgresConnector : IDisposable
     /// <summary>The host that new connections go to.</summary>
     public PostgresHost Host => _host;
 
+    public StatementPreparer Preparer { get; } = new();
+
     /// <inheritdoc cref="Database.ServerChanged"/>
     public CancellationToken ServerChanged => _serverChanged.Token;
 

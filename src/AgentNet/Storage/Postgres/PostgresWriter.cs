@@ -57,7 +57,7 @@ internal sealed class PostgresWriter(PostgresConnector connector, ConnectionRetr
         await command.ExecuteNonQueryAsync();
     }
 
-    private static async Task<int> CommitAsync(NpgsqlConnection connection, IReadOnlyList<Statement> statements)
+    private async Task<int> CommitAsync(NpgsqlConnection connection, IReadOnlyList<Statement> statements)
     {
         // A batch is a transaction by itself. Other statements, such as LOCK TABLE, may need one that was begun.
         var isPrepared = statements.All(statement => statement is { IsPrepared: true, IsCondition: false });
@@ -69,7 +69,7 @@ internal sealed class PostgresWriter(PostgresConnector connector, ConnectionRetr
             await using var batch = new NpgsqlBatch(connection);
             do batch.BatchCommands.Add(ToCommand(statements[next++]));
             while (next < statements.Count && !statements[next - 1].IsCondition);
-            if (isPrepared) await batch.PrepareAsync();
+            if (isPrepared) await connector.Preparer.PrepareAsync(batch);
 
             // Statements that lock or configure something return -1.
             changed += Math.Max(0, await batch.ExecuteNonQueryAsync());

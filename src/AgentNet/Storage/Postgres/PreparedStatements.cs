@@ -19,7 +19,7 @@ internal static class PreparedStatements
         await using var batch = new NpgsqlBatch((NpgsqlConnection)await db.OpenDbConnectionAsync(CancellationToken.None));
         batch.BatchCommands.Add(UseIndexes.ToCommand());
         batch.BatchCommands.Add(query.ToCommand());
-        await batch.PrepareAsync();
+        await database.Connector.Preparer.PrepareAsync(batch);
         await using var reader = await batch.ExecuteReaderAsync();
         await reader.NextResultAsync();
         List<T> rows = [];
