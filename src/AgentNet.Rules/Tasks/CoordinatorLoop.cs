@@ -63,6 +63,7 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
         tasks.NoticePause();
         if (command is SubmitMany many) ReceiveAll(many.Submissions, answer);
         else if (command is AdmitExchange exchange) answer(tasks.Admit(exchange));
+        else if (command is BeginCall call) answer(Check(call));
         else if (command is ForgetCosts forget) Forget(forget, answer);
         else if (tasks.SleeperCount > 0 && NeedsSleepers(command)) DecideLater(command, answer);
         else if (Decide(command) is { } reply) AfterWrite(() => answer(reply));
@@ -181,8 +182,12 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
             case ChangePriority change: return tasks.ChangePriority(change) ?? (IMessage)new PriorityChanged();
             case AnswerQuestion answer: return tasks.Answer(answer) ?? (IMessage)new QuestionAnswered();
             case AttemptResult result: return Complete(result);
-            case AttemptResults several: return new ResultsRecorded { Results = { several.Results.Select(Complete) } };
-            case ReserveBudget reservation: return tasks.Reserve(reservation);
+            case AttemptResults several:
+                Record(several.EarlierSteps);
+                return new ResultsRecorded { Results = { several.Results.Select(Complete) } };
+            case ReserveBudget reservation:
+                Record(reservation.EarlierSteps);
+                return tasks.Reserve(reservation);
             case ExtendBudget extension: return tasks.Extend(extension);
             case RecordStep record: return tasks.Record(record);
             case ReportProgress report: return new ProgressRecorded { Attempt = report.Attempt, NextPart = tasks.Report(report) };
@@ -204,6 +209,17 @@ public sealed partial class CoordinatorLoop(TaskQueue tasks, UnstoredTasks unsto
                 return null;
             default: throw new ArgumentException($"{command.Descriptor.Name} is not a command of the coordinator.");
         }
+    }
+
+    private CallChecked Check(BeginCall call)
+    {
+        Record(call.Steps);
+        return new CallChecked { IsRunning = tasks.FindOpen(call.TaskId)?.Info is { EndedAt: 0, IsUndoing: false } };
+    }
+
+    private void Record(IEnumerable<RecordStep> steps)
+    {
+        foreach (var step in steps) tasks.Record(step);
     }
 
     private LeasesRenewed Renew(RenewLeases renewal) =>

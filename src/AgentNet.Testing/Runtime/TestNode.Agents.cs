@@ -147,7 +147,7 @@ internal sealed partial class TestNode : ITurnSource
     private void Report(AttemptId attempt, object report) => Change(() =>
     {
         // This coordinator loses no report.
-        if (report is Attempts.UsageLeft) return;
+        if (report is Attempts.StepsLeft) return;
 
         var progress = new ReportProgress { Attempt = attempt, Node = _id, FirstPart = _loop.Tasks.Find(attempt)?.Attempt?.Parts ?? 0 };
         if (report is Attempts.PartMade made) progress.Parts.Add(made.Part);

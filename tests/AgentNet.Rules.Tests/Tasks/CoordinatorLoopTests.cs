@@ -45,6 +45,43 @@ public sealed class CoordinatorLoopTests
     }
 
     [Fact]
+    public void Steps_travel_with_other_requests_and_count_once()
+    {
+        var (loop, attempt) = StartTask();
+        var first = Reserve("first");
+        loop.Receive(new BeginCall { TaskId = "1", Steps = { first } }, _ => { });
+        loop.Tasks.FindOpen("1")!.Info.Usage.OutputTokens.ShouldBe(7);
+
+        var second = Reserve("second", first);
+        var result = new AttemptResult { Attempt = attempt, Node = "node-a", Outcome = TaskState.Completed };
+        loop.Receive(new AttemptResults { Results = { result }, EarlierSteps = { first, second } }, _ => { });
+
+        var ended = loop.NextWrite()!.Ended.Single();
+        (ended.Usage.InputTokens, ended.Usage.OutputTokens).ShouldBe((20, 14));
+
+        RecordStep Reserve(string name, params RecordStep[] earlier)
+        {
+            var step = new TaskStep { Name = name, StartedAt = 1, Usage = new Usage { InputTokens = 10, OutputTokens = 100 } };
+            loop.Receive(new ReserveBudget { Attempt = attempt, Step = step, EarlierSteps = { earlier } }, _ => { });
+            var used = new TaskStep(step) { EndedAt = 2, Usage = new Usage { InputTokens = 10, OutputTokens = 7 } };
+            return new RecordStep { Attempt = attempt, Step = used, IsReserved = true, CanWait = true };
+        }
+    }
+
+    [Fact]
+    public void No_call_begins_after_a_stop_although_that_is_not_written_yet()
+    {
+        var (loop, _) = StartTask();
+        List<bool> answers = [];
+
+        loop.Receive(new BeginCall { TaskId = "1" }, answer => answers.Add(((CallChecked)answer).IsRunning));
+        loop.Receive(new CancelTasks { TaskId = "1" }, _ => { });
+        loop.Receive(new BeginCall { TaskId = "1" }, answer => answers.Add(((CallChecked)answer).IsRunning));
+
+        answers.ShouldBe([true, false]);
+    }
+
+    [Fact]
     public void When_many_sleeping_tasks_are_due_the_store_forgets_the_first_before_it_is_asked_for_more()
     {
         var loop = CreateLoop(new TaskOptions { MaxOpen = 2 });
@@ -108,6 +145,17 @@ public sealed class CoordinatorLoopTests
 
         turns.Count.ShouldBe(2);
         foreach (var turn in turns) turn.Write().SequenceEqual(turn.ToByteArray()).ShouldBeTrue();
+    }
+
+    private static (CoordinatorLoop Loop, AttemptId Attempt) StartTask()
+    {
+        List<RunAttempt> runs = [];
+        var agent = new RegisteredAgent { Id = "echo-1", Name = "echo", Node = "node-a", Capabilities = { "echo" }, MaxConcurrency = 10 };
+        var loop = CreateLoop(new TaskOptions(), new KnownAgents(agent), runs.Add);
+        loop.CheckAttempts(["node-a"], []);
+        loop.Receive(new SubmitTasks { Tasks = { new TaskRequest { Id = "1", Capability = "echo" } } }, _ => { });
+        loop.Finish(loop.NextWrite()!);
+        return (loop, runs.Single().Attempt);
     }
 
     private static CoordinatorLoop CreateLoop(TaskOptions options, KnownAgents? agents = null, Action<RunAttempt>? sendToAgent = null)

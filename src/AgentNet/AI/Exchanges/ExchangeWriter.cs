@@ -69,6 +69,8 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
 
     public ChatInput Input { get; }
 
+    public required TaskBudget Budget { private get; init; }
+
     public string Owner { get; }
 
     /// <summary>The text from which the model writes first. Null unless the input has such an <see cref="Opening"/>.</summary>
@@ -131,6 +133,8 @@ internal sealed partial class ExchangeWriter : ITranscript, IAsyncDisposable
     /// <summary>Does not return if the task has ended. An attempt learns of that only after a moment, and later than of its sub-tasks.</summary>
     public async Task HaltIfEndedAsync()
     {
+        if (await Budget.ConfirmRunningAsync(_stop)) return;
+
         var task = await Retry.WhileUnavailableAsync(() => Services.Tasks.GetAsync(Info.Request.Id, _stop), _stop);
         if (task is { EndedAt: > 0 } or { IsUndoing: true, Undo.HasBegun: false }) await Task.Delay(Timeout.InfiniteTimeSpan, _stop);
     }

@@ -109,7 +109,10 @@ internal sealed class ConversationTurnRunner(
             await context.Memory.SetAsync(AgentRunner.BegunKey, true, stop);
 
         var start = await firstRun ?? await ExchangeStart.ReadAsync(exchanges, context.TaskId, input, stop);
-        turn.Exchange = new ExchangeWriter(exchanges, context.TaskId, start, run.Attempt.Token, input, publish, stop) { History = context.TaskHistory };
+        turn.Exchange = new ExchangeWriter(exchanges, context.TaskId, start, run.Attempt.Token, input, publish, stop)
+        {
+            History = context.TaskHistory, Budget = context.Budget,
+        };
         if (sent?.Opening is { IsInstruction: true }) turn.Exchange.Instruction = opening;
         else if (opening is not null) invocation.Method = _ => Task.FromResult(JsonSerializer.SerializeToUtf8Bytes(opening, AgentJson.Options));
         return turn.Exchange;

@@ -8,6 +8,6 @@ internal sealed record AttemptReports(Action<Progress> Progress, Action<Payload>
     /// <summary>The node of the attempt and the version of its program. Empty in a test network.</summary>
     public (string Id, string Version) Node { get; init; } = ("", "");
 
-    /// <summary>The reports of usage that the coordinator has not confirmed, which are repeated before the result. Used under its own lock.</summary>
-    public List<RecordStep> Usage { get; } = [];
+    // Real time, since it only decides how messages are bundled.
+    public PendingSteps Steps { get; } = new(TimeProvider.System);
 }

@@ -25,7 +25,7 @@ public sealed partial class TaskBudget
     {
         for (var waited = TimeSpan.Zero; ;)
         {
-            var answer = await AskAsync<BudgetReserved>(request, cancellationToken);
+            var answer = await SendWithStepsAsync(request, cancellationToken);
             if (answer.IsBusy)
             {
                 if (request.CannotWait)

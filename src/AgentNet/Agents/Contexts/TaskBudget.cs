@@ -74,10 +74,6 @@ public sealed partial class TaskBudget
         return _tasks.RecordAsync(_run.Attempt, step, _context.CancellationToken);
     }
 
-    /// <summary>Records a step that has used nothing. It shares the commit of the next reservation, or is written within half a second.</summary>
-    internal void AddToTimeline(TaskStep step) =>
-        AwaitBeforeNextRequest(_tasks.RecordAsync(_run.Attempt, step, _context.CancellationToken, canWait: true));
-
     /// <summary>Returns a name for a request to a model that is not a step of its own.</summary>
     internal string NameRequest() => $"request {Interlocked.Increment(ref _requests)}";
 
@@ -125,11 +121,6 @@ public sealed partial class TaskBudget
     {
         Task asking = _tasks.AskAsync<BudgetReserved>(new ReserveBudget(reservation) { IsAnswering = true }, _context.CancellationToken);
         await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    private void AwaitBeforeNextRequest(Task recording)
-    {
-        lock (_lock) _timeline = _timeline.IsCompletedSuccessfully ? recording : Task.WhenAll(_timeline, recording);
     }
 
     private async Task<StepRecorded> SendAsync(RecordStep record)

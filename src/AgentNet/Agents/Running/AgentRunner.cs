@@ -150,8 +150,7 @@ public sealed partial class AgentRunner(
         }
 
         if (taskHistory is not null) await FinishUndosAsync(taskHistory, result, running, cancellationToken);
-        lock (reports.Usage)
-            if (reports.Usage.Count > 0) attempts.Tell(new Attempts.UsageLeft(run.Attempt.TaskId, [.. reports.Usage]));
+        if (reports.Steps.Take() is { } steps) attempts.Tell(new Attempts.StepsLeft(run.Attempt.TaskId, steps));
         result.EndedAt = Now();
         var outcome = result.Sleeps ? result.Problem?.Code ?? "sleeps"
             : result.Declined || result.RetryAfter > 0 ? result.Problem.Code

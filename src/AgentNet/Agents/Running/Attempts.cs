@@ -1,3 +1,4 @@
+using AgentNet.Agents.Contexts;
 using AgentNet.Agents.Running;
 using AgentNet.Common;
 using AgentNet.Messages;
@@ -26,18 +27,19 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
     private readonly PayloadStore _payloads;
     private readonly int _maxExchanges = DependencyResolver.For(Context.System).Resolver.GetService<AgentNetOptions>().Tasks.ExchangeLimit;
     private readonly Gatherer<Ended> _ended;
+    private readonly StoreFormat _format;
     private readonly List<AttemptResult> _results = [];
     private readonly HandOvers _handOvers = new();
     private readonly LeaseClock _leases = new(TimeProvider.System);
     private readonly List<AttemptId> _unconfirmed = [];
 
-    // The constructor is released, so it keeps the parameter "format".
     public Attempts(AgentRunner runner, PayloadStore payloads, IRequiredActor<Coordinator> coordinator, StoreFormat format)
     {
         _runner = runner;
         _runner.Node = _node;
         _coordinator = coordinator.ActorRef;
         _payloads = payloads;
+        _format = format;
         var self = Self;
         _ended = new(ended => self.Tell(ended));
 
@@ -51,7 +53,7 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
             Note(progressed.TaskId, attempt => attempt.Progress = progressed.Progress);
         });
         Receive<PartMade>(made => Note(made.TaskId, attempt => attempt.Parts.Add(made.Part)));
-        Receive<UsageLeft>(left => _attempts.GetValueOrDefault(left.TaskId)?.Usage = left.Records);
+        Receive<StepsLeft>(left => _attempts.GetValueOrDefault(left.TaskId)?.Steps = left.Steps);
         Receive<StepRecorded>(_ => { });
         Receive<ReportAll>(_ =>
         {
@@ -64,10 +66,10 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
             SendResults();
         });
         Receive<OutputChecked>(RepeatOrReject);
-        Receive<ResultRecorded>(recorded => Forget(recorded.Attempt));
+        Receive<ResultRecorded>(recorded => Forget(recorded.Attempt)?.Steps?.MarkStored());
         Receive<ResultsRecorded>(several =>
         {
-            foreach (var recorded in several.Results) Forget(recorded.Attempt);
+            foreach (var recorded in several.Results) Forget(recorded.Attempt)?.Steps?.MarkStored();
         });
         Receive<LeasesRenewed>(renewed =>
         {
@@ -234,9 +236,6 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
         if (attempt.Cancellation.IsCancellationRequested) return;
 
         ReportProgress(attempt, hasEnded: true);
-
-        // The coordinator that has got these may have died. A task must not end without them.
-        foreach (var record in attempt.Usage) _coordinator.Tell(new RecordStep(record) { CanWait = true });
         result.Attempt = attempt.Id;
         result.Node = _node;
         attempt.Result = result;
@@ -270,11 +269,25 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
 
     private void SendResults()
     {
-        if (_results.Count > 1)
-            foreach (var part in Frame.Divide(_results)) _coordinator.Tell(new AttemptResults { Results = { part } });
-        else
-            _results.ForEach(result => _coordinator.Tell(result));
+        if (_results.Count == 0) return;
+
+        foreach (var part in Frame.Divide(_results)) Send(part);
         _results.Clear();
+    }
+
+    private void Send(List<AttemptResult> results)
+    {
+        // A task must not end without its steps, and a coordinator that has got them before may have died.
+        var message = new AttemptResults { Results = { results } };
+        foreach (var result in results)
+            if (_attempts.GetValueOrDefault(result.Attempt.TaskId)?.Steps is { } steps) message.EarlierSteps.Add(steps.Records);
+        if (message.EarlierSteps.Count > 0 && !_format.CanUse(Feature.CarriedSteps))
+        {
+            foreach (var record in message.EarlierSteps) _coordinator.Tell(record);
+            message.EarlierSteps.Clear();
+        }
+
+        _coordinator.Tell(message);
     }
 
     private void RenewLeases()
@@ -323,7 +336,7 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
     public sealed record Start(RunAttempt Run, IReadOnlyList<ConversationTurn> History);
     public sealed record Progressed(string TaskId, Progress Progress);
     public sealed record PartMade(string TaskId, Payload Part);
-    internal sealed record UsageLeft(string TaskId, IReadOnlyList<RecordStep> Records);
+    internal sealed record StepsLeft(string TaskId, PendingSteps.Batch Steps);
 
     private sealed record ReportAll;
     private sealed record Renew;
@@ -350,8 +363,8 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
         /// <summary>Parts of the result that the coordinator has not stored yet.</summary>
         public List<Payload> Parts { get; } = [];
 
-        /// <summary>The reports of usage that the coordinator had not confirmed when the attempt ended.</summary>
-        public IReadOnlyList<RecordStep> Usage { get; set; } = [];
+        /// <summary>The steps that the coordinator had not stored when the attempt ended.</summary>
+        public PendingSteps.Batch? Steps { get; set; }
 
         /// <summary>The number of parts that the coordinator has stored.</summary>
         public int RecordedParts { get; set; }

@@ -47,6 +47,7 @@ public static class Feature
     internal const int Places = 11;      // earlier coordinators would not tell a task that it may continue after its sub-tasks
     internal const int Callers = 13;     // earlier versions would run a task without its caller, and not erase that with its person
     internal const int Fitness = 13;     // earlier versions send no reports, and would drop those of others
+    internal const int CarriedSteps = 13;   // earlier coordinators would ignore the steps in a reservation or a result
 }
 
 /// <summary>The list of formats. A test compares the constants in this file with it, and CONTRIBUTING.md tells how to add one.</summary>

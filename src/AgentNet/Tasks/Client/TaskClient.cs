@@ -251,10 +251,9 @@ public sealed partial class TaskClient(
     }
 
     /// <summary>Adds a step of an attempt to the task's history, if all nodes can read it.</summary>
-    /// <param name="canWait">Whether it may wait for the commit of a later command.</param>
-    internal async Task RecordAsync(AttemptId attempt, TaskStep step, CancellationToken cancellationToken, bool canWait = false)
+    internal async Task RecordAsync(AttemptId attempt, TaskStep step, CancellationToken cancellationToken)
     {
-        var record = new RecordStep { Attempt = attempt, Step = step, CanWait = canWait };
+        var record = new RecordStep { Attempt = attempt, Step = step };
         await Retry.WhileUnavailableAsync(() => AskAsync<StepRecorded>(record, cancellationToken), cancellationToken);
     }
 

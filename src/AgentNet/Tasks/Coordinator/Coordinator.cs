@@ -142,7 +142,7 @@ public sealed partial class Coordinator : ReceivePersistentActor, IWithTimers
             Loop.Receive(command, answer => client.Tell(answer));
 
             // If no other command follows, the next check of the attempts writes it.
-            if (command is not (RecordStep { CanWait: true } or ReportProgress { CanWait: true })) Write();
+            if (command is not (BeginCall or RecordStep { CanWait: true } or ReportProgress { CanWait: true })) Write();
         });
         ReceiveCosts();
         ReceiveMovedInputs();
