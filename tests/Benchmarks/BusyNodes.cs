@@ -19,6 +19,7 @@ internal static class BusyNodes
 {
     private const string Joined = "joined ";
     private const int AgentsPerNode = 10;
+    private const int AgentsAtOnce = 50;
     private const int MaxClients = 14;
     private const int PeriodsOfWork = 3;
 
@@ -40,7 +41,7 @@ internal static class BusyNodes
             await AddAsync(victims, seed, oldest + own, dying - oldest);
             await AddAsync(rest, seed, dying + own, count - dying - own);
             Console.WriteLine($"{count} nodes are one cluster after {clock.Elapsed.TotalSeconds:0} s.");
-            await AddAgentsAsync(nodes[0], Math.Min(count * AgentsPerNode, AgentDefinition.MaxPoolSize));
+            await AddAgentsAsync(nodes[0], count * AgentsPerNode);
 
             var load = new ClientLoad(nodes.TakeLast(MaxClients));
             Console.WriteLine($"{ClientLoad.Header} | events at the median node  at a relay");
@@ -91,12 +92,20 @@ internal static class BusyNodes
             : throw new InvalidOperationException($"The nodes after the first {running} could not join.");
     }
 
+    /// <summary>Adds busy agents to those of the pools that have grown with the cluster, until there are so many in all.</summary>
     private static async Task AddAgentsAsync(WebApplication node, int count)
     {
         var (clock, registry) = (Stopwatch.StartNew(), node.Services.GetRequiredService<AgentRegistry>());
-        await node.Services.GetRequiredService<AgentClient>().ScaleAsync("busy", count);
-        for (; registry.View.Agents.Count(agent => agent.Capabilities.Contains("work")) < count; await Task.Delay(500))
-            if (clock.Elapsed > RecoveryTimeout) throw new TimeoutException($"The {count} agents have not started.");
+        var others = registry.View.Agents.Count(agent => agent.Name != "busy");
+        for (var wanted = others; wanted < count;)
+        {
+            wanted = Math.Min(wanted + AgentsAtOnce, count);
+            await node.Services.GetRequiredService<AgentClient>().ScaleAsync("busy", wanted - others);
+            for (var step = Stopwatch.StartNew(); registry.View.Agents.Count() < wanted; await Task.Delay(500))
+                if (step.Elapsed > RecoveryTimeout) throw new TimeoutException($"The first {wanted} agents have not started.");
+            Console.Error.WriteLine($"{wanted} agents have started");
+        }
+
         Console.WriteLine($"{count} agents run after {clock.Elapsed.TotalSeconds:0} s.");
     }
 

@@ -10,9 +10,8 @@ internal static class ClusterTimers
 
     public static Config For(int nodes) => ConfigurationFactory.ParseString($$"""
         akka.cluster {
-          # Each message of gossip lists all nodes.
-          gossip-interval = {{Math.Min(10 * nodes, 1000)}}ms
-          leader-actions-interval = 500ms
+          # Each message of gossip lists all nodes. A failover waits for about six rounds.
+          gossip-interval = {{Math.Clamp(4 * nodes, 400, 1000)}}ms
           unreachable-nodes-reaper-interval = 500ms
 
           # With many nodes, one of them is nearly always busy.
