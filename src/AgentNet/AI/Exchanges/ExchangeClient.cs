@@ -70,14 +70,14 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
 
     /// <summary>Returns the answer to a message that was just sent, without asking for its task.</summary>
     public IAsyncEnumerable<ExchangeUpdate> FollowAsync(SubmittedTask sent, CancellationToken cancellationToken) =>
-        new ExchangeReader(exchanges, questions, sent.Id) { Sent = sent }.ReadAsync(cancellationToken);
+        FollowAsync(sent.Id, isOwnCall: false, sent, cancellationToken);
 
     /// <summary>Returns the answer of a task from its beginning, as it is written.</summary>
     public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, CancellationToken cancellationToken) =>
-        FollowAsync(taskId, isOwnCall: false, cancellationToken);
+        FollowAsync(taskId, isOwnCall: false, sent: null, cancellationToken);
 
-    public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, bool isOwnCall, CancellationToken cancellationToken) =>
-        new ExchangeReader(exchanges, questions, taskId, isOwnCall).ReadAsync(cancellationToken);
+    public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, bool isOwnCall, SubmittedTask? sent, CancellationToken cancellationToken) =>
+        new ExchangeReader(exchanges, questions, taskId, isOwnCall) { Sent = sent }.ReadAsync(cancellationToken);
 
     /// <summary>Returns the file that an update refers to.</summary>
     public async Task<AIContent> OpenAsync(TaskRequest request, HostedFileContent file, CancellationToken stop) =>

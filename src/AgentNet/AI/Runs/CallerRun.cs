@@ -24,6 +24,7 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
 
     private Tenant _tenant = Tenant.Current;
     private string? _storedId;
+    private SubmittedTask? _sent;
     private volatile bool _stopsTask;
 
     public RunAnswer Answer { get; } = new(call.Agent, call.IsStreamed);
@@ -145,8 +146,8 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
         exchange.Request.Caller = services.Callers.Write(new TaskRequest { Id = _tenant.EnterNew("run"), Person = _tenant.Person }, caller);
 
         var message = call.UniqueMessage is { } unique ? services.Submitter.Hash(new { call.Capability, _tenant.Mark, caller.Values, unique }) : "";
-        var isNew = await services.Submitter.SubmitAsync(exchange, message, services.Submitter.Hash(new { request, session }), call.HasId, Begin, stop);
-        _stopsTask &= isNew;
+        _sent = await services.Submitter.SubmitAsync(exchange, message, services.Submitter.Hash(new { request, session }), call.HasId, Begin, stop);
+        _stopsTask &= _sent is not null;
         return new TaskRequest { Id = Answer.Position.TaskId, Agent = exchange.Request.Agent };
 
         void Begin(string taskId)
@@ -177,7 +178,7 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, outage.Token);
         try
         {
-            await foreach (var update in services.Exchanges.FollowAsync(task.Id, call.IsOwn, either.Token))
+            await foreach (var update in services.Exchanges.FollowAsync(task.Id, call.IsOwn, _sent, either.Token))
             {
                 if (update is Delayed delayed && _stopsTask) outage.CancelAfter(delayed.IsDelayed ? OutageTimeout : Timeout.InfiniteTimeSpan);
                 await transcript.AddAsync(update, stop);

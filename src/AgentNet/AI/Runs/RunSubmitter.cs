@@ -32,11 +32,12 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
         return Convert.ToHexStringLower(seal.TryHash(json) ?? SHA256.HashData(json))[..HashLength];
     }
 
-    /// <summary>Submits a run, unless it repeats one. Returns whether it is new.</summary>
+    /// <summary>Submits a run, unless it repeats one. Returns null if it does.</summary>
     /// <param name="message">The hash of <see cref="AgentCall.UniqueMessage"/>, or empty. Its other runs count as earlier tries.</param>
     /// <param name="hasId">Whether the caller has identified its message. Any other one only joins an equal run that is paused.</param>
     /// <param name="announce">Gets the id before the task can begin.</param>
-    public async Task<bool> SubmitAsync(NewExchange exchange, string message, string hash, bool hasId, Action<string> announce, CancellationToken stop)
+    public async Task<SubmittedTask?> SubmitAsync(
+        NewExchange exchange, string message, string hash, bool hasId, Action<string> announce, CancellationToken stop)
     {
         var prefix = Prefix + message + hash;
         var query = new FindTasks { IdPrefix = message == "" ? prefix : Prefix + message, Limit = MaxTries };
@@ -46,7 +47,7 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
         if (equal.FirstOrDefault(task => hasId ? task.State <= TaskState.Completed && !task.IsUndoing : task.PausedSince > 0) is { } same)
         {
             announce(same.Request.Id);
-            return false;
+            return null;
         }
 
         if (earlier.Any(task => task is { PausedSince: > 0, EndedAt: 0, IsUndoing: false }))
@@ -64,12 +65,11 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
             try
             {
                 // A caller that leaves meanwhile must find the task, to cancel it. A slow coordinator gets the request twice, and calls the task existing.
-                await exchanges.SendAsync(exchange, CancellationToken.None);
-                return true;
+                return await exchanges.SendAsync(exchange, CancellationToken.None);
             }
             catch (AgentNetException taken) when (taken.Code is "duplicate-id" or Problem.TaskDeleted)
             {
-                if (taken.Code != Problem.TaskDeleted) return false;
+                if (taken.Code != Problem.TaskDeleted) return null;
             }
         }
     }

@@ -64,7 +64,7 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
             }
 
             if (_task.ModelWait is not null) yield return new Delayed(true);
-            await foreach (var arrival in ChatInput.Is(_task.Request.Input) ? exchanges.Live.AddTo(events, _task, cancellationToken) : events)
+            await foreach (var arrival in ChatInput.Is(_task.Request.Input) ? exchanges.Live.AddTo(events, _task, storedId, cancellationToken) : events)
             {
                 if (arrival is TaskEvent { Ended: not null } end && end.TaskId == storedId)
                 {

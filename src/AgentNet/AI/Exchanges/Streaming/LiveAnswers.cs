@@ -30,9 +30,9 @@ internal sealed class LiveAnswers([OfNode] ActorSystem system)
 
     public void Close(long taskNumber, long writer) => Add(new(taskNumber, writer, Part: null));
 
-    /// <summary>Returns each <see cref="TaskEvent"/>, and between them each <see cref="AnswerPart"/> of a task as it arrives.</summary>
-    public IAsyncEnumerable<object> AddTo(IAsyncEnumerable<TaskEvent> events, TaskInfo task, CancellationToken cancellationToken) =>
-        Receiver is { } receiver ? MergeAsync(receiver, events, task, cancellationToken) : events;
+    /// <summary>Returns each <see cref="TaskEvent"/> up to the task's end, and between them each <see cref="AnswerPart"/> as it arrives.</summary>
+    public IAsyncEnumerable<object> AddTo(IAsyncEnumerable<TaskEvent> events, TaskInfo task, string storedId, CancellationToken cancellationToken) =>
+        Receiver is { } receiver ? MergeAsync(receiver, events, task, storedId, cancellationToken) : events;
 
     /// <summary>Asks a node for its pieces of a task that is being read, since an attempt has begun there.</summary>
     public void Locate(long taskNumber, string node) => Receiver?.Tell(new AnswerReceiver.Located(taskNumber, node), ActorRefs.NoSender);
@@ -50,12 +50,12 @@ internal sealed class LiveAnswers([OfNode] ActorSystem system)
     }
 
     private static async IAsyncEnumerable<object> MergeAsync(
-        IActorRef receiver, IAsyncEnumerable<TaskEvent> events, TaskInfo task, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IActorRef receiver, IAsyncEnumerable<TaskEvent> events, TaskInfo task, string storedId, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var arrivals = Channel.CreateUnbounded<object>();
         receiver.Tell(new AnswerReceiver.Join(task.Number, task.Attempts.LastOrDefault()?.Node, arrivals), ActorRefs.NoSender);
-        var copying = CopyAsync(events, arrivals.Writer, end.Token);
+        var copying = CopyAsync(events, storedId, arrivals.Writer, end.Token);
         try
         {
             await foreach (var arrival in arrivals.Reader.ReadAllAsync(cancellationToken))
@@ -69,11 +69,18 @@ internal sealed class LiveAnswers([OfNode] ActorSystem system)
         }
     }
 
-    private static async Task CopyAsync(IAsyncEnumerable<TaskEvent> events, ChannelWriter<object> arrivals, CancellationToken cancellationToken)
+    private static async Task CopyAsync(IAsyncEnumerable<TaskEvent> events, string storedId, ChannelWriter<object> arrivals, CancellationToken stop)
     {
         try
         {
-            await foreach (var happened in events.WithCancellation(cancellationToken)) arrivals.TryWrite(happened);
+            await foreach (var happened in events.WithCancellation(stop))
+            {
+                arrivals.TryWrite(happened);
+
+                // Cancelling the wait for a further event would cost each answer several exceptions.
+                if (happened.Ended is not null && happened.TaskId == storedId) break;
+            }
+
             arrivals.Complete();
         }
         catch (Exception error)
