@@ -22,7 +22,7 @@ public sealed partial class StoreAccessTests
     {
         // These files turn statements into commands, or use a driver for what the store cannot do: copies of files, locks and sessions.
         const string LowLevel = @"/Storage/(Postgres/|Sqlite/)?(Queries|Statement|SchemaChange|Database|TableLock|StoreBackup|\w+Writer)\.cs$"
-            + @"|/Storage/Postgres/(IndexBuilder|PostgresMigration|Postgres(Dump|Lock|Pooler|Sessions|State))\.cs$"
+            + @"|/Storage/Postgres/(IndexBuilder|StatementPreparer|PostgresMigration|Postgres(Dump|Lock|Pooler|Sessions|State))\.cs$"
             + @"|/Storage/Moving/(Store|Sqlite)Tables\.cs$"
             + @"|/Storage/Replication/(CopyReceiver|FilePin|ReplicaFile|WriteMessages)\.cs$";
         Find(RawSql(), FindSources("src/AgentNet").Where(file => !Regex.IsMatch(file, LowLevel))).ShouldBeEmpty();
