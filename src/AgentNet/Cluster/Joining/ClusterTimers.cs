@@ -11,8 +11,7 @@ internal static class ClusterTimers
     public static Config For(int nodes) => ConfigurationFactory.ParseString($$"""
         akka.cluster {
           # Each message of gossip lists all nodes. A failover waits for about six rounds.
-          gossip-interval = {{Math.Clamp(4 * nodes, 400, 1000)}}ms
-          unreachable-nodes-reaper-interval = 500ms
+          gossip-interval = {{Math.Clamp(3 * nodes, 300, 1000)}}ms
 
           # With many nodes, one of them is nearly always busy.
           failure-detector {

@@ -11,7 +11,7 @@ namespace AgentNet.Joining;
 /// </summary>
 internal sealed class RollCaller : ReceiveActor
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan AnswerTimeout = 2 * ProbeTimeout;
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);

@@ -20,9 +20,9 @@ public sealed class ClusterTimersTests
     }
 
     [Theory]
-    [InlineData(31, 0.4, 6.2)]
-    [InlineData(100, 0.4, 20)]
-    [InlineData(200, 0.8, 30)]
+    [InlineData(31, 0.3, 6.2)]
+    [InlineData(100, 0.3, 20)]
+    [InlineData(200, 0.6, 30)]
     [InlineData(1000, 1, 30)]
     public void Gossip_and_the_patience_with_a_partition_follow_the_size(int nodes, double gossipSeconds, double stableSeconds)
     {
