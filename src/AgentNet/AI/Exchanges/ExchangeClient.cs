@@ -70,14 +70,14 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
 
     /// <summary>Returns the answer to a message that was just sent, without asking for its task.</summary>
     public IAsyncEnumerable<ExchangeUpdate> FollowAsync(SubmittedTask sent, CancellationToken cancellationToken) =>
-        FollowAsync(sent.Id, isOwnCall: false, sent, cancellationToken);
+        FollowAsync(sent.Id, isOwnCall: false, sent, skipsPieces: false, cancellationToken);
 
     /// <summary>Returns the answer of a task from its beginning, as it is written.</summary>
     public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, CancellationToken cancellationToken) =>
-        FollowAsync(taskId, isOwnCall: false, sent: null, cancellationToken);
+        FollowAsync(taskId, isOwnCall: false, sent: null, skipsPieces: false, cancellationToken);
 
-    public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, bool isOwnCall, SubmittedTask? sent, CancellationToken cancellationToken) =>
-        new ExchangeReader(exchanges, questions, taskId, isOwnCall) { Sent = sent }.ReadAsync(cancellationToken);
+    public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, bool isOwnCall, SubmittedTask? sent, bool skipsPieces, CancellationToken cancellationToken) =>
+        new ExchangeReader(exchanges, questions, taskId, isOwnCall) { Sent = sent, SkipsPieces = skipsPieces }.ReadAsync(cancellationToken);
 
     /// <summary>Returns the file that an update refers to.</summary>
     public async Task<AIContent> OpenAsync(TaskRequest request, HostedFileContent file, CancellationToken stop) =>

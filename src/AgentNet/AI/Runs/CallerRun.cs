@@ -176,9 +176,12 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
         var transcript = Transcript = new TranscriptUpdates(call.Agent, task, services.Exchanges);
         using var outage = new CancellationTokenSource(Timeout.InfiniteTimeSpan, services.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, outage.Token);
+
+        // Only a piece tells that an outage has ended.
+        var skipsPieces = !call.IsStreamed && OutageTimeout == Timeout.InfiniteTimeSpan;
         try
         {
-            await foreach (var update in services.Exchanges.FollowAsync(task.Id, call.IsOwn, _sent, either.Token))
+            await foreach (var update in services.Exchanges.FollowAsync(task.Id, call.IsOwn, _sent, skipsPieces, either.Token))
             {
                 if (update is Delayed delayed && _stopsTask) outage.CancelAfter(delayed.IsDelayed ? OutageTimeout : Timeout.InfiniteTimeSpan);
                 await transcript.AddAsync(update, stop);

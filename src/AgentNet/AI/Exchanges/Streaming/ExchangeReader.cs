@@ -31,6 +31,9 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
     /// <summary>The coordinator's answer, if this node has just submitted the task.</summary>
     public SubmittedTask? Sent { get; init; }
 
+    /// <summary>Whether the answer is read only at a pause and at its end.</summary>
+    public bool SkipsPieces { get; init; }
+
     public async IAsyncEnumerable<ExchangeUpdate> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // A delay lasts until the answer goes on, however often its task probes the model.
@@ -64,7 +67,8 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
             }
 
             if (_task.ModelWait is not null) yield return new Delayed(true);
-            await foreach (var arrival in ChatInput.Is(_task.Request.Input) ? exchanges.Live.AddTo(events, _task, storedId, cancellationToken) : events)
+            var isLive = !SkipsPieces && ChatInput.Is(_task.Request.Input);
+            await foreach (var arrival in isLive ? exchanges.Live.AddTo(events, _task, storedId, cancellationToken) : events)
             {
                 if (arrival is TaskEvent { Ended: not null } end && end.TaskId == storedId)
                 {
@@ -72,10 +76,11 @@ internal sealed class ExchangeReader(ExchangeServices exchanges, ExchangeQuestio
                     break;
                 }
 
-                if (arrival is TaskEvent { Started.Node: [_, ..] node } start && start.TaskId == storedId) exchanges.Live.Locate(_task.Number, node);
+                if (isLive && arrival is TaskEvent { Started.Node: [_, ..] node } start && start.TaskId == storedId) exchanges.Live.Locate(_task.Number, node);
 
                 var updates = arrival switch
                 {
+                    TaskEvent { Part: not null } when SkipsPieces => [],
                     AnswerPart part => await AddAsync(part, cancellationToken),
                     TaskEvent { Part: not null } happened when happened.TaskId == storedId && newest?.IsNewerThan(happened.Token) != true =>
                         await ReadPartAsync(happened, cancellationToken),
