@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON(inputs.parts || '["gate", "slow", "random", "updates", "profiles", "newest", "outside", "kubernetes", "containers", "site", "packages", "stories-1", "stories-2", "stories-3", "stories-4", "stories-5", "stories-10", "aged", "upgrade"]') }}
+        part: ${{ fromJSON(inputs.parts || '["gate", "slow", "stories-1", "stories-2", "stories-3", "stories-4", "stories-5", "stories-10", "upgrade", "updates", "packages", "site", "profiles", "random", "newest", "outside", "kubernetes", "containers"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:

@@ -33,7 +33,7 @@ jobs:
     needs: test
     uses: ./.github/workflows/nightly.yml
     with:
-      parts: '["soak-1", "soak-2", "soak-3", "soak-4", "soak-5", "soak-6", "soak-7", "soak-8", "soak-9", "soak-10"]'
+      parts: '["soak-1", "soak-2", "soak-3", "soak-4", "soak-5", "soak-6", "soak-7", "soak-8", "soak-9", "soak-10", "soak-11", "soak-12", "soak-13"]'
 
   build:
     needs: version

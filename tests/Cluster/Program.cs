@@ -10,7 +10,7 @@ if (args is ["node", .. var settings])
     return Environment.ExitCode;
 }
 
-var part = new Option<string>("--part") { Description = "Runs the stories of this part of .ci/run. 'gate' and 'stories-N' judge no times." };
+var part = new Option<string>("--part") { Description = "Runs the stories of this part of .ci/run. Only those of the soak judge times." };
 part.AcceptOnlyFromAmong([.. Story.Parts.Keys]);
 var large = new Option<bool>("--large") { Description = "Runs the stories with more clients, tasks and faults." };
 var faults = new Option<int?>("--faults") { Description = "The number of faults in the story 'wear'." };

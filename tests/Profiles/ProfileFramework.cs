@@ -23,13 +23,18 @@ internal sealed class ProfileFramework(IMessageSink diagnostics) : XunitTestFram
         .Concat(test.TestClass.Class.ToRuntimeType().GetCustomAttributes<NotUnderAttribute>())
         .Aggregate(Profile.None, (all, one) => all | one.Profiles);
 
+    /// <summary>Each class is in one of three thirds, by its name.</summary>
+    private static bool IsInChosenThird(ITestClass tests) =>
+        Environment.GetEnvironmentVariable("AGENTNET_THIRD") is not { Length: > 0 } third || $"{tests.Class.Name.Sum(letter => letter) % 3}" == third;
+
     private sealed class Executor(AssemblyName name, ISourceInformationProvider sources, IMessageSink diagnostics)
         : XunitTestFrameworkExecutor(name, sources, diagnostics)
     {
         protected override async void RunTestCases(
             IEnumerable<IXunitTestCase> testCases, IMessageSink executionMessageSink, ITestFrameworkExecutionOptions executionOptions)
         {
-            var included = testCases.Where(test => !TestProfile.Has(ExclusionsOf(test.TestMethod) & ~Profile.SecondTenant));
+            var included = testCases.Where(test =>
+                IsInChosenThird(test.TestMethod.TestClass) && !TestProfile.Has(ExclusionsOf(test.TestMethod) & ~Profile.SecondTenant));
             using var runner = new AssemblyRunner(TestAssembly, included, DiagnosticMessageSink, executionMessageSink, executionOptions);
             await runner.RunAsync();
         }

@@ -3,7 +3,9 @@ namespace ClusterTests.Stories;
 /// <summary>A fault, and the checks of what must survive it. Afterwards three nodes are running, or can at least be restarted.</summary>
 /// <param name="IsLarge">Whether it has more clients, and in some stories more tasks or faults.</param>
 /// <param name="IsInBackground">Whether the next stories run meanwhile, because it only waits for a node of its own.</param>
-internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setup = Setup.Postgres, bool IsLarge = false, bool IsInBackground = false)
+/// <param name="IsOnlyInSoak">Whether it takes minutes even in its usual size, or repeats another story with other settings.</param>
+internal sealed record Story(
+    string Name, Func<Stage, Task> RunAsync, Setup Setup = Setup.Postgres, bool IsLarge = false, bool IsInBackground = false, bool IsOnlyInSoak = false)
 {
     /// <summary>The stories of each step of .ci/run, in the order in which they run. Each "soak-N" also has a shorter "stories-N".</summary>
     public static OrderedDictionary<string, Story[]> Parts { get; } = AddShortParts(new()
@@ -19,13 +21,13 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("uplink", UplinkStory.RunAsync, Setup.Sqlite),
             new("sealed-values", SealedValuesStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("orders", OrdersStory.RunAsync, Setup.Sqlite, IsLarge: true),
-            new("orders-oldest", OrdersStory.RunWithOldestDefaultsAsync, Setup.Sqlite),
+            new("orders-oldest", OrdersStory.RunWithOldestDefaultsAsync, Setup.Sqlite, IsOnlyInSoak: true),
             new("sagas", SagasStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("messages", MessagesStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("pools", PoolsStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("bidding", BiddingStory.RunAsync, Setup.Sqlite, IsLarge: true),
             new("caps", CapsStory.RunAsync, Setup.Sqlite, IsLarge: true),
-            new("outage", OutageStory.RunAsync, Setup.Sqlite),
+            new("outage", OutageStory.RunAsync, Setup.Sqlite, IsOnlyInSoak: true),
             new("injection", InjectionStory.RunAsync, Setup.Sqlite),
         ],
         ["soak-2"] =
@@ -38,8 +40,8 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("orders", OrdersStory.RunAsync, Setup.Replicated, IsLarge: true),
             new("zones", ZonesStory.RunAsync, Setup.Replicated, IsLarge: true),
             new("injection", InjectionStory.RunAsync, Setup.Replicated),
-            new("five-replicas", FiveReplicasStory.RunAsync, Setup.FiveReplicas, IsLarge: true),
-            new("slow-copy", SlowCopyStory.RunAsync, Setup.LargeReplicas, IsLarge: true),
+            new("five-replicas", FiveReplicasStory.RunAsync, Setup.FiveReplicas, IsLarge: true, IsOnlyInSoak: true),
+            new("slow-copy", SlowCopyStory.RunAsync, Setup.LargeReplicas, IsLarge: true, IsOnlyInSoak: true),
         ],
         ["soak-3"] =
         [
@@ -57,7 +59,7 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("blocked-threads", BlockedThreadsStory.RunAsync),
             new("partition", PartitionStory.RunAsync),
             new("silence", SilenceStory.RunAsync),
-            new("large-silence", SilenceStory.RunInLargeClusterAsync),
+            new("large-silence", SilenceStory.RunInLargeClusterAsync, IsOnlyInSoak: true),
             new("broken-link", BrokenLinkStory.RunAsync),
             new("survivor", SurvivorStory.RunAsync),
             new("state", StateStory.RunAsync),
@@ -85,10 +87,10 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("last-node", DiscoveryStory.LoseLastNodeAsync, Setup.OwnNodes),
             new("outsiders", DiscoveryStory.KeepOutsidersOutAsync, Setup.OwnNodes),
             new("sidecar", SidecarStory.RunAsync, Setup.OwnNodes),
-            new("wait-sqlite", WaitingStory.RunOnSqliteAsync, Setup.OwnNodes),
+            new("wait-sqlite", WaitingStory.RunOnSqliteAsync, Setup.OwnNodes, IsOnlyInSoak: true),
             new("wait-postgres", WaitingStory.RunOnPostgresAsync, Setup.OwnNodes),
-            new("consent-sqlite", ConsentStory.RunOnSqliteAsync, Setup.OwnNodes),
-            new("consent-replicas", ConsentStory.RunOnReplicasAsync, Setup.OwnNodes),
+            new("consent-sqlite", ConsentStory.RunOnSqliteAsync, Setup.OwnNodes, IsOnlyInSoak: true),
+            new("consent-replicas", ConsentStory.RunOnReplicasAsync, Setup.OwnNodes, IsOnlyInSoak: true),
             new("consent-postgres", ConsentStory.RunOnPostgresAsync, Setup.OwnNodes, IsLarge: true),
         ],
         ["soak-5"] =
@@ -101,12 +103,12 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
             new("demoted-primary", PrimaryStory.ReturnAsStandbyAsync, Setup.OwnNodes),
             new("password", PrimaryStory.ChangePasswordAsync, Setup.OwnNodes),
             new("lost-writes", LostWritesStory.RunAsync, Setup.OwnNodes),
-            new("standby", StandbyStory.RunAsync, Setup.TwoRegions, IsInBackground: true),
+            new("standby", StandbyStory.RunAsync, Setup.TwoRegions, IsInBackground: true, IsOnlyInSoak: true),
         ],
         ["soak-10"] =
         [
-            new("sick-coordinator", SickNodeStory.InfectCoordinatorAsync, Setup.OwnNodes),
-            new("sick-node", SickNodeStory.InfectOtherAsync, Setup.OwnNodes),
+            new("sick-coordinator", SickNodeStory.InfectCoordinatorAsync, Setup.OwnNodes, IsOnlyInSoak: true),
+            new("sick-node", SickNodeStory.InfectOtherAsync, Setup.OwnNodes, IsOnlyInSoak: true),
             new("all-sick", SickNodeStory.InfectAllAsync, Setup.OwnNodes, IsLarge: true),
             new("drain", DrainStory.RunAsync, Setup.OwnNodes, IsLarge: true),
             new("poison", PoisonStory.RunAsync, Setup.OwnNodes),
@@ -121,6 +123,13 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         ],
         ["upgrade"] =
         [
+            new("upgrade", UpgradeStory.RunAsync, Setup.LastRelease),
+            new("upgrade-managed", ManagedUpgradeStory.RunAsync, Setup.Managed),
+            new("upgrade-previous", UpgradeStory.RunAsync, Setup.PreviousRelease),
+        ],
+        ["all-upgrades"] =
+        [
+            new("releases", ReleasesStory.RunAsync, Setup.OwnNodes),
             new("upgrade", UpgradeStory.RunAsync, Setup.LastRelease),
             new("upgrade-managed", ManagedUpgradeStory.RunAsync, Setup.Managed),
             new("upgrade-previous", UpgradeStory.RunAsync, Setup.PreviousRelease),
@@ -144,15 +153,16 @@ internal sealed record Story(string Name, Func<Stage, Task> RunAsync, Setup Setu
         [.. Parts.Values.SelectMany(part => part).DistinctBy(story => (story.Name, story.Setup)).Select(story => story with { IsLarge = false })];
 
     /// <summary>Whether a part also judges the promised times, and so needs a quiet machine.</summary>
-    public static bool JudgesTimes(string? part) => part != "gate" && part?.StartsWith("stories-", StringComparison.Ordinal) != true;
+    public static bool JudgesTimes(string? part) =>
+        part is not ("gate" or "updates" or "upgrade") && part?.StartsWith("stories-", StringComparison.Ordinal) != true;
 
-    /// <summary>These parts and the gate together run each story once, in its usual size. The copy of a large store has no such size.</summary>
+    /// <summary>These parts and the gate together run a story once, on one store and in its usual size.</summary>
     private static OrderedDictionary<string, Story[]> AddShortParts(OrderedDictionary<string, Story[]> parts)
     {
-        var taken = parts["gate"].Select(story => (story.Name, story.Setup)).ToHashSet();
+        var taken = parts["gate"].Select(story => story.Name).ToHashSet();
         foreach (var (name, stories) in parts.Where(part => part.Key.StartsWith("soak-", StringComparison.Ordinal)).ToList())
         {
-            var left = stories.Where(story => story.Setup != Setup.LargeReplicas && taken.Add((story.Name, story.Setup)));
+            var left = stories.Where(story => !story.IsOnlyInSoak && taken.Add(story.Name));
             parts[name.Replace("soak", "stories")] = [.. left.Select(story => story with { IsLarge = false })];
         }
 
