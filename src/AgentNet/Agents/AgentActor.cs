@@ -240,6 +240,8 @@ public sealed class AgentActor : ReceivePersistentActor
             Sender.Tell(new Problem("invalid-request", $"AgentNet:Pools:{_agent!.Name}:Instances is {range}. For {scale.Size} agents, change that setting."));
         else if (scale.IsForNodes && _state.PoolSize > 0)
             Sender.Tell(new Problem("invalid-request", $"An operator has given {_agent!.Name} the size {_state.PoolSize}."));
+        else if (scale.Size == 0)
+            PersistAndReply(new PoolScaled { SizeForNodes = Math.Max(_state.PoolSize, _state.PoolSizeForNodes) }, PublishChange);
         else
             PersistAndReply(scale.IsForNodes ? new PoolScaled { SizeForNodes = scale.Size } : new PoolScaled { Size = scale.Size }, PublishChange);
     }

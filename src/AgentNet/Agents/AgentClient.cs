@@ -95,11 +95,7 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
     /// <summary>Sets the number of agents of a pool in the whole cluster, also for later restarts. Surplus agents finish their running tasks.</summary>
     public async Task ScaleAsync(string pool, int size, CancellationToken cancellationToken = default)
     {
-        NodeWait.Of(regions.System).ThrowIfWaiting();
-        if (registry.View.FindPool(pool) is not { } known)
-            throw new AgentNetException("unknown-agent", $"There is no pool '{pool}'. Name one without a number, as `agentnet agents` shows it.");
-        if (known.IsWorker)
-            throw new AgentNetException("invalid-request", $"{pool} has workers, which run outside of the nodes. Start or stop their programs instead.");
+        CheckPool(pool);
         if (size < 1)
             throw new AgentNetException("invalid-request", $"A pool has at least one agent. To give it no work, pause it: agentnet agents pause {pool}");
         if (size > AgentDefinition.MaxPoolSize)
@@ -109,11 +105,37 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
         if (await TryScaleAsync(pool, size, isForNodes: false, cancellationToken) is { } refusal) throw new AgentNetException(refusal);
     }
 
+    /// <summary>Takes back the size that <see cref="ScaleAsync"/> has set. Returns the size that the pool has for now.</summary>
+    internal async Task<int> ResetSizeAsync(string pool, CancellationToken cancellationToken)
+    {
+        CheckPool(pool);
+        var options = Resolve<AgentNetOptions>();
+        var definition = catalog.Agents.FirstOrDefault(agent => agent.Name == pool)
+            ?? throw new AgentNetException("invalid-request", $"Only the program that has {pool} knows its usual size. Send this to a node of that program.");
+        if (options.RangeOf(pool) is { } range)
+            throw new AgentNetException("invalid-request", $"AgentNet:Pools:{pool}:Instances is {range}. Remove that setting first.");
+
+        var (present, usual) = (registry.View.SizeOf(pool), definition.Identity.Instances);
+        if (usual > present) await Resolve<AgentAdmission>().AdmitPoolAsync(pool, usual, minSize: usual, cancellationToken);
+        await SetStatusOfNewAsync(pool, usual, cancellationToken);
+        await regions.CommandAsync<PoolScaled>(new ScalePool { AgentId = definition.FirstId, Size = 0 }, cancellationToken);
+        return PoolScaler.FollowsNodes(definition, options) ? Math.Max(present, usual) : usual;
+    }
+
     /// <summary>Gives a pool a size for which there is room. Returns the refusal of its first agent, or null.</summary>
     internal async Task<Problem?> TryScaleAsync(string pool, int size, bool isForNodes, CancellationToken cancellationToken)
     {
         await SetStatusOfNewAsync(pool, size, cancellationToken);
         return await regions.CommandAsync<IMessage>(new ScalePool { AgentId = $"{pool}-1", Size = size, IsForNodes = isForNodes }, cancellationToken) as Problem;
+    }
+
+    private void CheckPool(string pool)
+    {
+        NodeWait.Of(regions.System).ThrowIfWaiting();
+        if (registry.View.FindPool(pool) is not { } known)
+            throw new AgentNetException("unknown-agent", $"There is no pool '{pool}'. Name one without a number, as `agentnet agents` shows it.");
+        if (known.IsWorker)
+            throw new AgentNetException("invalid-request", $"{pool} has workers, which run outside of the nodes. Start or stop their programs instead.");
     }
 
     /// <summary>Returns the nodes that get no new tasks until they are started again.</summary>

@@ -27,6 +27,9 @@ internal sealed class PoolScaler(
     // A node that restarts, or is replaced in an update, changes no pool.
     private static readonly TimeSpan ShrinkDelay = TimeSpan.FromMinutes(1);
 
+    // The registry does not show that an operator has taken back a size.
+    private static readonly TimeSpan IntervalWhileStated = TimeSpan.FromSeconds(10);
+
     public static bool FollowsNodes(AgentDefinition pool, AgentNetOptions options) =>
         options.Has(Change.PoolsFollowCluster) && !pool.Identity.StatesInstances && options.RangeOf(pool.Name) is null;
 
@@ -50,13 +53,19 @@ internal sealed class PoolScaler(
     {
         var (neededAt, isStated) = (clock.GetTimestamp(), false);
         using var timer = new PeriodicTimer(Interval, clock);
-        while (!isStated && await timer.WaitForNextTickAsync(stoppingToken))
+        while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             var nodes = Cluster.Get(system).State.Members.Count(node => node.Status == MemberStatus.Up && node.HasRole(options.Service));
             var (size, wanted) = (registry.View.SizeOf(pool.Name), Math.Clamp(nodes, pool.Identity.Instances, AgentDefinition.MaxPoolSize));
             if (wanted >= size) neededAt = clock.GetTimestamp();
-            if (IsInCharge(pool) && (wanted > size || clock.GetElapsedTime(neededAt) > ShrinkDelay))
-                await TryAsync(pool, async () => isStated = !await FitAsync(pool.Name, size, wanted, stoppingToken), stoppingToken);
+            if (IsInCharge(pool) && size > 0 && (wanted > size || clock.GetElapsedTime(neededAt) > ShrinkDelay))
+            {
+                // Asking for the present size changes nothing, and tells whether the operator's size still holds.
+                var next = isStated ? size : wanted;
+                await TryAsync(pool, async () => isStated = !await FitAsync(pool.Name, size, next, stoppingToken), stoppingToken);
+            }
+
+            timer.Period = isStated ? IntervalWhileStated : Interval;
         }
     }
 
@@ -77,6 +86,8 @@ internal sealed class PoolScaler(
     /// <summary>Returns false if an operator has set the size.</summary>
     private async Task<bool> FitAsync(string pool, int size, int wanted, CancellationToken stoppingToken)
     {
+        if (wanted == size) return await agents.TryScaleAsync(pool, size, isForNodes: true, stoppingToken) is null;
+
         var next = wanted > size
             ? await admission.AdmitPoolAsync(pool, wanted, minSize: size, stoppingToken)
             : (await tasks.AskAsync<PoolDemand>(new GetPoolDemand { Pool = pool }, stoppingToken)).Needed.Append(wanted).Where(number => number <= size).Max();

@@ -85,8 +85,11 @@ public sealed class OperatorCommandTests(TestNode node)
     {
         (await node.RunAsync("scale", "tester=5")).Output.ShouldMatch("tester +4 +5");
         await node.RunUntilAsync("tester x 5", "agents");
-        await node.RunAsync("scale", "tester=4");
+        await node.RunAsync("scale", "tester=2");
+        await node.RunUntilAsync("tester x 2 ", "agents");
+        (await node.RunAsync("scale", "tester=auto")).Output.ShouldMatch(@"tester +\d +4");
         await node.RunUntilAsync("tester x 4 ", "agents");
+        (await node.RunAsync("scale", "nobody=auto")).Error.ShouldContain("There is no pool");
         (await node.RunAsync("scale", "tester=none")).Error.ShouldContain("writer=10");
     }
 

@@ -17,6 +17,9 @@ public sealed class PoolsFollowClusterTests
 
         await Wait.UntilAsync(() => (Describe("usual"), Describe("stated"), Describe("scaled")), pools => pools is ((5, 5), (4, 4), (3, 3)));
 
+        await network.Get<AgentClient>().ResetSizeAsync("scaled", default);
+        await Wait.UntilAsync(() => Describe("scaled"), pool => pool is (5, 5));
+
         (int Agents, int Nodes) Describe(string pool) => network.Get<AgentRegistry>().View.GetPool(pool).ToList() is var agents
             ? (agents.Count, agents.DistinctBy(agent => agent.Node).Count())
             : default;

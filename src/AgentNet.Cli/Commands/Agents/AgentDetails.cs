@@ -60,7 +60,7 @@ internal sealed record AgentDetails(IReadOnlyList<AgentResource> Agents, IReadOn
             ("last seen", Agents.Count > 1 ? null : Format.Time(agent.LastSeenAt)),
             ("may be away", agent.AwayForMs is null ? null : $"for {Format.Duration(agent.AwayForMs)}"),
             ("weight", agent.Weight == 1 ? null : $"{agent.Weight}"),
-            ("pool", $"{agent.PoolSize} agents, each with up to {agent.MaxConcurrency} tasks at a time"),
+            ("pool", $"{(agent.PoolSize == 1 ? "1 agent" : $"{agent.PoolSize} agents, each")} with up to {agent.MaxConcurrency} tasks at a time"),
             ("status", poolHealth),
         ]);
         foreach (var capability in agent.Capabilities)

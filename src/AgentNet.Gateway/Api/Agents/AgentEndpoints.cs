@@ -37,6 +37,9 @@ internal static class AgentEndpoints
             .WithSummary("Lists the last 50 health checks of an agent, the newest first; none if its class has no health check.");
         api.MapPost("/agents/{name}/scale", ScaleAsync)
             .WithSummary("Sets the number of agents of a pool on all nodes together, also for later restarts. Surplus agents finish their running tasks.").Accepts<ScaleBody>("application/json");
+        api.MapDelete("/agents/{name}/scale", async (string name, AgentClient agents, AgentRegistry registry, CancellationToken stop) =>
+                new PoolResource(name, await agents.ResetSizeAsync(name, stop), registry.View.Agents.Count(agent => agent.Name == name)))
+            .WithSummary("Takes back the size that was set for a pool. It gets the size that its program states, or else follows the cluster.");
         MapStatus("pause", AgentStatus.Inactive, "Gives an agent, or all of a pool, no new tasks until it is resumed, also after a restart. "
                 + "Its running tasks go on; with ?force=true other agents do them.")
             .WithQuery(Force);
