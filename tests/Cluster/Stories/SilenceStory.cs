@@ -29,12 +29,23 @@ internal static class SilenceStory
         var traffic = stage.StartTraffic();
         await TakeOverAsync(stage, "frozen", node => node.Freeze(), node => node.Thaw(), promisedSeconds: 10);
         await TakeOverAsync(stage, "cut off", node => cluster.Network.CutOff(node.Host), _ => cluster.Network.Heal(), promisedSeconds: 10);
-        stage.Expect(cluster.Nodes.Any(node => File.ReadAllText(node.Log).Contains("does not answer most", StringComparison.Ordinal)), "no roll was called");
+        stage.Expect(cluster.Nodes.Any(node => CountRolls(node) > 0), "no roll was called");
         await StayAsync(stage, "frozen", TimeSpan.FromSeconds(4), node => node.Freeze(), node => node.Thaw());
         var other = await stage.FindOtherAsync();
         await StayAsync(stage, "separated", TimeSpan.FromSeconds(12), node => cluster.Network.Separate(node.Host, other.Host), _ => cluster.Network.Heal());
         await traffic.StopAsync();
+
+        // During a rolling update that adds the setting, the node without it misses the victim first.
+        var (first, second, victim) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        cluster.KillAll([.. first.Program]);
+        second.Program = [];
+        await cluster.StartAsync();
+        var before = CountRolls(first);
+        victim.Freeze();
+        await TestCluster.UntilAsync("a roll is called in a mixed cluster", TimeSpan.FromSeconds(15), () => Task.FromResult(CountRolls(first) > before));
         await RestartAsync([]);
+
+        static int CountRolls(NodeProcess node) => File.ReadLines(node.Log).Count(line => line.Contains("does not answer most", StringComparison.Ordinal));
 
         Task RestartAsync(string[] settings)
         {

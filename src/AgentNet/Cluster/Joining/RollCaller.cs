@@ -9,10 +9,11 @@ namespace AgentNet.Joining;
 /// Removes a silent node of a large cluster, in a time that does not grow with the cluster. Only five nodes watch each node, so gossip needs long to
 /// show on which side of a partition a node is. Instead, a watcher asks all members to probe the silent node themselves.
 /// </summary>
-internal sealed class RollCaller : ReceiveActor
+internal sealed class RollCaller : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan AnswerTimeout = 2 * ProbeTimeout;
+    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(0.5);
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly ActorPath _path = Context.Self.Path;
@@ -23,10 +24,19 @@ internal sealed class RollCaller : ReceiveActor
         // A node without the setting answers too, since the others may have got it first.
         Receive<ProbeNode>(probe => ProbeAsync(probe.Node).PipeTo(Sender));
         if (options.ClusterSize > ClusterTimers.SmallCluster) Context.System.EventStream.Subscribe(Self, typeof(ClusterEvent.UnreachableMember));
-        Receive<ClusterEvent.UnreachableMember>(silent =>
+        Receive<ClusterEvent.UnreachableMember>(silent => Look(silent.Member));
+        Receive<Member>(silent =>
         {
-            if (silent.Member.Status == MemberStatus.Up && !_cluster.FailureDetector.IsAvailable(silent.Member.Address)) _ = RemoveAsync(silent.Member);
+            if (_cluster.State.Unreachable.FirstOrDefault(silent.Equals) is { } still) Look(still);
         });
+
+        // The first node to miss it may lack the setting, and so have a quicker detector but call no roll.
+        void Look(Member silent)
+        {
+            if (silent.Status != MemberStatus.Up) return;
+            if (!_cluster.FailureDetector.IsAvailable(silent.Address)) _ = RemoveAsync(silent);
+            else if (_cluster.FailureDetector.IsMonitoring(silent.Address)) Timers.StartSingleTimer(silent.UniqueAddress, silent, LookAgainAfter);
+        }
 
         async Task RemoveAsync(Member silent)
         {
@@ -48,6 +58,8 @@ internal sealed class RollCaller : ReceiveActor
             if (_cluster.State.Members.Contains(silent)) _cluster.Down(silent.Address);
         }
     }
+
+    public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>A node that reaches the silent one answers before all that wait for their probe's timeout.</summary>
     private async Task<bool> IsSilentForMostAsync(Member silent)
