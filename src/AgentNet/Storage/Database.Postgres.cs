@@ -31,6 +31,9 @@ public sealed partial class Database
     /// <summary>Whether the store is on PostgreSQL, and neither the connection string nor a pooler decides the size of the pool.</summary>
     internal bool HasDefaultPool => IsPostgres && !_hasPoolSize && !Postgres.HasPooler;
 
+    /// <summary>The size of the pool, if the connection string states it and no pooler is in between.</summary>
+    internal int? StatedPoolSize => IsPostgres && _hasPoolSize && !Postgres.HasPooler ? new NpgsqlConnectionStringBuilder(_connectionString).MaxPoolSize : null;
+
     internal PostgresConnector Connector => Postgres.Connector;
 
     /// <inheritdoc cref="PostgresWriter.Writes"/>
@@ -103,6 +106,7 @@ public sealed partial class Database
             if (settings.TcpKeepAliveTime == 0) (settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) = (5, 2);
             PostgresKerberos.DisableIfMissing(settings);
             if (settings.Host is null) throw new ArgumentException("It names no Host.");
+            if (settings is { Pooling: true, MaxPoolSize: 0 }) throw new ArgumentException("Its Maximum Pool Size must be at least 1.");
 
             // Throws if settings contradict each other.
             using var connection = new NpgsqlConnection(settings.ConnectionString);

@@ -19,6 +19,14 @@ public sealed class ConnectionShareTests
     }
 
     [Theory]
+    [InlineData(20, 3, null)]
+    [InlineData(20, 5, 140)]
+    [InlineData(2, 20, null)]
+    [InlineData(5000, 1, 11_114)]
+    public void A_stated_size_counts_for_each_node(int size, int nodes, int? needed) =>
+        new ConnectionShare(97, nodes) { StatedSize = size }.NeededLimit.ShouldBe(needed);
+
+    [Theory]
     [InlineData(17)]
     [InlineData(100)]
     public void Too_many_nodes_name_the_smallest_limit_that_they_fit_into(int nodes)

@@ -61,6 +61,7 @@ public sealed class DatabaseTests
     [Theory]
     [InlineData("Database=agentnet")]
     [InlineData("Host=db;Hots=db")]
+    [InlineData("Host=db;Maximum Pool Size=0")]
     [InlineData("Host=db;Target Session Attributes=primary")]
     public void A_wrong_connection_string_is_refused_at_once(string connection) =>
         Should.Throw<AgentNetException>(() => Read(connection)).Code.ShouldBe("invalid-setting");

@@ -22,7 +22,7 @@ internal sealed class ConnectionSharer : ReceiveActor, IWithTimers
         _log = log;
         Receive<ClusterEvent.IMemberEvent>(_ => Timers.StartSingleTimer("share", new Share(), SettlingTime));
         ReceiveAsync<Share>(_ => ShareAsync());
-        if (options.Has(Change.ConnectionsFollowCluster) && database.HasDefaultPool)
+        if (options.Has(Change.ConnectionsFollowCluster) && (database.HasDefaultPool || database.StatedPoolSize is not null))
             _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.MemberUp), typeof(ClusterEvent.MemberRemoved));
     }
 
@@ -33,12 +33,14 @@ internal sealed class ConnectionSharer : ReceiveActor, IWithTimers
         try
         {
             var share = await ConnectionShare.ReadAsync(_database, _cluster.State.Members.Count);
-            _database.Connector.ResizePool(share.PoolSize);
+            if (share.StatedSize is null) _database.Connector.ResizePool(share.PoolSize);
             if (share.NeededLimit is { } needed && !_hasWarned)
             {
                 _log.LogWarning(
-                    "PostgreSQL allows {Limit} connections, and {Nodes} busy nodes need {Needed}. Raise max_connections, or the limit of the role or database.",
-                    share.Limit, share.Nodes, needed);
+                    "PostgreSQL allows {Limit} connections, and {Nodes} busy nodes need {Needed}. {Advice}",
+                    share.Limit, share.Nodes, needed, share.StatedSize > share.PoolSize
+                        ? "Lower or remove 'Maximum Pool Size' in AgentNet:Database."
+                        : "Raise max_connections, or the limit of the role or database.");
             }
 
             _hasWarned = share.NeededLimit is not null;

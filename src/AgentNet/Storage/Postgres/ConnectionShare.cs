@@ -10,7 +10,12 @@ internal sealed record ConnectionShare(int Limit, int Nodes)
     public int PoolSize => Math.Clamp(Fitting, MinPoolSize, Database.DefaultPoolSize);
 
     /// <summary>The limit that these nodes need with their smallest pools; null if they fit.</summary>
-    public int? NeededLimit => Fitting < MinPoolSize ? (int)Math.Ceiling((Nodes + 1) * (MinPoolSize + 1) * 10 / 9.0) : null;
+    public int? NeededLimit => Fitting < Smallest ? (int)Math.Ceiling((Nodes + 1) * (Smallest + 1.0) * 10 / 9) : null;
+
+    /// <summary>The size of the pool where the connection string states one.</summary>
+    public int? StatedSize { get; init; }
+
+    private int Smallest => StatedSize ?? MinPoolSize;
 
     // A tenth is left for other clients. An update adds a node, and each node has one more connection for its lock.
     private int Fitting => (Limit * 9 / 10 / (Nodes + 1)) - 1;
@@ -24,5 +29,5 @@ internal sealed record ConnectionShare(int Limit, int Nodes)
                 (SELECT nullif(rolconnlimit, -1) FROM pg_roles WHERE rolname = session_user))
             """,
             CancellationToken.None)),
-        nodes);
+        nodes) { StatedSize = database.StatedPoolSize };
 }
