@@ -76,6 +76,18 @@ public sealed class TransferTests(ITestOutputHelper output) : IDisposable
             Teller.Signal(frozen.Id, "CONT");
         }
 
+        // A teller cannot start while the frozen one holds the lock of the store, and a supervisor would try again.
+        while (await Task.WhenAny(answers, Task.Delay(TimeSpan.FromSeconds(1))) != answers)
+            if (_tellers[^1].HasExited) Start(way, $"{seed.Host}:{seed.Port}", "none", at: 0);
+
+        if (answers.IsCanceled)
+        {
+            var open = new FindTasks { States = { TaskState.Pending, TaskState.Assigned, TaskState.InProgress }, Limit = Transfers };
+            var left = await host.Services.GetRequiredService<TaskClient>().FindAsync(open);
+            var tellers = string.Join(", ", _tellers.Select(teller => teller.HasExited ? $"ended with {teller.ExitCode}" : "runs"));
+            Assert.Fail($"The tellers: {tellers}. {left.Count} transfers are open, such as:\n{string.Join('\n', left.Take(2))}");
+        }
+
         var all = (await answers).SelectMany(batch => batch).ToArray();
         await Task.Delay(TimeSpan.FromSeconds(5));
         var bookings = await db.Bookings.ToListAsync();

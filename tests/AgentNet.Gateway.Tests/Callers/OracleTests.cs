@@ -51,10 +51,10 @@ public sealed class OracleTests(CallerNode node) : IClassFixture<CallerNode>
         alone.Events.Concat(alone.Seen).Append("the end").Zip(other.Events.Concat(other.Seen).Append("the end"))
             .Where(pair => pair.Item1 != pair.Item2).Select(pair => $"'{pair.Item2}' instead of '{pair.Item1}'").FirstOrDefault();
 
-    /// <summary>Under load, the framework alone sometimes gives a team a turn too many. So the reference is what two of three visits show.</summary>
     private async Task<Visit> VisitAloneAsync(Pattern pattern)
     {
-        var first = await VisitAsync(node, pattern, Visit.Alone);
-        return FindDifference(first, await VisitAsync(node, pattern, Visit.Alone)) is null ? first : await VisitAsync(node, pattern, Visit.Alone);
+        List<Visit> visits = [];
+        while (visits.Count < (pattern.IsRacyAlone ? 30 : 1)) visits.Add(await VisitAsync(node, pattern, Visit.Alone));
+        return visits.MinBy(visit => visit.Events.Count)!;
     }
 }

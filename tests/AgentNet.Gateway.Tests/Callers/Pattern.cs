@@ -15,4 +15,7 @@ internal sealed record Pattern(string Name, Func<Visit, Task> Code, Func<Visit, 
 
     /// <summary>Whether it reads objects that only the caller's process has, so that the attempt after a kill stays there.</summary>
     public bool NeedsCaller { get; init; }
+
+    /// <summary>Whether, under load, the framework alone often gives the team a turn too many. The reference is then the shortest of many visits.</summary>
+    public bool IsRacyAlone { get; init; }
 }

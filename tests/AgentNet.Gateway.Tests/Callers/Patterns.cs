@@ -56,7 +56,10 @@ internal static class Patterns
         new("handoff team", HandOffAsync, Handoff),
 
         // In the framework alone, a team's next message after an approval sometimes does not reach the model.
-        new("approval in a team", v => ApproveAsync(v, "handoff_to_1 cancel", isApproved: true, thanks: false), Handoff) { Wirings = ["durable"] },
+        new("approval in a team", v => ApproveAsync(v, "handoff_to_1 cancel", isApproved: true, thanks: false), Handoff)
+        {
+            Wirings = ["durable"], IsRacyAlone = true,
+        },
         new("sequential team", v => v.StreamAsync("look"), (_, model, tools) => AgentWorkflowBuilder
             .BuildSequential(model.AsAIAgent("Find.", "finder", tools: tools), model.AsAIAgent("Check.", "checker")).AsAIAgent(name: "helper")),
         new("exception of the model", v => CatchAsync<HttpRequestException>(v, "look refuse")) { KeyedError = "model-refused", NeedsCaller = true },

@@ -22,7 +22,7 @@ public sealed class LostOutputTests
         var coordinator = new GivenCoordinator(system.ActorOf(actor =>
         {
             actor.Receive<RenewLeases>((_, context) => context.Sender.Tell(new LeasesRenewed()));
-            actor.Receive<AttemptResult>(_ => ++results > 1, (result, _) => repeated.TrySetResult(result));
+            actor.Receive<AttemptResults>(_ => ++results > 1, (sent, _) => repeated.TrySetResult(sent.Results.Single()));
             actor.Receive<AttemptRejected>((rejection, _) => rejected.TrySetResult(rejection));
         }));
         var attempts = system.ActorOf(Props.Create<Attempts>(network.Get<AgentRunner>(), payloads, coordinator, network.Get<StoreFormat>()));
