@@ -78,6 +78,9 @@ internal sealed class RandomUpdate(int seed)
             _story.Add($"{edit.Name}: {design}");
         }
 
+        // A call with another value is another call, so only the note keeps the model from making it.
+        if (design.Tools.Any(tool => tool.Order == typeof(Orders.WithRenamedKind)))
+            design = design with { Members = design.Members.ConvertAll(member => member with { IsForgetful = false }) };
         return DeployAsync(design);
     }
 

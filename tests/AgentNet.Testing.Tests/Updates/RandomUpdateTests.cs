@@ -29,6 +29,9 @@ public sealed class RandomUpdateTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public Task A_finished_call_is_recognized_after_a_handover_although_a_field_in_its_list_was_renamed() => new RandomUpdate(142400161).RunAsync();
+
+    [Fact]
     public void The_manual_has_a_row_for_each_edit_and_says_which_may_hold_a_task()
     {
         var rows = File.ReadLines(RepositoryRoot.Find("docs/ai/updates.md")).Where(line => line.StartsWith("| ")).Skip(1);

@@ -20,6 +20,7 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
 {
     private const string NotRepeated = "[This call has run before, and was not repeated. Call it again only if it must run once more.] ";
     private const int MaxResultLength = 2000;
+    private const int MaxLeaves = 100;
 
     private static readonly Dictionary<string, object?> NoArguments = [];
 
@@ -49,6 +50,9 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
             ? $"{TextOf(result)} {was}. If you mean another call, make it again."
             : $"{was}. If you mean another call, make it again. The result was: {TextOf(result)}";
         results.TryAdd($"like {function} {string.Join(',', ValuesOf(call))}", Shorten(text));
+
+        // An update may also change the fields of a record.
+        if (LeavesOf(call) is { Count: <= MaxLeaves } leaves) results.TryAdd($"leaves {function} {string.Join(',', leaves)}", Shorten(text));
     }
 
     /// <summary>Adds the exchange of a keyed agent that was a part of a replaced answer.</summary>
@@ -93,13 +97,28 @@ internal sealed class ReplacedCalls(IReadOnlyDictionary<string, string> results)
            select TaskIds.Hash(Encoding.UTF8.GetBytes(Normalize(JsonSerializer.SerializeToElement(value, ChatInput.Json)))),
     ];
 
-    /// <summary>Finds a call that has all values of this one, or whose values this one has.</summary>
-    private string? FindSimilar(FunctionCallContent call, Func<string, bool> exists)
+    /// <summary>The values inside of all records and lists, without the names of their fields.</summary>
+    private static HashSet<string> LeavesOf(FunctionCallContent call)
     {
-        var values = ValuesOf(call);
+        return [.. Find(JsonSerializer.SerializeToElement(call.Arguments ?? NoArguments, ChatInput.Json))];
+
+        static IEnumerable<string> Find(JsonElement json) => json.ValueKind switch
+        {
+            JsonValueKind.Object => json.EnumerateObject().SelectMany(field => Find(field.Value)),
+            JsonValueKind.Array => json.EnumerateArray().SelectMany(Find),
+            _ => [TaskIds.Hash(Encoding.UTF8.GetBytes(Normalize(json)))],
+        };
+    }
+
+    /// <summary>Finds a call that has all values of this one, or whose values this one has.</summary>
+    private string? FindSimilar(FunctionCallContent call, Func<string, bool> exists) =>
+        FindSimilar("like", ValuesOf(call), call, exists) ?? FindSimilar("leaves", LeavesOf(call), call, exists);
+
+    private string? FindSimilar(string kind, HashSet<string> values, FunctionCallContent call, Func<string, bool> exists)
+    {
         foreach (var (key, result) in results)
         {
-            if (key.Split(' ') is not ["like", var function, var list] || (function != call.Name && exists(function))) continue;
+            if (key.Split(' ') is not [var itsKind, var function, var list] || itsKind != kind || (function != call.Name && exists(function))) continue;
             var earlier = list.Split(',', StringSplitOptions.RemoveEmptyEntries);
             if (values.Count == 0 || earlier is [] ? function == call.Name : values.IsSubsetOf(earlier) || values.IsSupersetOf(earlier)) return result;
         }
