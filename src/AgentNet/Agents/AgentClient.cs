@@ -105,7 +105,7 @@ public sealed class AgentClient(AgentRegistry registry, AgentRegions regions, Ag
         if (await TryScaleAsync(pool, size, isForNodes: false, cancellationToken) is { } refusal) throw new AgentNetException(refusal);
     }
 
-    /// <summary>Takes back the size that <see cref="ScaleAsync"/> has set. Returns the size that the pool has for now.</summary>
+    /// <summary>Takes back the size that <see cref="ScaleAsync"/> has set. Returns the size that the pool then has.</summary>
     internal async Task<int> ResetSizeAsync(string pool, CancellationToken cancellationToken)
     {
         CheckPool(pool);

@@ -76,7 +76,8 @@ internal sealed class ExchangeClient(ExchangeServices exchanges, AgentLookup age
     public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, CancellationToken cancellationToken) =>
         FollowAsync(taskId, isOwnCall: false, sent: null, skipsPieces: false, cancellationToken);
 
-    public IAsyncEnumerable<ExchangeUpdate> FollowAsync(string taskId, bool isOwnCall, SubmittedTask? sent, bool skipsPieces, CancellationToken cancellationToken) =>
+    public IAsyncEnumerable<ExchangeUpdate> FollowAsync(
+        string taskId, bool isOwnCall, SubmittedTask? sent, bool skipsPieces, CancellationToken cancellationToken) =>
         new ExchangeReader(exchanges, questions, taskId, isOwnCall) { Sent = sent, SkipsPieces = skipsPieces }.ReadAsync(cancellationToken);
 
     /// <summary>Returns the file that an update refers to.</summary>
