@@ -169,8 +169,9 @@ internal sealed class PlainTextSearch(IServiceProvider services) : IHostedServic
                 if (reader.TokenType == JsonTokenType.String) AddSecret(ToText(reader.GetString()!));
             }
         }
-        catch (JsonException)
+        catch (Exception binary) when (binary is JsonException or InvalidOperationException)
         {
+            // Random bytes can look like a JSON string that is no UTF-8.
             AddSecret(ToText(content.ToArray()));
         }
     }
