@@ -1,9 +1,11 @@
 using System.Security.Claims;
 using AgentNet.Common.Tenants;
 using AgentNet.People;
+using AgentNet.Tasks.Callers;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Components.Authorization;
 using Microsoft.AspNetCore.Http.Extensions;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
 
@@ -47,6 +49,7 @@ internal sealed class RequestCarrier(IServiceProvider services, ILogger<RequestC
         var work = AgentContext.Ambient!;
         var http = new DefaultHttpContext { User = user, RequestAborted = work.CancellationToken, TraceIdentifier = work.Request.Id };
         http.RequestServices = new CarriedSignIn(caller, work.Request, services);
+        http.Features.GetRequiredFeature<IHttpRequestFeature>().Headers = new CarriedHeaders(services.GetRequiredService<CallerContexts>().WarnOfHeader);
         http.Request.Headers.Authorization = caller.Tokens?.GetValueOrDefault(HeaderNames.Authorization);
         if (caller.Site is null) return http;
 

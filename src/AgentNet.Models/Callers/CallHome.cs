@@ -22,7 +22,7 @@ internal sealed record CallHome(DurableService Service, IServiceProvider Provide
     public AgentCall Describe(AIAgent agent, IEnumerable<ChatMessage> messages, AgentSession? session, AgentRunOptions? options, bool isStreamed) =>
         new(agent, Service.Name, [.. messages], session, options, (options as ChatClientAgentRunOptions)?.ChatOptions, isStreamed)
         {
-            IsOwn = true, Scope = IsScoped ? Provider : null,
+            IsOwn = true, IsOfChatClient = Service.Registration.Type == typeof(IChatClient), Scope = IsScoped ? Provider : null,
         };
 
     /// <param name="outer">The agent that has the session of the call, if that is another one.</param>

@@ -1,9 +1,11 @@
 using System.Reflection;
+using System.Text;
 using System.Text.Json;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Runs;
 using AgentNet.Messages;
+using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using Microsoft.Agents.AI;
 
@@ -16,6 +18,7 @@ namespace AgentNet.Models.Callers;
 /// <param name="outer">Set if the session is that of an agent around a durable chat client, which keeps its history itself.</param>
 internal sealed class OwnSession(CallerRunServices services, AgentCall call, AIAgent? outer)
 {
+    private const int MaxClosedRuns = 32;
     private const BindingFlags OwnFields = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     private readonly AgentSession? _session = call.Session;
@@ -59,6 +62,8 @@ internal sealed class OwnSession(CallerRunServices services, AgentCall call, AIA
         else if (outer is not null) StateBags.Apply(outcome.State, _session.StateBag);
         else await TryTakeInAsync(taskId, outcome);
     }
+
+    private static string HashOf(string taskId) => TaskIds.Hash(Encoding.UTF8.GetBytes(taskId));
 
     /// <summary>Looks at the runs that have returned before their end. Returns the ids of those whose messages it adds as missed.</summary>
     private async Task<string[]> CatchUpAsync(CallerInput.OwnCall own, CancellationToken stop)
@@ -105,7 +110,8 @@ internal sealed class OwnSession(CallerRunServices services, AgentCall call, AIA
             var isBlank = Note.LastRun is null && history.Count == 0;
             if (!isBlank && FindVersion() != basis.Version)
             {
-                if (call.Token is null) NoteOpen(taskId);
+                // The session may never have heard of the run, if the application died before it could save the session.
+                if (call.Token is null || !Note.Closed.Contains(HashOf(taskId))) NoteOpen(taskId);
                 return false;
             }
 
@@ -128,7 +134,11 @@ internal sealed class OwnSession(CallerRunServices services, AgentCall call, AIA
     private SortedDictionary<string, JsonElement> ReadHistory(AgentSession session) =>
         StateBags.Read(session.StateBag, StateBags.KeysOf(session.StateBag).Except(_historyKeys));
 
-    private void Close(params string[] taskIds) => SessionNote.Update(_session, note => note with { Open = [.. note.Open.Except(taskIds)] });
+    private void Close(params string[] taskIds) => SessionNote.Update(_session, note => note with
+    {
+        Open = [.. note.Open.Except(taskIds)],
+        Closed = [.. note.Closed.Union(taskIds.Select(HashOf)).TakeLast(MaxClosedRuns)],
+    });
 
     private void NoteUntrusted(IEnumerable<string>? sources) =>
         SessionNote.Update(_session, note => note with { Untrusted = [.. note.Untrusted.Union(sources ?? [])] });

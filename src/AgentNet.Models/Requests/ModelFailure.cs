@@ -24,7 +24,7 @@ internal static class ModelFailure
         { Kind: RefusalKind.NoCredit } => Refused(error, "Add credit, or raise the spending limit of the account."),
         { Kind: RefusalKind.Filtered } => Refused(error, "Ask in other words."),
         { IsAboutModel: true } => Refused(error, $"Correct its Name and Endpoint in the section {ModelOptions.Section} of the configuration."),
-        { Kind: RefusalKind.Invalid } => Refused(error, $"Correct its settings in the section {ModelOptions.Section} of the configuration."),
+        { Kind: RefusalKind.Invalid } => Refused(error, $"Correct the settings of its client, for example in the section {ModelOptions.Section}."),
         { Wait: { } wait } refusal =>
             new TaskPostponedException(wait, $"The language model allows no more requests for {wait.TotalSeconds:0} s{DetailsOf(refusal)}."),
         _ when IsOfClient(error) => new AgentNetException("model-failed", $"The language model gave no answer: {Describe(error)}. The node's log shows where."),

@@ -102,6 +102,14 @@ public sealed class CarriedCallerTests(CallerNode node) : IClassFixture<CallerNo
         (await RefusedAsync("person-required", node.InRequestAsync("nameless", _ => Tasks.CallAsync<string>("keyed", "a")))).ShouldContain("CurrentPerson.Use");
 
     [Fact]
+    public async Task The_log_names_a_header_that_a_tool_misses_after_a_crash()
+    {
+        var v = new Visit(node, "durable") { DiesAt = 1 };
+        await v.RunAsync(async () => (await v.AskAsync("header")).Text.ShouldBe("Well, ."));
+        node.Log.Text.ShouldContain("looked up the header X-User");
+    }
+
+    [Fact]
     public async Task A_carrier_refreshes_claims_after_a_wait()
     {
         var v = new Visit(node, "durable");

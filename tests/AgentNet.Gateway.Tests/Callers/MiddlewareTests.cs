@@ -92,6 +92,7 @@ public sealed class MiddlewareTests(CallerNode node) : IClassFixture<CallerNode>
             await v.RunAsync(async () => await v.Agent.RunAsync(new ChatMessage(ChatRole.User, "pay") { MessageId = "1" }, await v.Agent.CreateSessionAsync()));
 
         v.Effects.ShouldBe(["pay", "pay"]);
+        node.Log.Text.ShouldContain("a MessageId has fewer than 16 characters");
     }
 
     private sealed record Bill(int Total);

@@ -35,6 +35,7 @@ internal sealed partial class Visit
             Tool("desk", () => scope.GetRequiredService<CallerNode.Desk>().Number),
             Tool("role", () => $"{accessor.HttpContext!.User.IsInRole("staff")} at {accessor.HttpContext.Request.Host.Host}"),
             Tool("email", () => accessor.HttpContext!.User.FindFirstValue("email")),
+            Tool("header", () => $"{accessor.HttpContext!.Request.Headers["X-User"]}"),
             Tool("read", () => State.GetValue<string>("color")),
             Tool("write", () => Put("size", "large")),
             Tool("add", () => Put("basket", (List<string>)[.. State.GetValue<List<string>>("basket")!, "pear"])),

@@ -12,10 +12,13 @@ internal sealed record AgentCall(
     AIAgent Agent, string Capability, List<ChatMessage> Messages, AgentSession? Session, AgentRunOptions? Options, ChatOptions? Chat, bool IsStreamed)
 {
     // Shorter ids may recur in another chat, whose message would then get the first one's answer.
-    private const int MinUniqueIdLength = 16;
+    public const int MinUniqueIdLength = 16;
 
     /// <summary>Whether the agent is the application's own, and no keyed agent of the network.</summary>
     public bool IsOwn { get; init; }
+
+    /// <summary>Whether the agent only stands for a chat client, which has no tools but those of the call.</summary>
+    public bool IsOfChatClient { get; init; }
 
     /// <summary>The services of the caller, if the agent is a scoped one.</summary>
     public IServiceProvider? Scope { get; init; }
@@ -43,11 +46,14 @@ internal sealed record AgentCall(
         && ((last.Contents.Any(content => content is ToolApprovalResponseContent) && (Session is not null || Messages.Exists(one => one.MessageId != null)))
             || last.MessageId?.Length >= MinUniqueIdLength);
 
-    /// <summary>What a retry has in common with this call even after an update of the call site's instructions or tools, or null.</summary>
-    public object? UniqueMessage => Chat?.Tools?.Any(tool => tool is AIFunction) == true
-        && Messages is [.., { MessageId.Length: >= MinUniqueIdLength } last] && last.Role == ChatRole.User ? new { last.MessageId, last.Contents } : null;
+    public bool HasShortId => Messages is [.., { MessageId.Length: > 0 and < MinUniqueIdLength } last] && last.Role == ChatRole.User;
 
     private bool? AllowsBackground => Options?.AllowBackgroundResponses ?? Chat?.AllowBackgroundResponses;
+
+    /// <summary>Returns what a retry has in common with this call even if it has other options or another history, or null.</summary>
+    /// <param name="isOfUser">Code without a user may send one message to the sessions of many customers, which must not share results.</param>
+    public object? FindUniqueMessage(bool isOfUser) => ((isOfUser && !IsOfChatClient) || Chat?.Tools?.Any(tool => tool is AIFunction) == true)
+        && Messages is [.., { MessageId.Length: >= MinUniqueIdLength } last] && last.Role == ChatRole.User ? new { last.MessageId, last.Contents } : null;
 
     /// <summary>Returns what is equal in a repeated request, which may have other times.</summary>
     public static byte[] Identify(ChatInput input)

@@ -145,7 +145,14 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
         exchange.Request.UsesResults = false;
         exchange.Request.Caller = services.Callers.Write(new TaskRequest { Id = _tenant.EnterNew("run"), Person = _tenant.Person }, caller);
 
-        var message = call.UniqueMessage is { } unique ? services.Submitter.Hash(new { call.Capability, _tenant.Mark, caller.Values, unique }) : "";
+        if (call.HasShortId)
+        {
+            services.WarnOnce(
+                call.Capability, "invalid-request", $"a MessageId has fewer than {AgentCall.MinUniqueIdLength} characters, so a retry runs again. Use a GUID.");
+        }
+
+        var unique = call.FindUniqueMessage(isOfUser: _tenant.Person != "");
+        var message = unique is not null ? services.Submitter.Hash(new { call.Capability, _tenant.Mark, caller.Values, unique }) : "";
         _sent = await services.Submitter.SubmitAsync(exchange, message, services.Submitter.Hash(new { request, session }), call.HasId, Begin, stop);
         _stopsTask &= _sent is not null;
         return new TaskRequest { Id = Answer.Position.TaskId, Agent = exchange.Request.Agent };

@@ -33,7 +33,7 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
     }
 
     /// <summary>Submits a run, unless it repeats one. Returns null if it does.</summary>
-    /// <param name="message">The hash of <see cref="AgentCall.UniqueMessage"/>, or empty. Its other runs count as earlier tries.</param>
+    /// <param name="message">The hash of <see cref="AgentCall.FindUniqueMessage"/>, or empty. Its other runs count as earlier tries.</param>
     /// <param name="hasId">Whether the caller has identified its message. Any other one only joins an equal run that is paused.</param>
     /// <param name="announce">Gets the id before the task can begin.</param>
     public async Task<SubmittedTask?> SubmitAsync(
@@ -50,8 +50,18 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
             return null;
         }
 
-        if (earlier.Any(task => task is { PausedSince: > 0, EndedAt: 0, IsUndoing: false }))
-            throw new AgentNetException("duplicate-id", "This message waits already, in a run with other options. Attach to that run, or use a new MessageId.");
+        if (earlier.Any(task => task is { PausedSince: > 0, EndedAt: 0, IsUndoing: false })) throw WaitsAlready();
+
+        // Two runs of a message at once would both make its remaining calls.
+        if (hasId && earlier.FirstOrDefault(task => task is { EndedAt: 0, IsUndoing: false }) is { } running)
+        {
+            await foreach (var update in exchanges.FollowAsync(running.Request.Id, isOwnCall: false, sent: null, skipsPieces: true, stop))
+                if (update is ExchangeUpdate.Paused) throw WaitsAlready();
+
+            await Tasks.WaitAsync(running.Request.Id, stop);
+            return await SubmitAsync(exchange, message, hash, hasId, announce, stop);
+        }
+
         if (hasId && earlier.Count > 0) exchange = exchange with { Input = exchange.Input with { ReplacedCalls = await ReadCallsAsync(earlier, stop) } };
         for (var number = 1; ; number++)
         {
@@ -112,6 +122,9 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
     public async Task<TaskInfo?> FindOwnAsync(string id, CancellationToken stop) => IsOwnId(id)
         && await Retry.WhileUnavailableAsync(() => Tasks.FindAsync(new FindTasks { Ids = { id }, Limit = 1 }, stop), stop) is [var task]
         && task.Request.Person == Tenant.Current.Person ? task : null;
+
+    private static AgentNetException WaitsAlready() =>
+        new("duplicate-id", "This message waits already, in a run with other options or another history. Attach to that run, or use a new MessageId.");
 
     private static bool IsOwnId(string id) => !id.Contains('~') && TaskRequestRules.IsValidId(id);
 

@@ -22,6 +22,9 @@ internal sealed record SessionNote
     /// <summary>The runs that it has not taken in yet, oldest first.</summary>
     public string[] Open { get; init; } = [];
 
+    /// <summary>The hashes of the newest runs that it has taken in or given up, oldest first. A page may attach to these again.</summary>
+    public string[] Closed { get; init; } = [];
+
     public string[] Untrusted { get; init; } = [];
 
     /// <summary>The hashes of the values of the state bag that the thread of a keyed agent has.</summary>

@@ -107,6 +107,16 @@ internal sealed class CallerContexts(
         };
     }
 
+    public void WarnOfHeader(string name)
+    {
+        if (!_reported.TryAdd($"header {name}", true)) return;
+
+        logger.LogWarning(
+            "A task has looked up the header {Header}, which is not stored with tasks ({Code}). If its code needs the value, add an ICallerCarrier.",
+            name,
+            NotCarried);
+    }
+
     private static bool IsOfCaller(TaskRequest task)
     {
         var tenant = Tenant.Current;

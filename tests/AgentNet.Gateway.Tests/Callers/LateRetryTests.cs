@@ -1,0 +1,80 @@
+using System.Text.RegularExpressions;
+using Microsoft.Agents.AI;
+using Microsoft.Extensions.AI;
+
+namespace AgentNet.Gateway.Tests.Callers;
+
+/// <summary>The application has died before it could save a session, and the user writes another message before they ask for the lost answer.</summary>
+[NotUnder(Profile.SecondTenant, "Each visit has a new user.")]
+public sealed class LateRetryTests(CallerNode node) : IClassFixture<CallerNode>
+{
+    [Theory]
+    [InlineData("durable")]
+    [InlineData("client")]
+    [InlineData("keyed")]
+    public async Task A_retry_after_another_message_repeats_no_call(string wiring)
+    {
+        var v = new Visit(node, wiring);
+        await v.RunAsync(async () =>
+        {
+            await v.Agent.RunAsync(WithId(v, "pay"), await v.Agent.CreateSessionAsync());
+
+            var saved = await v.Agent.CreateSessionAsync();
+            await v.AskAsync("hello", saved);
+            (await v.Agent.RunAsync(WithId(v, "pay"), saved)).Text.ShouldEndWith("pay done.");
+        });
+
+        v.Effects.ShouldBe(["pay"]);
+    }
+
+    [Fact]
+    public async Task Such_a_retry_waits_for_the_first_run()
+    {
+        var (begun, end) = (new TaskCompletionSource(), new TaskCompletionSource<object?>());
+        var v = new Visit(node, "durable") { Custom = _ => begun.TrySetResult() ? end.Task : Task.FromResult<object?>("again") };
+        await v.RunAsync(async () =>
+        {
+            var first = v.Agent.RunAsync(WithId(v, "custom pay"), await v.Agent.CreateSessionAsync());
+            await begun.Task;
+
+            var saved = await v.Agent.CreateSessionAsync();
+            await v.AskAsync("hello", saved);
+            var retry = v.Agent.RunAsync(WithId(v, "custom pay"), saved);
+
+            // A retry that does not wait has begun by the end of another whole run.
+            await v.AskAsync("hello");
+            end.SetResult("slow");
+            (await Task.WhenAll(first, retry)).ShouldAllBe(answer => answer.Text.Contains("slow, "));
+        });
+
+        v.Effects.ShouldBe(["pay"]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_session_has_the_run_once_however_often_a_page_attaches_later(bool wasSaved)
+    {
+        var v = new Visit(node, "durable");
+        await v.RunAsync(async () =>
+        {
+            var session = await v.Agent.CreateSessionAsync();
+            ResponseContinuationToken? token = null;
+            await foreach (var update in v.Agent.RunStreamingAsync("pay", session)) token ??= update.ContinuationToken;
+            if (!wasSaved) session = await v.Agent.CreateSessionAsync();
+
+            for (var reloads = 0; reloads < 2; reloads++)
+            {
+                await v.AskAsync("hello", session);
+                (await v.Agent.RunAsync(session, new() { ContinuationToken = token })).Text.ShouldBe("Well, pay done.");
+                session = await v.Agent.DeserializeSessionAsync(await v.Agent.SerializeSessionAsync(session));
+            }
+
+            await v.AskAsync("thanks", session);
+        });
+
+        Regex.Count(v.Events[^1], "Well, pay done").ShouldBe(1, v.Events[^1]);
+    }
+
+    private static ChatMessage WithId(Visit v, string text) => new(ChatRole.User, text) { MessageId = v.User };
+}
