@@ -84,7 +84,7 @@ internal static class Growth
 
     public static TaskRequest WithInput(TaskRequest task)
     {
-        task.Input = PayloadStore.ToInline("\"hello\""u8.ToArray());
+        task.Input ??= PayloadStore.ToInline("\"hello\""u8.ToArray());
         return task;
     }
 }

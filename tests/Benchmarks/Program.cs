@@ -6,7 +6,8 @@ const string Usage = """
       dotnet run -c Release --project tests/Benchmarks -- COMMAND
 
     Commands:
-      page CONNECTION                      runs all commands of that page, and writes their figures into it
+      page CONNECTION [HEADING]            runs all commands of that page, or of one section, and writes their figures into it
+      story NAME... [OPTIONS]              runs stories of tests/Cluster, and prints their figures
       rates|durable|rounds [--postgres CONNECTION]
       turns [SECONDS] [--postgres CONNECTION]
       chats USERS [--postgres CONNECTION]
@@ -14,6 +15,7 @@ const string Usage = """
       network CONNECTION|replicated
       curve CONNECTION
       agents|conversations|tasks|sleepers|nodes|joins|tenants|reports|orders|check NUMBER
+      copies NUMBER CONNECTION
       sleepers NUMBER --signals
       orders NUMBER --awake
       nodes 10..110 --load|--freeze CONNECTION
@@ -24,7 +26,9 @@ const string Usage = """
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
 var command = args switch
 {
-    ["page", var connection] => BenchmarkPage.WriteAsync(connection),
+    ["page", var connection] => BenchmarkPage.WriteAsync(connection, heading: null),
+    ["page", var connection, var heading] => BenchmarkPage.WriteAsync(connection, heading),
+    ["story", _, ..] => Programs.PrintStoriesAsync(args[1..]),
     [] or ["rates"] => InFolderAsync(folder => TaskRates.MeasureAsync(folder, postgres: null)),
     ["rates", "--postgres", var connection] => InFolderAsync(folder => TaskRates.MeasureAsync(folder, connection)),
     ["network", var connection] => InFolderAsync(folder => TaskRates.MeasureNetworkAsync(folder, connection)),
@@ -48,6 +52,7 @@ var command = args switch
     ["orders", var count, "--awake"] => WithCount(count, (folder, orders) => WaitingOrders.MeasureAsync(folder, orders, sleeps: false)),
     ["check", var count] => WithCount(count, CheckedOrders.MeasureAsync),
     ["reports", var count] => WithCount(count, CostReports.MeasureAsync),
+    ["copies", var count, var connection] => WithCount(count, (folder, tasks) => StoreCopies.MeasureAsync(folder, tasks, connection)),
     ["tenants", var count] => WithCount(count, (_, tenants) => Task.Run(() => TenantRate.Compare(tenants))),
     ["curve", var connection] => InFolderAsync(folder => ScalingCurve.MeasureAsync(folder, connection)),
     ["joins", var count] => WithCount(count, JoiningNodes.MeasureAsync),
@@ -67,6 +72,8 @@ var command = args switch
     ["join", var folder, var seed, var running, var count] =>
         ManyNodes.JoinAsync(folder, seed, int.Parse(running, CultureInfo.InvariantCulture), int.Parse(count, CultureInfo.InvariantCulture)),
     ["host", var folder, ..] => BusyNodes.HostAsync(folder, args.ElementAtOrDefault(2)),
+    ["move-out", var folder, var connection] => Task.Run(() => StoreCopies.Move(folder, from: null, to: connection)),
+    ["move-back", var folder, var connection] => Task.Run(() => StoreCopies.Move(folder, from: connection, to: null)),
     ["shop", var folder] => WaitingOrders.HostAsync(folder),
     ["checked-shop", var folder] => CheckedOrders.HostAsync(folder),
     ["chat-host", var model, var store, ..] => ChatHost.RunAsync(model, store, args.ElementAtOrDefault(3)),

@@ -20,14 +20,17 @@ var seed = new Option<int?>("--seed") { Description = "Repeats the choices of a 
 var keep = new Option<bool>("--keep") { Description = "Keeps logs and databases even if no story fails." };
 var builds = new Option<DirectoryInfo>("--builds") { Description = "Keeps the builds of earlier releases in this folder, for the next run." };
 var replicated = new Option<bool>("--replicated") { Description = "Runs the stories on nodes that store everything themselves. Those that need PostgreSQL or a fourth node fail." };
+var setup = new Option<Setup?>("--setup") { Description = "Runs only the stories with this setup of nodes." };
+var figures = new Option<bool>("--figures") { Description = "Judges no times. Only the figures of docs/benchmarks.md go to standard output." };
 var command = new RootCommand("Kills, freezes and cuts off nodes while clients use them, and judges what the clients saw.")
 {
-    part, name, large, faults, seed, keep, builds, replicated,
+    part, name, large, faults, seed, keep, builds, replicated, setup, figures,
 };
 command.SetAction(async (options, stop) =>
 {
     var stories = options.GetValue(part) is { } partName ? Story.Parts[partName] : Story.All;
     if (options.GetValue(name) is { Length: > 0 } names) stories = [.. stories.Where(story => names.Contains(story.Name))];
+    if (options.GetValue(setup) is { } chosenSetup) stories = [.. stories.Where(story => story.Setup == chosenSetup)];
     if (options.GetValue(large)) stories = [.. stories.Select(story => story with { IsLarge = true })];
     if (options.GetValue(replicated))
     {
@@ -37,13 +40,14 @@ command.SetAction(async (options, stop) =>
 
     if (stories.Count == 0)
     {
-        Console.Error.WriteLine("This part has none of these stories. Leave out --part.");
+        Console.Error.WriteLine("This part or setup has none of these stories. Leave out --part and --setup.");
         return 2;
     }
 
     var isGate = options.GetValue(part) == "gate";
     var chosenSeed = options.GetValue(seed) ?? (isGate ? 1 : Random.Shared.Next(1000));
-    WaitLimit.IgnoresTimes = !Story.JudgesTimes(options.GetValue(part));
+    WaitLimit.IgnoresTimes = options.GetValue(figures) || !Story.JudgesTimes(options.GetValue(part));
+    if (options.GetValue(figures)) Figures.Separate();
 
     // Other users need access to the folder, since PostgreSQL runs as another user.
     var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"agentnet-cluster-{Path.GetRandomFileName()}"));

@@ -17,12 +17,13 @@ internal sealed class BenchmarkPage(NpgsqlConnection server, string connection)
     // A run that was interrupted continues with these outputs, if the product's build is the same.
     private static readonly string Outputs = $".artifacts/benchmarks/{Product.ManifestModule.ModuleVersionId}";
 
-    public static async Task WriteAsync(string connection)
+    /// <param name="heading">The only section to measure; null for all.</param>
+    public static async Task WriteAsync(string connection, string? heading)
     {
         if (Product.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration != "Release")
             throw new InvalidOperationException("The page has the figures of a Release build: use dotnet run -c Release.");
 
-        var commands = PageText.FindCommands(await File.ReadAllTextAsync(Page));
+        var commands = PageText.FindCommands(PageText.FindSection(await File.ReadAllTextAsync(Page), heading));
         await using var server = new NpgsqlConnection(connection);
         await server.OpenAsync();
         Directory.CreateDirectory(Outputs);
@@ -34,7 +35,9 @@ internal sealed class BenchmarkPage(NpgsqlConnection server, string connection)
             outputs[command] = await page.ReadOrRunAsync(command);
         }
 
-        await File.WriteAllTextAsync(Page, PageText.Fill(await File.ReadAllTextAsync(Page), outputs, DescribeMachine(server)));
+        var text = await File.ReadAllTextAsync(Page);
+        var section = PageText.FindSection(text, heading);
+        await File.WriteAllTextAsync(Page, text.Replace(section, PageText.Fill(section, outputs, DescribeMachine(server))));
         Console.WriteLine($"Wrote {Page}. To measure this build again, delete the outputs in {Outputs}.");
     }
 

@@ -10,6 +10,12 @@ internal static partial class PageText
 {
     private const string PageCommand = "page CONNECTION";
 
+    /// <summary>Returns the section with this heading of the second level, or the whole page for null.</summary>
+    public static string FindSection(string page, string? heading) => heading is null
+        ? page
+        : page.Split("\n## ").FirstOrDefault(section => section.StartsWith($"{heading}\n", StringComparison.Ordinal))
+            ?? throw new ArgumentException($"The page has no heading '## {heading}'.");
+
     public static List<string> FindCommands(string page) =>
     [
         .. Output.Matches(page).Concat(Table.Matches(page))

@@ -8,20 +8,13 @@ internal static class KillStory
 {
     private const int LongTasks = 60;
 
-    public static async Task KillNodeAsync(Stage stage)
-    {
-        var ranAgainAfter = await KillAsync(stage, await stage.FindOtherAsync());
-        stage.Time("its tasks ran again after", ranAgainAfter, promisedSeconds: 5);
-    }
+    public static async Task KillNodeAsync(Stage stage) => await KillAsync(stage, await stage.FindOtherAsync(), "another node", promisedSeconds: 5);
 
-    public static async Task KillCoordinatorAsync(Stage stage)
-    {
-        var ranAgainAfter = await KillAsync(stage, await stage.Cluster.FindCoordinatorAsync());
-        stage.Time("its tasks ran again after", ranAgainAfter, promisedSeconds: 8);
-    }
+    public static async Task KillCoordinatorAsync(Stage stage) =>
+        await KillAsync(stage, await stage.Cluster.FindCoordinatorAsync(), "the coordinator's node", promisedSeconds: 8);
 
-    /// <summary>Returns how long it took until the last of its tasks ran on another node.</summary>
-    private static async Task<TimeSpan> KillAsync(Stage stage, NodeProcess victim)
+    /// <param name="promisedSeconds">The time until the last of its tasks runs on another node.</param>
+    private static async Task KillAsync(Stage stage, NodeProcess victim, string role, double promisedSeconds)
     {
         var traffic = stage.StartTraffic();
         var tasks = Enumerable.Range(0, LongTasks).Select(_ => TestTask.Sleep(stage.NextId(), 5000)).ToList();
@@ -36,9 +29,13 @@ internal static class KillStory
         await traffic.StopAsync();
 
         var again = ended.Where(task => task.Attempts.Count > 1).ToList();
+        var ranAgainAfter = again.Select(task => task.Attempts[^1].StartedAt!.Value.UtcDateTime).DefaultIfEmpty(killedAt).Max() - killedAt;
+        var acceptedAfter = await stage.AcceptedAgainAfterAsync(killedAt);
         stage.Tell($"{victim.Name} killed with {again.Count} long tasks");
-        stage.Time("accepted again after", await stage.AcceptedAgainAfterAsync(killedAt), promisedSeconds: 3);
+        stage.Time("accepted again after", acceptedAfter, promisedSeconds: 3);
         stage.Tell($"slowest acceptance {stage.Client.SlowestAcceptance.TotalSeconds:0.0} s");
-        return again.Select(task => task.Attempts[^1].StartedAt!.Value.UtcDateTime).DefaultIfEmpty(killedAt).Max() - killedAt;
+        stage.Time("its tasks ran again after", ranAgainAfter, promisedSeconds);
+        Figures.Print($"{role} is killed: a new task is accepted", acceptedAfter);
+        if (again.Count > 0) Figures.Print($"{role} is killed: all its tasks run again", ranAgainAfter);
     }
 }

@@ -27,7 +27,10 @@ internal static class PoisonStory
         stage.Expect(first.Any(node => node.IsRunning), "the message has ended all three nodes");
         stage.Expect(poison.Error == "max-crashes-exceeded", $"the message has ended with '{poison.Error}'");
         stage.Expect(chats.TrueForAll(chat => chat.IsWhole), $"{chats.Count(chat => !chat.IsWhole)} other answers are not whole");
-        stage.Time("longest pause of another answer", chats.Max(chat => chat.LongestPause), promisedSeconds: 30);
+        var pause = chats.Max(chat => chat.LongestPause);
+        stage.Time("longest pause of another answer", pause, promisedSeconds: 30);
+        Figures.Print("crashes until the message failed", $"{crashes}");
+        Figures.Print("longest pause of another answer", pause);
     }
 
     /// <summary>Returns the number of nodes that it has replaced.</summary>

@@ -73,7 +73,6 @@ internal static class SickNodeStory
     private static async Task InfectEachWayAsync(Stage stage, bool isCoordinator)
     {
         using var ward = await stage.OpenWardAsync(nodes: 3);
-        Console.WriteLine($"| {(isCoordinator ? "the coordinator's node" : "another node")} | the node | slowest first word | from 15 s on |");
         foreach (var sickness in Sicknesses)
         {
             var traffic = new ChatTraffic(ward, LongAnswer);
@@ -102,7 +101,7 @@ internal static class SickNodeStory
     {
         var slowest = chats.Where(chat => chat.SentAt >= began + TimeToStepAside).Max(chat => chat.Waited);
         var outcome = sickness.Outcome switch { Outcome.Works => "keeps working", Outcome.StepsAside => "steps aside", _ => "exits" };
-        Console.WriteLine($"| {sickness.Name} | {outcome} | {chats.Max(chat => chat.Waited).TotalSeconds:0.0} s | {slowest.TotalSeconds:0.0} s |");
+        Figures.Print($"{sickness.Name}, and {outcome}", $"{chats.Max(chat => chat.Waited).TotalSeconds:0.0} s, then {slowest.TotalSeconds:0.00} s");
         stage.Time(sickness.Name, slowest, PromisedSeconds);
     }
 

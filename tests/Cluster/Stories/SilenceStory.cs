@@ -82,7 +82,9 @@ internal static class SilenceStory
             await Task.WhenAny([.. submissions, Task.Delay(SubmitInterval)]);
         }
 
-        stage.Time($"{fault}, and accepted again after", DateTime.UtcNow - beganAt, promisedSeconds);
+        var acceptedAfter = DateTime.UtcNow - beganAt;
+        stage.Time($"{fault}, and accepted again after", acceptedAfter, promisedSeconds);
+        Figures.Print($"the coordinator's node is {fault}: a new task is accepted", acceptedAfter);
         await Task.WhenAll(submissions);
         end(victim);
         await stage.ExpectEndAsync(victim, exitCode: 75);

@@ -106,7 +106,7 @@ internal static class StandbyStory
         await active.Postgres.StartAsync();
         await active.StartWaitingAsync($"The standby '{standby.Name}' confirms no writes");
         await active.RunStandbyAsync("disable", exitCode: 2, "standby-behind");
-        await JudgeAsync(stage, before, after, shown);
+        await JudgeAsync(stage, "killed", before, after, shown);
     }
 
     private static async Task SwitchAsync(Stage stage, TestRegion active, TestRegion standby)
@@ -118,7 +118,7 @@ internal static class StandbyStory
         await active.RunStandbyAsync();
 
         var shown = await TakeOverAsync(stage, "planned", before, after);
-        stage.Expect(await JudgeAsync(stage, before, after, shown) == 0, "a planned switch has lost tasks");
+        stage.Expect(await JudgeAsync(stage, "planned", before, after, shown) == 0, "a planned switch has lost tasks");
     }
 
     /// <summary>The price of the lease: the active region stops too, until the standby is back or an operator decides.</summary>
@@ -152,7 +152,8 @@ internal static class StandbyStory
         await before.WaitForMoreAsync(Tasks);
         standby.Link!.Cut();
         var shown = await TakeOverAsync(stage, "cut off", before, after);
-        stage.Expect(await JudgeAsync(stage, before, after, shown) > 0, "the region accepted nothing while it was cut off, so the story proves nothing");
+        var lost = await JudgeAsync(stage, "cut off", before, after, shown);
+        stage.Expect(lost > 0, "the region accepted nothing while it was cut off, so the story proves nothing");
     }
 
     /// <summary>The nodes wake up after the take-over, with requests in their sockets. An operator has promoted the standby without the command.</summary>
@@ -187,19 +188,22 @@ internal static class StandbyStory
         stage.Tell($"{occasion}: the command took {(DateTime.UtcNow - began).TotalSeconds:0.0} s");
 
         await after.WaitForMoreAsync(1);
-        stage.Time("accepted again after", after.Accepted.Min(task => task.At) - began, promisedSeconds: LeaseSeconds + 25);
+        var acceptedAfter = after.Accepted.Min(task => task.At) - began;
+        stage.Time("accepted again after", acceptedAfter, promisedSeconds: LeaseSeconds + 25);
+        Figures.Print($"{occasion}: recovery time", acceptedAfter);
         await after.Region.Cluster.StartAsync();
         return shown;
     }
 
     /// <summary>Returns the number of lost tasks.</summary>
-    private static async Task<int> JudgeAsync(Stage stage, RegionTraffic before, RegionTraffic after, DateTime shown)
+    private static async Task<int> JudgeAsync(Stage stage, string occasion, RegionTraffic before, RegionTraffic after, DateTime shown)
     {
         var (lost, last) = (await before.FindLostAsync(after.Region.Cluster.Nodes[0]), before.Accepted.Max(task => task.At));
         stage.Expect(after.Accepted.All(task => task.At > last), $"two networks: {before.Region.Name} accepted a task after {after.Region.Name} had begun");
         stage.Expect(lost.All(task => task.At >= shown), $"a task is lost that was accepted before {shown:O}, until which the standby was shown as complete");
-        stage.Tell($"lost {lost.Count} of {before.Accepted.Count} tasks");
-        if (lost.Count > 0) stage.Time("those of the last", last - lost.Min(task => task.At), promisedSeconds: LeaseSeconds);
+        var window = last - lost.Select(task => task.At).DefaultIfEmpty(last).Min();
+        stage.Time($"lost {lost.Count} of {before.Accepted.Count} tasks, from the last", window, promisedSeconds: LeaseSeconds);
+        Figures.Print($"{occasion}: lost tasks", lost.Count == 0 ? "none" : $"{lost.Count:n0}, from the last {window.TotalSeconds:0.0} s");
         return lost.Count;
     }
 }

@@ -67,9 +67,10 @@ internal static class WearStory
 
         await traffic.StopAsync();
         PrintTable(downtimes);
-        var percent = 100 - (100.0 * probe.Failures / probe.Requests);
-        stage.Tell($"{downtimes.Count} faults, {percent:0.00} % of {probe.Requests} requests succeeded without a retry");
-        stage.Tell($"{traffic.Tasks} tasks, slowest acceptance {stage.Client.SlowestAcceptance.TotalSeconds:0.0} s");
+        Figures.Print("requests that succeeded without a retry", $"{1 - ((double)probe.Failures / probe.Requests):0.0 %} of {probe.Requests:n0}");
+        Figures.Print("tasks of the other clients", $"{traffic.Tasks:n0}");
+        Figures.Print("their slowest submission", stage.Client.SlowestAcceptance);
+        stage.Tell($"{downtimes.Count} faults");
         stage.Tell($"the database grew by {stage.Postgres.GetMegabytes() - disk} MB");
         stage.Tell($"{lasting.Name} after {(DateTime.UtcNow - began).TotalMinutes:0} minutes: {looks[^1]}");
         stage.Expect(probe.Failures < probe.Requests / 2, $"{probe.Failures} of {probe.Requests} requests have failed");
@@ -99,15 +100,13 @@ internal static class WearStory
         }
     }
 
-    /// <summary>Prints the table of docs/benchmarks.md.</summary>
     private static void PrintTable(List<Downtime> downtimes)
     {
-        Console.WriteLine("| fault | times | mean of seconds lost | most seconds lost | faults in 30 days at 99.95 % |");
-        Console.WriteLine("|---|---|---|---|---|");
+        Figures.Print("fault", "times  mean s lost  most s lost  allowed in 30 days");
         foreach (var kind in downtimes.GroupBy(one => one.Fault, one => one.Seconds).OrderByDescending(kind => kind.Max()))
         {
-            var allowed = kind.Max() == 0 ? "no request failed" : $"{Math.Floor(AllowedDowntime.TotalSeconds / kind.Max()):N0}";
-            Console.WriteLine($"| {kind.Key} | {kind.Count()} | {kind.Average():0.00} | {kind.Max():0.00} | {allowed} |");
+            var allowed = kind.Max() == 0 ? "any number" : $"{Math.Floor(AllowedDowntime.TotalSeconds / kind.Max()):N0}";
+            Figures.Print(kind.Key, $"{kind.Count(),5}  {kind.Average(),11:0.00}  {kind.Max(),11:0.00}  {allowed,18}");
         }
     }
 
@@ -125,7 +124,7 @@ internal static class WearStory
             var early = looks[..third].Average(measure);
             var middle = looks[third..^third].Average(measure);
             var late = looks[^third..].Average(measure);
-            stage.Tell($"{early:0} then {middle:0} then {late:0} {what}");
+            Figures.Print($"{what}, by third of the run", $"{early:0}, {middle:0}, {late:0}");
             stage.Expect(late < early + tolerance, $"{node.Name} grew from {early:0} to {late:0} {what}");
             return (late / middle) - 1;
         }
