@@ -38,7 +38,9 @@ internal static class OverloadStory
         var (answered, refused) = (sent.FindAll(one => one.Outcome == Answered), sent.FindAll(one => one.Outcome == Refused));
         var share = answered.Count(one => one.EndedAt <= Overload) / Overload.TotalSeconds / capacity;
         stage.Tell($"capacity {capacity:0} a second, {answered.Count} answered, {refused.Count} refused, {share:P0} of the capacity");
-        stage.Expect(share >= 0.7, $"the node has done {share:P0} of its capacity");
+
+        // Two rates are comparable only on a quiet machine.
+        stage.Expect(share >= 0.7 || WaitLimit.IgnoresTimes, $"the node has done {share:P0} of its capacity");
         foreach (var (outcome, count) in sent.CountBy(one => one.Outcome).Where(kind => kind.Key is not (Answered or Refused)))
             stage.Expect(false, $"{count} messages got: {outcome}");
         if (refused.Count == 0 || answered.Count == 0) throw new StoryFailedException("the node has not both answered and refused messages");
