@@ -40,7 +40,9 @@ public sealed class AgentActor : ReceivePersistentActor
     private readonly ConversationStore _store;
     private readonly AgentJournal _journal = DependencyResolver.For(Context.System).Resolver.GetService<AgentJournal>();
     private readonly Database _database = DependencyResolver.For(Context.System).Resolver.GetService<Database>();
+    private readonly LoadedThreads _threads = DependencyResolver.For(Context.System).Resolver.GetService<LoadedThreads>();
     private readonly AgentState _state = new();
+    private readonly LoadedThreads.Entry? _loaded;
     private readonly IActorRef? _monitor;
     private readonly InstanceRange? _range;
     private readonly bool _followsNodes;
@@ -70,6 +72,9 @@ public sealed class AgentActor : ReceivePersistentActor
 
         (JournalPluginId, SnapshotPluginId) = AgentPlugins.Of(Context.System);
         RecoverState();
+
+        var self = Self;
+        if (AgentId.IsConversation(id)) _loaded = _threads.Add(() => self.Tell(new Unload()));
 
         // Conversations have no health check of their own: they run the same code as their pool.
         if (_agent?.CheckHealth is not null && !AgentId.IsConversation(id))
@@ -110,6 +115,10 @@ public sealed class AgentActor : ReceivePersistentActor
             if (LastSequenceNr > 0) Sleep();
             else WatchServer();
         });
+
+        // Unlike a poison pill, the second message waits for the writes that other messages have begun meanwhile.
+        Command<Unload>(_ => Context.Parent.Tell(new Akka.Cluster.Sharding.Passivate(new Stop())));
+        Command<Stop>(_ => Context.Stop(Self));
         Command<ScalePool>(Scale);
         Command<RecallValue>(recall => Sender.Tell(new ValueRemembered { Key = recall.Key, Value = _state.Find(recall.Key) }));
         Command<RememberValue>(Remember);
@@ -137,8 +146,16 @@ public sealed class AgentActor : ReceivePersistentActor
 
     private bool IsOutdated => _serverWatch.Token.IsCancellationRequested;
 
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        var isHandled = base.AroundReceive(receive, message);
+        if (_loaded is not null) _threads.Use(_loaded, _snapshotBytes + _journalBytes);
+        return isHandled;
+    }
+
     protected override void PostStop()
     {
+        if (_loaded is not null) _threads.Remove(_loaded);
         _serverWatch.Dispose();
         base.PostStop();
     }
@@ -350,4 +367,8 @@ public sealed class AgentActor : ReceivePersistentActor
     private sealed record Leftovers(IReadOnlyList<string> Names);
 
     private sealed record CutJournal;
+
+    private sealed record Unload;
+
+    private sealed record Stop;
 }

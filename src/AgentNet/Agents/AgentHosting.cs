@@ -21,6 +21,7 @@ internal static class AgentHosting
         .AddSingleton<AgentRegions>()
         .AddSingleton<AgentClient>()
         .AddSingleton<AgentAdmission>()
+        .AddSingleton(provider => new LoadedThreads(provider.GetRequiredService<TimeProvider>(), Heap.Bytes / 8))
         .AddSingleton<NodeHealthCheck>()
         .AddRequiredActor<AgentRegions.Pool>()
         .AddRequiredActor<AgentRegions.Conversations>()
