@@ -41,7 +41,7 @@ internal sealed class OwnSession(CallerRunServices services, AgentCall call, AIA
             : services.Submitter.Hash(new { version, state });
         SessionNote.Update(_session, note => note with { LastRequest = [request, identity] });
 
-        input = input with { Own = own with { Basis = new(version, missed), Untrusted = [.. own.Untrusted.Union(Note.Untrusted)] } };
+        input = input with { Own = own with { Basis = new(version, missed, Note.ClosedCount), Untrusted = [.. own.Untrusted.Union(Note.Untrusted)] } };
         return outer is null
             ? (input with { Session = CallerTurn.Pack(await _agent.SerializeSessionAsync(_session, cancellationToken: stop), _agent) }, identity)
             : (input with { State = StateBags.Compare(new Dictionary<string, JsonElement>(), state) }, identity);
@@ -111,7 +111,7 @@ internal sealed class OwnSession(CallerRunServices services, AgentCall call, AIA
             if (!isBlank && FindVersion() != basis.Version)
             {
                 // The session may never have heard of the run, if the application died before it could save the session.
-                if (call.Token is null || !Note.Closed.Contains(HashOf(taskId))) NoteOpen(taskId);
+                if (call.Token is null || !MayHaveClosed(taskId, basis)) NoteOpen(taskId);
                 return false;
             }
 
@@ -122,6 +122,7 @@ internal sealed class OwnSession(CallerRunServices services, AgentCall call, AIA
             StateBags.Apply(outcome.State, _session.StateBag);
             StateBags.Share(newer.StateBag, _session.StateBag, except: StateBags.KeysOf(isBlank ? _session.StateBag : newer.StateBag).Except(_historyKeys));
             SessionNote.Update(_session, note => note with { LastRun = taskId });
+            if (isBlank) AdoptClosedRuns(newer, basis);
             Close([taskId, .. basis.Missed]);
             return true;
         }
@@ -134,10 +135,22 @@ internal sealed class OwnSession(CallerRunServices services, AgentCall call, AIA
     private SortedDictionary<string, JsonElement> ReadHistory(AgentSession session) =>
         StateBags.Read(session.StateBag, StateBags.KeysOf(session.StateBag).Except(_historyKeys));
 
+    /// <summary>A run counts as closed if so many have followed it that the session would have forgotten it.</summary>
+    private bool MayHaveClosed(string taskId, CallerInput.SessionBasis basis) =>
+        Note.Closed.Contains(HashOf(taskId)) || Note.ClosedCount - basis.ClosedCount > MaxClosedRuns;
+
+    /// <summary>The history of another session has its earlier runs.</summary>
+    private void AdoptClosedRuns(AgentSession other, CallerInput.SessionBasis basis) => SessionNote.Update(_session, note => note with
+    {
+        Closed = [.. SessionNote.Of(other).Closed.Union(note.Closed)],
+        ClosedCount = Math.Max(note.ClosedCount, basis.ClosedCount),
+    });
+
     private void Close(params string[] taskIds) => SessionNote.Update(_session, note => note with
     {
         Open = [.. note.Open.Except(taskIds)],
         Closed = [.. note.Closed.Union(taskIds.Select(HashOf)).TakeLast(MaxClosedRuns)],
+        ClosedCount = note.ClosedCount + taskIds.Select(HashOf).Except(note.Closed).Count(),
     });
 
     private void NoteUntrusted(IEnumerable<string>? sources) =>

@@ -59,8 +59,7 @@ public sealed class LateRetryTests(CallerNode node) : IClassFixture<CallerNode>
         await v.RunAsync(async () =>
         {
             var session = await v.Agent.CreateSessionAsync();
-            ResponseContinuationToken? token = null;
-            await foreach (var update in v.Agent.RunStreamingAsync("pay", session)) token ??= update.ContinuationToken;
+            var token = await StreamAsync(v, "pay", session);
             if (!wasSaved) session = await v.Agent.CreateSessionAsync();
 
             for (var reloads = 0; reloads < 2; reloads++)
@@ -74,6 +73,35 @@ public sealed class LateRetryTests(CallerNode node) : IClassFixture<CallerNode>
         });
 
         Regex.Count(v.Events[^1], "Well, pay done").ShouldBe(1, v.Events[^1]);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(33, false)]
+    [InlineData(33, true)]
+    public async Task Attaching_to_an_earlier_run_does_not_add_it_again(int laterRuns, bool isNewSession)
+    {
+        var v = new Visit(node, "durable");
+        await v.RunAsync(async () =>
+        {
+            var session = await v.Agent.CreateSessionAsync();
+            var first = await StreamAsync(v, "pay", session);
+            var last = first;
+            for (var number = 0; number < laterRuns; number++) last = await StreamAsync(v, "hello", session);
+            if (isNewSession) await v.Agent.RunAsync(session = await v.Agent.CreateSessionAsync(), new() { ContinuationToken = last });
+
+            (await v.Agent.RunAsync(session, new() { ContinuationToken = first })).Text.ShouldBe("Well, pay done.");
+            await v.AskAsync("thanks", session);
+        });
+
+        Regex.Count(v.Events[^1], "Well, pay done").ShouldBe(1, v.Events[^1]);
+    }
+
+    private static async Task<ResponseContinuationToken?> StreamAsync(Visit v, string text, AgentSession session)
+    {
+        ResponseContinuationToken? token = null;
+        await foreach (var update in v.Agent.RunStreamingAsync(text, session)) token ??= update.ContinuationToken;
+        return token;
     }
 
     private static ChatMessage WithId(Visit v, string text) => new(ChatRole.User, text) { MessageId = v.User };

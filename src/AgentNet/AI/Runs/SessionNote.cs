@@ -25,6 +25,9 @@ internal sealed record SessionNote
     /// <summary>The hashes of the newest runs that it has taken in or given up, oldest first. A page may attach to these again.</summary>
     public string[] Closed { get; init; } = [];
 
+    /// <summary>The number of all runs that it has closed, including those that it no longer lists.</summary>
+    public int ClosedCount { get; init; }
+
     public string[] Untrusted { get; init; } = [];
 
     /// <summary>The hashes of the values of the state bag that the thread of a keyed agent has.</summary>

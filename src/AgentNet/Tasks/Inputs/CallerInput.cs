@@ -23,7 +23,8 @@ internal sealed record CallerInput
 
     /// <param name="Version">The version of the session with which a run has begun.</param>
     /// <param name="Missed">The ids of the earlier runs that it adds to the history.</param>
-    public sealed record SessionBasis(string Version, string[] Missed);
+    /// <param name="ClosedCount">The number of runs that the session had taken in or given up by then.</param>
+    public sealed record SessionBasis(string Version, string[] Missed, int ClosedCount = 0);
 
     /// <summary>A call of the application's own agent or chat client. The application keeps its history, so it has no thread.</summary>
     /// <param name="Messages">All messages with their files. The transcript gets only the text of the last one.</param>
