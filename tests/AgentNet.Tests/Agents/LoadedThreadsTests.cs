@@ -1,4 +1,9 @@
 using AgentNet.Agents;
+using AgentNet.Messages;
+using AgentNet.Tasks;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Hosting;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AgentNet.Tests.Agents;
@@ -41,6 +46,31 @@ public sealed class LoadedThreadsTests
         _clock.Advance(TimeSpan.FromSeconds(10));
         for (var number = 0; number < 10; number++) _threads.Remove(Load($"{number}"));
         _unloaded.ShouldBeEmpty();
+    }
+
+    [Fact]
+    [Trait("Speed", "Slow")]
+    public async Task An_unloaded_thread_continues_with_its_history()
+    {
+        await using var cluster = await LocalCluster.StartAsync(1, net => net.AddAgent("counter", "count", (int _, TaskContext task) => task.History.Count));
+        var (tasks, threads) = (cluster.Get<TaskClient>(), cluster.Get<LoadedThreads>());
+        var region = cluster.Get<IRequiredActor<AgentRegions.Conversations>>().ActorRef;
+        var turn = new TaskRequest { Capability = "count", Agent = "counter@one", Input = Payload.FromObject(0) };
+        await tasks.RunAsync(turn.Clone());
+        (await CountLoadedAsync()).ShouldBe(1);
+
+        await Wait.UntilAsync(async () =>
+        {
+            var huge = threads.Add(() => { });
+            threads.Use(huge, stateBytes: 1L << 50);
+            threads.Remove(huge);
+            return await CountLoadedAsync() == 0;
+        });
+
+        (await tasks.RunAsync(turn.Clone())).Result.ShouldBe(Payload.FromObject(1));
+
+        async Task<int> CountLoadedAsync() =>
+            (await region.Ask<CurrentShardRegionState>(GetShardRegionState.Instance)).Shards.Sum(shard => shard.EntityIds.Count);
     }
 
     private LoadedThreads.Entry Load(string name, long stateBytes = 0)
