@@ -16,6 +16,7 @@ internal static class KillStory
     /// <param name="promisedSeconds">The time until the last of its tasks runs on another node.</param>
     private static async Task KillAsync(Stage stage, NodeProcess victim, string role, double promisedSeconds)
     {
+        await TestCluster.UntilAsync($"{victim.Name} gets tasks", TimeSpan.FromMinutes(1), () => GetsTasksAsync(stage, victim));
         var traffic = stage.StartTraffic();
         var tasks = Enumerable.Range(0, LongTasks).Select(_ => TestTask.Sleep(stage.NextId(), 5000)).ToList();
         await Task.WhenAll(tasks.Select(stage.Client.SubmitAsync));
@@ -32,10 +33,19 @@ internal static class KillStory
         var ranAgainAfter = again.Select(task => task.Attempts[^1].StartedAt!.Value.UtcDateTime).DefaultIfEmpty(killedAt).Max() - killedAt;
         var acceptedAfter = await stage.AcceptedAgainAfterAsync(killedAt);
         stage.Tell($"{victim.Name} killed with {again.Count} long tasks");
+        stage.Expect(again.Count > 0, $"{victim.Name} had no long task");
         stage.Time("accepted again after", acceptedAfter, promisedSeconds: 3);
         stage.Tell($"slowest acceptance {stage.Client.SlowestAcceptance.TotalSeconds:0.0} s");
         stage.Time("its tasks ran again after", ranAgainAfter, promisedSeconds);
         Figures.Print($"{role} is killed: a new task is accepted", acceptedAfter);
-        if (again.Count > 0) Figures.Print($"{role} is killed: all its tasks run again", ranAgainAfter);
+        Figures.Print($"{role} is killed: all its tasks run again", ranAgainAfter);
+    }
+
+    /// <summary>A node that has just joined has no agents yet.</summary>
+    private static async Task<bool> GetsTasksAsync(Stage stage, NodeProcess node)
+    {
+        var tasks = Enumerable.Range(0, LongTasks).Select(_ => TestTask.Sleep(stage.NextId(), 200)).ToList();
+        var ended = await Task.WhenAll(tasks.Select(stage.Client.RunAsync));
+        return ended.Any(task => task.Runs[0].Node!.StartsWith($"{node.Host}:", StringComparison.Ordinal));
     }
 }
