@@ -88,7 +88,7 @@ public sealed partial class TaskQueue
         if (Find(rejected.Attempt) is not { Attempt: { } attempt } task || (task.TellAgainAt is null && !hasEnded)) return;
 
         if (rejected.LackingVersion != "") Versions.NoteLack(task, rejected.LackingVersion);
-        else if (!hasEnded) _agents.AgentIsSilent(attempt.AgentId, Now);
+        else if (!hasEnded && !Versions.TryAvoid(task, rejected.LackingOwnVersion)) _agents.AgentIsSilent(attempt.AgentId, Now);
         GiveBack(task, rejected.Problem, rejected.HasCrashed);
         ServeAgent(attempt.AgentId);
     }

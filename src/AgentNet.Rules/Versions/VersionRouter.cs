@@ -35,6 +35,17 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
     /// <summary>Notes that a version does not have the agent or capability of a task.</summary>
     public void NoteLack(OpenTask task, string version) => _lacking.Add((version, AgentId.PoolOf(task.Attempt!.AgentId), task.Request.Capability));
 
+    /// <summary>Notes that sharding has put a thread on a version without its agent or capability. Returns whether another version may have it.</summary>
+    /// <param name="version">Empty if that is not the case.</param>
+    public bool TryAvoid(OpenTask task, string version)
+    {
+        var pool = AgentId.PoolOf(task.Attempt!.AgentId);
+        if (version == "" || !task.IsConversation || agents().FindPool(pool) is not { IsWorker: false } agent) return false;
+
+        NoteLack(task, version);
+        return VersionsOf(agent.Service).Any(one => Offers(one, pool, task));
+    }
+
     /// <summary>Returns the version for which a task waits, or null if any may run it.</summary>
     public ProgramVersion? FindKeeping(OpenTask task) =>
         task.KeptBy is { } kept && Rollouts.Find(kept.Service, kept.Version)?.State != RolloutState.Retired ? kept : null;
@@ -50,7 +61,7 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
     {
         if (task.Request.CallerNode != "" && !isConfined && TryRouteToCaller(task, assigned, taken)) return true;
 
-        var mayStay = !isConfined && balancer.MayStayOn(task, assigned.Node);
+        var mayStay = !isConfined && balancer.MayStayOn(task, assigned.Node) && !MayBeMisplaced(task, assigned);
         if (mayStay && !IsUsed && task.KeptBy is null) return true;
 
         var pool = AgentId.PoolOf(assigned.AgentId);
@@ -61,7 +72,7 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
         var ofParent = task.Parent is { } parent && ProgramVersion.LastRunOf(parent.Info) is { } run && run.Route?.Service == service ? run.Version : null;
         if (mayStay && !keeps && ofParent is null && !HasRollout(service)) return true;
 
-        var offering = VersionsOf(service).Where(one => !_lacking.Contains((one.Version, pool, task.Request.Capability))).ToList();
+        var offering = VersionsOf(service).Where(one => Offers(one, pool, task)).ToList();
         if (offering.Count == 0 && kept is null) return true;
 
         // The versions and tags that a task requires are those of the agent on its own node.
@@ -122,6 +133,12 @@ internal sealed class VersionRouter(Func<IKnownAgents> agents, AgentBalancer bal
 
     /// <summary>Whether a node runs any version. Right after it has joined, that is not known yet.</summary>
     public bool Knows(string node) => _byService.Count == 0 || (FindVersionOn(node) is not null && !balancer.IsLost(node));
+
+    private bool Offers(RunningVersion version, string pool, OpenTask task) => !_lacking.Contains((version.Version, pool, task.Request.Capability));
+
+    /// <summary>The threads of all agents share their shards, so a thread may be on a version that cannot run its turn.</summary>
+    private bool MayBeMisplaced(OpenTask task, AttemptAssigned assigned) => _lacking.Count > 0 && task.IsConversation
+        && _lacking.Any(lack => lack.Capability == task.Request.Capability && lack.Pool == AgentId.PoolOf(assigned.AgentId));
 
     private RunningVersion? FindVersionOn(string node) => _byService.Values.SelectMany(all => all).FirstOrDefault(one => one.Nodes.Contains(node));
 

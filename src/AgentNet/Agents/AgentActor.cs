@@ -289,8 +289,12 @@ public sealed class AgentActor : ReceivePersistentActor
         if (_agent is null && run.Route is null)
         {
             // In the middle of an update, the coordinator knows this agent from another version.
-            Reject(run, "unknown-agent", $"This build has no agent {AgentId.PoolOf(_id)}.");
+            RejectForVersion(run, "unknown-agent", $"This build has no agent {AgentId.PoolOf(_id)}.");
             Sleep();
+        }
+        else if (run.Route is null && IsInOtherVersion(run.Task.Capability))
+        {
+            RejectForVersion(run, VersionRoute.NotInVersion, $"In this build, {AgentId.PoolOf(_id)} does not offer '{run.Task.Capability}'.");
         }
         else if (_state.Status.Status != AgentStatus.Active)
         {
@@ -311,6 +315,15 @@ public sealed class AgentActor : ReceivePersistentActor
 
     private void Reject(RunAttempt run, string code, string message) =>
         Sender.Tell(new AttemptRejected { Attempt = run.Attempt, Problem = new Problem(code, message) });
+
+    private void RejectForVersion(RunAttempt run, string code, string message)
+    {
+        var version = DependencyResolver.For(Context.System).Resolver.GetService<AgentNetOptions>().Version;
+        Sender.Tell(new AttemptRejected { Attempt = run.Attempt, Problem = new Problem(code, message), LackingOwnVersion = version });
+    }
+
+    private bool IsInOtherVersion(string capability) => AgentId.IsConversation(_id) && _agent!.Find(capability) is null && _registry.IsUpdating
+        && _registry.View.Agents.Any(other => other.Name == _agent.Name && other.Capabilities.Contains(capability));
 
     private void Remember(RememberValue remember)
     {
