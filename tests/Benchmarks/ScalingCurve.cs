@@ -21,7 +21,7 @@ internal sealed class ScalingCurve
     private static readonly int[] Sizes = [1, 2, 4, 8, 16];
     private static readonly TimeSpan TaskTime = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(20);
 
     private readonly List<Task> _clients = [];
