@@ -74,7 +74,15 @@ internal sealed class Clinic(string runs) : IChatClient
     {
         AppContext.SetData("GCHeapHardLimit", (ulong)HeapLimit);
         GC.RefreshMemoryLimit();
-        for (var used = GC.GetTotalMemory(forceFullCollection: true); used < 0.88 * HeapLimit; used += Leak[^1].Length) Leak.Add(new byte[1 << 20]);
+        try
+        {
+            for (var used = GC.GetTotalMemory(forceFullCollection: true); used < 0.88 * HeapLimit; used += Leak[^1].Length) Leak.Add(new byte[1 << 20]);
+        }
+        catch (OutOfMemoryException)
+        {
+            // The collector's own memory also counts toward the limit, so the heap can be full a little earlier.
+        }
+
         GC.Collect();
     }
 }
