@@ -35,6 +35,9 @@ internal sealed class FitnessJudge(string node, bool mayStepAside)
     /// <summary>The time since the last checkup with a symptom.</summary>
     public TimeSpan WellFor { get; private set; }
 
+    /// <summary>Whether the node has lately lacked threads or processor time, whatever its symptom is.</summary>
+    public bool IsLate => _lagScore >= ReportedAt;
+
     /// <param name="cluster">Includes the last report of this node.</param>
     public FitnessReport Judge(Checkup checkup, ClusterFitness cluster)
     {

@@ -13,7 +13,7 @@ namespace AgentNet.Common;
 /// </summary>
 internal sealed class NodeFitness : Setup
 {
-    /// <summary>The dispatcher with threads of its own, for actors that must work while the thread pool is blocked.</summary>
+    /// <summary>The dispatcher of the cluster's heartbeats. It uses the thread pool, unless the application gives it threads of its own.</summary>
     public const string Dispatcher = "akka.actor.internal-dispatcher";
 
     // The report that ends a symptom may be lost.
@@ -39,6 +39,9 @@ internal sealed class NodeFitness : Setup
 
     /// <inheritdoc cref="FitnessJudge.WellFor"/>
     public TimeSpan WellFor { get; set; }
+
+    /// <inheritdoc cref="FitnessJudge.IsLate"/>
+    public bool IsLate { get; set; }
 
     /// <summary>The last report of this node.</summary>
     public FitnessReport Own => Cluster is null ? NoReport : _reports.GetValueOrDefault(Self).Report ?? NoReport;
@@ -94,7 +97,7 @@ internal sealed class NodeFitness : Setup
     public void ForgetOldReports() => ImmutableInterlocked.Update(ref _reports, reports =>
         reports.RemoveRange(reports.Where(one => Stopwatch.GetElapsedTime(one.Value.ReceivedAt) > ReportLifetime).Select(one => one.Key)));
 
-    /// <summary>Published after each checkup of this node. Unlike the timers of actors, it does not need the thread pool.</summary>
+    /// <summary>Published after each checkup of this node.</summary>
     public sealed record Checked;
 
     private sealed record Cached(object Reports, ClusterEvent.CurrentClusterState State, ClusterFitness View);

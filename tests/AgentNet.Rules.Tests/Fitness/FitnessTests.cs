@@ -172,6 +172,19 @@ public sealed class FitnessTests
         View.FindLaggard("b").ShouldBeNull();
     }
 
+    [Fact]
+    public void A_node_knows_that_it_is_late_although_it_seems_to_lack_the_store()
+    {
+        Pass(5, Symptom.NoStore);
+        _judges["a"].IsLate.ShouldBeFalse();
+
+        Judge(0, new Checkup(TimeSpan.FromSeconds(2), Symptom.NoStore, IsLate: true));
+        _judges["a"].IsLate.ShouldBeTrue();
+
+        Pass(1);
+        _judges["a"].IsLate.ShouldBeFalse();
+    }
+
     private void Pass(int seconds, params Symptom[] symptoms)
     {
         foreach (var index in Enumerable.Range(0, seconds * _nodes.Count).Select(turn => turn % _nodes.Count))

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
+using AgentNet.Common;
 using AgentNet.Storage;
 using Akka.Cluster.SBR;
 using Akka.DependencyInjection;
@@ -68,7 +69,8 @@ internal sealed class NodeRemover : ReceiveActor, IWithTimers
 
         // Members with another status are leaving the cluster already.
         var members = state.Members.Where(member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting)).ToList();
-        var ids = _unreachable.FindLost(state.Unreachable.IsEmpty ? [] : [.. members.Order(OldestFirst).Select(member => See(member, state))], _clock.Elapsed);
+        List<SeenNode> seen = state.Unreachable.IsEmpty ? [] : [.. members.Order(OldestFirst).Select(member => See(member, state))];
+        var ids = _unreachable.FindLost(seen, _clock.Elapsed, NodeFitness.Of(_cluster.System).IsLate);
         var lost = members.FindAll(member => ids.Contains(IdOf(member)));
         if (_settings.DownAllWhenUnstable > TimeSpan.Zero && _unreachable.UnstableFor > _settings.DowningStableAfter + _settings.DownAllWhenUnstable)
         {

@@ -36,7 +36,7 @@ internal sealed class FitnessMonitor(NodeFitness fitness, NodeExaminer examiner,
             try
             {
                 Report(system, judge.Judge(Screen(checkup), fitness.View));
-                fitness.WellFor = judge.WellFor;
+                (fitness.WellFor, fitness.IsLate) = (judge.WellFor, judge.IsLate);
                 _withoutStore = fitness.HasSteppedAside && checkup.Symptom == Symptom.NoStore ? _withoutStore + checkup.Duration : TimeSpan.Zero;
                 fitness.SetStoreLost(_withoutStore >= TimeWithoutStore);
                 system.EventStream.Publish(new NodeFitness.Checked());

@@ -43,6 +43,29 @@ public sealed class UnreachableNodesTests
     }
 
     [Fact]
+    public void A_late_node_that_misses_the_others_waits_until_they_have_decided()
+    {
+        FindLostWhileLate(0, Silent("a"), Separated("b"), Alive("c"));
+        FindLostWhileLate(24, Silent("a"), Separated("b"), Alive("c")).ShouldBeEmpty();
+        FindLostWhileLate(25, Silent("a"), Separated("b"), Alive("c")).ShouldBe(["a"]);
+    }
+
+    [Fact]
+    public void Of_two_nodes_the_late_one_waits_longer_although_it_is_the_oldest()
+    {
+        FindLostWhileLate(0, Alive("a"), Silent("b"));
+        FindLostWhileLate(24, Alive("a"), Silent("b")).ShouldBeEmpty();
+        FindLostWhileLate(25, Alive("a"), Silent("b")).ShouldBe(["b"]);
+    }
+
+    [Fact]
+    public void A_late_node_that_reaches_most_others_waits_as_usual()
+    {
+        FindLostWhileLate(0, Alive("a"), Alive("b"), Silent("c"));
+        FindLostWhileLate(5, Alive("a"), Alive("b"), Silent("c")).ShouldBe(["c"]);
+    }
+
+    [Fact]
     public void Of_two_equal_sides_the_one_without_the_oldest_node_waits_longer()
     {
         FindLost(0, Silent("a"), Alive("b"));
@@ -84,7 +107,11 @@ public sealed class UnreachableNodesTests
         _nodes.UnstableFor.ShouldBe(TimeSpan.Zero);
     }
 
-    private IReadOnlyList<string> FindLost(int second, params SeenNode[] oldestFirst) => _nodes.FindLost(oldestFirst, TimeSpan.FromSeconds(second));
+    private IReadOnlyList<string> FindLost(int second, params SeenNode[] oldestFirst) =>
+        _nodes.FindLost(oldestFirst, TimeSpan.FromSeconds(second), isLate: false);
+
+    private IReadOnlyList<string> FindLostWhileLate(int second, params SeenNode[] oldestFirst) =>
+        _nodes.FindLost(oldestFirst, TimeSpan.FromSeconds(second), isLate: true);
 
     private static SeenNode Alive(string id) => new(id, IsReachable: true, HasGossip: true);
 
