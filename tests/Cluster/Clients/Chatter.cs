@@ -100,6 +100,12 @@ internal sealed class Chatter
                 _heardAt = DateTime.UtcNow;
                 Answer += happened.GetProperty("delta").GetString();
                 return false;
+            case "MESSAGES_SNAPSHOT":
+                // An answer that was finished during a break arrives only in this way.
+                var last = happened.GetProperty("messages").EnumerateArray().Last();
+                Answer = last.GetProperty("role").GetString() == "assistant" && last.TryGetProperty("content", out var text) ? text.GetString()! : "";
+                if (Answer != "") _firstWord ??= _clock.Elapsed;
+                return false;
             case "RUN_ERROR":
                 if (happened.GetProperty("code").GetString() is not "stream-interrupted" and var code) Error = code;
                 return Error is not null;
