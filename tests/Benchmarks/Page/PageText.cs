@@ -13,8 +13,9 @@ internal static partial class PageText
     /// <summary>Returns the section with this heading of the second level, or the whole page for null.</summary>
     public static string FindSection(string page, string? heading) => heading is null
         ? page
-        : page.Split("\n## ").FirstOrDefault(section => section.StartsWith($"{heading}\n", StringComparison.Ordinal))
-            ?? throw new ArgumentException($"The page has no heading '## {heading}'.");
+        : page.Split("\n## ").SelectMany(section => section.Split("\n### ").Prepend(section))
+            .FirstOrDefault(section => section.StartsWith($"{heading}\n", StringComparison.Ordinal))
+            ?? throw new ArgumentException($"The page has no heading '{heading}'.");
 
     public static List<string> FindCommands(string page) =>
     [

@@ -17,6 +17,9 @@ internal sealed class Instances(string folder, string database) : IDisposable
     /// <summary>The folder in which the agents of the <see cref="Shop"/> write their effects.</summary>
     public string RunsFolder { get; } = Directory.CreateDirectory(Path.Combine(folder, "runs")).FullName;
 
+    /// <summary>Nodes that start on one machine miss heartbeats, and would remove each other with the default pause.</summary>
+    public bool ToleratesLongPauses { get; init; } = true;
+
     /// <summary>Starts an instance on this machine.</summary>
     public NodeProcess Start(params string[] settings) => Start(Create("127.0.0.1", [], settings));
 
@@ -58,9 +61,7 @@ internal sealed class Instances(string folder, string database) : IDisposable
         string[] shared =
         [
             "--Runs", RunsFolder, "--Agents", "echo,shop", "--AgentNet:Database", database,
-
-            // Nodes that start on one machine miss heartbeats, and would otherwise remove each other.
-            "--akka:cluster:failure-detector:acceptable-heartbeat-pause", "15s",
+            .. ToleratesLongPauses ? ["--akka:cluster:failure-detector:acceptable-heartbeat-pause", "15s"] : Array.Empty<string>(),
         ];
         return new NodeProcess(name, host, $"{own}.log", [.. shared, .. settings]) { Launcher = [.. launcher, "env", "-C", own] };
     }

@@ -5,9 +5,9 @@ using System.Text.Json;
 namespace ClusterTests.Nodes;
 
 /// <summary>Instances of the <see cref="Clinic"/>, each with its own way to the database.</summary>
-internal sealed class Ward(string folder, string database, int databasePort) : IDisposable
+internal sealed class Ward(string folder, string database, int databasePort, bool toleratesLongPauses) : IDisposable
 {
-    private readonly Instances _instances = new(folder, database);
+    private readonly Instances _instances = new(folder, database) { ToleratesLongPauses = toleratesLongPauses };
     private readonly ConcurrentDictionary<NodeProcess, Forwarder> _links = [];
 
     /// <summary>The instances that get the requests of clients.</summary>

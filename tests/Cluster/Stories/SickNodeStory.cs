@@ -46,7 +46,7 @@ internal static class SickNodeStory
 
     public static async Task InfectAllAsync(Stage stage)
     {
-        using var ward = await stage.OpenWardAsync(nodes: 3);
+        using var ward = await stage.OpenWardAsync(nodes: 3, toleratesLongPauses: false);
         var coordinator = await ward.FindCoordinatorAsync();
         await Task.Delay(WarmUpTime);
         foreach (var sickness in (Sickness[])[NoStore, Throttled])
@@ -72,7 +72,7 @@ internal static class SickNodeStory
 
     private static async Task InfectEachWayAsync(Stage stage, bool isCoordinator)
     {
-        using var ward = await stage.OpenWardAsync(nodes: 3);
+        using var ward = await stage.OpenWardAsync(nodes: 3, toleratesLongPauses: false);
         foreach (var sickness in Sicknesses)
         {
             var traffic = new ChatTraffic(ward, LongAnswer);

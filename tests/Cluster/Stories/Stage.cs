@@ -40,10 +40,11 @@ internal sealed class Stage(
         new(client, story.Name, submitters ?? (IsLarge ? 16 : 8), speakers ?? (IsLarge ? 4 : 2), random);
 
     /// <summary>Starts instances of the <see cref="Clinic"/> on a database of their own.</summary>
-    public async Task<Ward> OpenWardAsync(int nodes)
+    public async Task<Ward> OpenWardAsync(int nodes, bool toleratesLongPauses = true)
     {
         var name = story.Name.Replace('-', '_');
-        var ward = new Ward(Path.Combine(cluster.Folder, name), await postgres!.CreateDatabaseAsync($"{name}_{Guid.NewGuid():n}"), postgres.Port);
+        var database = await postgres!.CreateDatabaseAsync($"{name}_{Guid.NewGuid():n}");
+        var ward = new Ward(Path.Combine(cluster.Folder, name), database, postgres.Port, toleratesLongPauses);
         try
         {
             await ward.AddAsync(nodes);
