@@ -73,9 +73,10 @@ internal sealed class TlsAssociation : AssociationHandle
                 await writer.FlushAsync();
             }
 
-            // Wait until the other side closes too: otherwise data on its way there would be lost.
-            await _stream.ShutdownAsync();
+            // SslStream.ShutdownAsync beside a read can corrupt the memory of OpenSSL. Messages have lengths, so a cut one is noticed without it.
             _socket.Shutdown(SocketShutdown.Send);
+
+            // Wait until the other side closes too: otherwise data on its way there would be lost.
             await Task.WhenAny(reading, Task.Delay(TimeForLastMessages));
         }
         catch (Exception broken) when (IsBroken(broken))
