@@ -24,19 +24,9 @@ public sealed class TlsAssociationTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        var calling = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        await calling.ConnectAsync(listener.LocalEndpoint);
-        _other = new SslStream(new NetworkStream(calling, ownsSocket: true), false, (_, _, _, _) => true);
-        var called = await listener.AcceptSocketAsync();
-        var stream = new SslStream(new NetworkStream(called, ownsSocket: true));
-
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=node", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.Now.AddDays(-1), DateTimeOffset.Now.AddDays(1));
-        await Task.WhenAll(stream.AuthenticateAsServerAsync(certificate), _other.AuthenticateAsClientAsync("node"));
-        _association = new TlsAssociation(Address.AllSystems, Address.AllSystems, stream, called, MaxLength);
-        _association.ReadHandlerSource.SetResult(_heard);
+        using var certificate = CreateCertificate();
+        var (called, calling) = await ConnectAsync(certificate);
+        (_association, _other) = (Associate(called, _heard), calling.Stream);
     }
 
     public async Task DisposeAsync()
@@ -94,6 +84,61 @@ public sealed class TlsAssociationTests : IAsyncLifetime
         received.ToArray().ShouldBe(Frame(14, "the last words"));
     }
 
+    /// <summary>A TLS shutdown beside a read makes OpenSSL fail here, or crashes the process.</summary>
+    [Fact]
+    [Trait("Speed", "Slow")]
+    public async Task Both_sides_may_write_and_close_at_the_same_moment()
+    {
+        using var certificate = CreateCertificate();
+        await Parallel.ForAsync(0, 3000, new ParallelOptions { MaxDegreeOfParallelism = 3 }, async (number, _) =>
+        {
+            var (called, calling) = await ConnectAsync(certificate);
+            await Task.WhenAll(WriteAndCloseAsync(called, number % 60), WriteAndCloseAsync(calling, number % 59));
+        });
+
+        static async Task WriteAndCloseAsync(End end, int messages)
+        {
+            var heard = new Heard();
+            var association = Associate(end, heard);
+            for (var sent = 0; sent < messages; sent++)
+            {
+                association.Write(ByteString.CopyFrom(new byte[200]));
+                await Task.Yield();
+            }
+
+            association.Close();
+            await association.Closed.WaitAsync(Patience);
+            while (await heard.NextAsync() is InboundPayload message) message.Payload.Length.ShouldBe(200);
+        }
+    }
+
+    private static X509Certificate2 CreateCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        return new CertificateRequest("CN=node", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.Now.AddDays(-1), DateTimeOffset.Now.AddDays(1));
+    }
+
+    private static async Task<(End Called, End Calling)> ConnectAsync(X509Certificate2 certificate)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var calling = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        await calling.ConnectAsync(listener.LocalEndpoint);
+        var client = new SslStream(new NetworkStream(calling, ownsSocket: true), false, (_, _, _, _) => true);
+        var called = await listener.AcceptSocketAsync();
+        called.NoDelay = true;
+        var server = new SslStream(new NetworkStream(called, ownsSocket: true));
+        await Task.WhenAll(server.AuthenticateAsServerAsync(certificate), client.AuthenticateAsClientAsync("node"));
+        return (new End(server, called), new End(client, calling));
+    }
+
+    private static TlsAssociation Associate(End end, Heard heard)
+    {
+        var association = new TlsAssociation(Address.AllSystems, Address.AllSystems, end.Stream, end.Socket, MaxLength);
+        association.ReadHandlerSource.SetResult(heard);
+        return association;
+    }
+
     private static byte[] Frame(int length, string text)
     {
         var frame = new byte[sizeof(int) + text.Length];
@@ -101,6 +146,8 @@ public sealed class TlsAssociationTests : IAsyncLifetime
         ByteString.CopyFromUtf8(text).Span.CopyTo(frame.AsSpan(sizeof(int)));
         return frame;
     }
+
+    private sealed record End(SslStream Stream, Socket Socket);
 
     private sealed class Heard : IHandleEventListener
     {
