@@ -26,6 +26,7 @@ internal static class AgentHosting
         .AddRequiredActor<AgentRegions.Pool>()
         .AddRequiredActor<AgentRegions.Conversations>()
         .AddAkkaSetup((akka, provider) => akka.WithRegions(provider.GetRequiredService<AgentNetOptions>()))
+        .AddActor<StaleShardHomes>("stale-shard-homes")
         .AddActor<PoolKeeper>("pool-keeper")
         .AddHostedService<PoolScaler>()
         .AddActor<AgentDirectory>(AgentDirectory.Name);

@@ -77,6 +77,8 @@ public sealed class AgentRegions(
         }
     }
 
+    internal bool Contains(IActorRef actor) => actor.Equals(pool.ActorRef) || actor.Equals(conversations.ActorRef) || _otherPrograms.Values.Contains(actor);
+
     /// <summary>Ends what these agents run, on every node of their program: attempts stay where they are when their agent moves.</summary>
     internal async Task StopAttemptsAsync(string service, IEnumerable<string> agentIds, CancellationToken cancellationToken)
     {
