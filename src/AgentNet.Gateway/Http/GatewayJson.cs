@@ -13,6 +13,8 @@ public static class GatewayJson
 {
     public static JsonSerializerOptions Options { get; } = new(JsonSerializerDefaults.Web)
     {
+        // Results.Json would set a missing one, which fails if another of the node's first requests has just made the options read-only.
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         // Report a misspelt field instead of ignoring it.
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
