@@ -72,11 +72,16 @@ internal sealed class Clinic(string runs) : IChatClient
 
     private static void FillHeap()
     {
-        AppContext.SetData("GCHeapHardLimit", (ulong)HeapLimit);
-        GC.RefreshMemoryLimit();
+        if (Leak.Count == 0)
+        {
+            AppContext.SetData("GCHeapHardLimit", (ulong)HeapLimit);
+            GC.RefreshMemoryLimit();
+        }
+
+        var before = GC.GetTotalMemory(forceFullCollection: true);
         try
         {
-            for (var used = GC.GetTotalMemory(forceFullCollection: true); used < 0.88 * HeapLimit; used += Leak[^1].Length) Leak.Add(new byte[1 << 20]);
+            for (var used = before; used < 0.88 * HeapLimit; used += Leak[^1].Length) Leak.Add(new byte[1 << 20]);
         }
         catch (OutOfMemoryException)
         {
@@ -84,5 +89,6 @@ internal sealed class Clinic(string runs) : IChatClient
         }
 
         GC.Collect();
+        Console.WriteLine($"The leak has filled the heap from {before >> 20} to {GC.GetTotalMemory(forceFullCollection: false) >> 20} MB.");
     }
 }

@@ -29,7 +29,7 @@ internal static class SickNodeStory
         NoStore,
         Throttled,
         new("waits 1 s for each query", Outcome.StepsAside, DelayStoreAsync),
-        new("is short of memory", Outcome.StepsAside, (_, node, _) => node.Http.GetStringAsync("/leak", CancellationToken.None)),
+        new("is short of memory", Outcome.StepsAside, LeakAsync),
         new("blocks a pool that cannot grow", Outcome.IsRemoved, BlockForGoodAsync),
     ];
 
@@ -149,6 +149,16 @@ internal static class SickNodeStory
         ward.LinkOf(node).Delay = TimeSpan.FromSeconds(1);
         await UntilAsync(cure);
         ward.LinkOf(node).Delay = TimeSpan.Zero;
+    }
+
+    /// <summary>The leak continues as a real one does, so the heap stays full also if pools release their buffers.</summary>
+    private static async Task LeakAsync(Ward ward, NodeProcess node, CancellationToken cure)
+    {
+        while (!cure.IsCancellationRequested)
+        {
+            await node.Http.GetStringAsync("/leak", CancellationToken.None);
+            await Task.Delay(TimeSpan.FromSeconds(3), cure).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     private static async Task ThrottleAsync(Ward ward, NodeProcess node, CancellationToken cure)
