@@ -24,6 +24,23 @@ public sealed class UpdatedCallSiteTests(CallerNode node) : IClassFixture<Caller
         v.Effects.ShouldBe(["pay_back"]);
     }
 
+    [Theory]
+    [InlineData("client")]
+    [InlineData("durable")]
+    public async Task A_run_goes_on_without_a_tool_whose_call_has_finished(string wiring)
+    {
+        var v = new Visit(node, wiring);
+        await PauseAsync(v, "look refund");
+        v.Effects.ShouldBe(["look"]);
+        v.Update = tool => tool.Name == "look" ? null : tool;
+        await v.ApproveAsync();
+
+        var run = (await Wait.UntilAsync(v.FindTasksAsync, tasks => tasks[^1] is { EndedAt: > 0 } or { IsHeld: true }))[^1];
+        run.State.ShouldBe(TaskState.Completed, run.Problem?.Message);
+        v.Effects.ShouldBe(["look", "refund"]);
+        v.Events[^1].ShouldNotContain("no longer exists");
+    }
+
     [Fact]
     public async Task A_run_is_held_while_the_tool_of_its_approved_call_is_missing()
     {
@@ -32,7 +49,8 @@ public sealed class UpdatedCallSiteTests(CallerNode node) : IClassFixture<Caller
         v.Update = tool => tool.Name == "refund" ? null : tool;
         await v.ApproveAsync();
 
-        await Wait.UntilAsync(v.FindTasksAsync, tasks => tasks.Any(task => task.IsHeld));
+        var held = (await Wait.UntilAsync(v.FindTasksAsync, tasks => tasks.Any(task => task.IsHeld))).Single(task => task.IsHeld);
+        held.Problem!.Message.ShouldContain("--again");
         v.Effects.ShouldBeEmpty();
     }
 

@@ -42,8 +42,11 @@ internal sealed class ModelRun(TaskModels models, string prefix)
     /// <summary>The call of another agent inside whose function it runs.</summary>
     public ModelCall? Caller { get; } = ModelCall.Current;
 
+    /// <summary>Whether it is the very run that the application has called. Its options are made anew for each attempt.</summary>
+    public bool IsOfCaller => Policy.IsOwnCall && prefix == "";
+
     /// <summary>The name for timelines and costs. Empty for the hosted agent itself.</summary>
-    public string MemberName => Policy.AnswersTask || (Policy.IsOwnCall && prefix == "") ? "" : Member?.Name ?? Agent?.Agent.Name ?? "";
+    public string MemberName => Policy.AnswersTask || IsOfCaller ? "" : Member?.Name ?? Agent?.Agent.Name ?? "";
 
     /// <summary>The name that its member had in the first attempt, if known. A question for approval is recognized by that text.</summary>
     public string? AskingName { get; init; }

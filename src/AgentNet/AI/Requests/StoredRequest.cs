@@ -292,7 +292,7 @@ internal sealed class StoredRequest(
         var (history, name) = (_context.TaskHistory, call.Content.Name);
         var hasBegun = history.HasValue(Slots.OfStep(call.Step)) || history.Expects(call.Step) || Run.Resumed?.Approvals is not null;
         if (!hasBegun) Run.CheckForLoop(call, "unknown");
-        else if (options is null || !Run.Owns(options)) history.HoldFor(CodeWarnings.FunctionChanged(name, "the agent has no function of this name"));
-        else options.Tools = [.. options.Tools ?? [], new RemovedFunction(name)];
+        else if (options is not null && (Run.IsOfCaller || Run.Owns(options))) options.Tools = [.. options.Tools ?? [], new RemovedFunction(name)];
+        else history.HoldFor(CodeWarnings.FunctionChanged(name, "the agent has no function of this name"));
     }
 }
