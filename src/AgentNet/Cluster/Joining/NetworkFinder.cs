@@ -28,7 +28,7 @@ internal sealed class NetworkFinder(AgentNetOptions options, Database database, 
             if (database.IsLocal && clock.Elapsed <= TimeToStartOrStop && (missingApi is null || !wait.IsAllowed)) continue;
 
             if (wait.IsAllowed)
-                wait.Begin($"{InUse} {(database.IsPostgres ? "To run both side by side, set AgentNet:Discovery=store." : "It does not serve the API.")}");
+                wait.Begin($"{InUse} {ExplainWait(lacksApi: missingApi is not null)}");
             else if (missingApi is not null)
                 throw new AgentNetException("store-in-use", $"This node cannot join the cluster that uses its store. {missingApi}");
             else
@@ -38,6 +38,10 @@ internal sealed class NetworkFinder(AgentNetOptions options, Database database, 
 
         return null;
     }
+
+    private string ExplainWait(bool lacksApi) => database.IsPostgres ? "To run both side by side, set AgentNet:Discovery=store."
+        : lacksApi ? $"It does not serve the API, through which this instance could join it. {LocalNode.MapApiAdvice}"
+        : "It does not serve the API.";
 
     private static string Explain(AgentNetException refused, LocalNode node) => refused switch
     {
