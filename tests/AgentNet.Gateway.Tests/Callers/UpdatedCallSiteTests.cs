@@ -42,6 +42,17 @@ public sealed class UpdatedCallSiteTests(CallerNode node) : IClassFixture<Caller
     }
 
     [Fact]
+    public async Task A_run_goes_on_after_a_crash_although_no_tool_is_left()
+    {
+        var v = new Visit(node, "client") { DiesAt = 3 };
+        v.Update = tool => v.HasDied ? null : tool;
+
+        await v.RunAsync(async () => (await v.AskAsync("look")).Text.ShouldBe("Well, look done."));
+        v.HasDied.ShouldBeTrue();
+        v.Effects.ShouldBe(["look"]);
+    }
+
+    [Fact]
     public async Task A_run_is_held_while_the_tool_of_its_approved_call_is_missing()
     {
         var v = new Visit(node, "client");
