@@ -140,7 +140,10 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
         var input = call.ToInput(key => services.WarnOnce(
             call.Capability, CallerContexts.NotCarried, $"the additional property '{key}' is no data, so it is not stored with runs. Pass an id instead."));
         var caller = services.Callers.Capture(call.Scope);
-        var request = services.Submitter.Hash(new { call.Capability, _tenant.Mark, caller.Values, Content = AgentCall.Identify(input) });
+
+        // An update may rename the application's own agent, and a retry must still find the first run.
+        var keyed = call.IsOwn ? null : call.Capability;
+        var request = services.Submitter.Hash(new { keyed, _tenant.Mark, caller.Values, Content = AgentCall.Identify(input) });
         var (exchange, session) = await CreateExchangeAsync(input, request, stop);
         exchange.Request.UsesResults = false;
         exchange.Request.Caller = services.Callers.Write(new TaskRequest { Id = _tenant.EnterNew("run"), Person = _tenant.Person }, caller);
@@ -152,8 +155,11 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
         }
 
         var unique = call.FindUniqueMessage(isOfUser: _tenant.Person != "");
-        var message = unique is not null ? services.Submitter.Hash(new { call.Capability, _tenant.Mark, caller.Values, unique }) : "";
-        _sent = await services.Submitter.SubmitAsync(exchange, message, services.Submitter.Hash(new { request, session }), call.HasId, Begin, stop);
+        var message = unique is not null ? services.Submitter.Hash(new { keyed, _tenant.Mark, caller.Values, unique })
+            : call.HasId ? services.Submitter.Hash(new { request, session })
+            : "";
+        var hash = services.Submitter.Hash(new { call.Capability, request, session });
+        _sent = await services.Submitter.SubmitAsync(exchange, message, hash, call.HasId, Begin, stop);
         _stopsTask &= _sent is not null;
         return new TaskRequest { Id = Answer.Position.TaskId, Agent = exchange.Request.Agent };
 

@@ -14,7 +14,7 @@ using Microsoft.Extensions.AI;
 namespace AgentNet.AI.Runs;
 
 /// <summary>Submits the runs of callers in C#. The id of a run begins with the hash of its request, by which a repeated request finds it.</summary>
-internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices services, InboxClient inbox, PayloadSeal seal) : IRetryCheck
+internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices services, InboxClient inbox, PayloadSeal seal, RenamedRuns renamed) : IRetryCheck
 {
     private const string Prefix = "run-";
     private const int HashLength = 24;
@@ -33,7 +33,7 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
     }
 
     /// <summary>Submits a run, unless it repeats one. Returns null if it does.</summary>
-    /// <param name="message">The hash of <see cref="AgentCall.FindUniqueMessage"/>, or empty. Its other runs count as earlier tries.</param>
+    /// <param name="message">The hash of what all tries of the message have in common, or empty.</param>
     /// <param name="hasId">Whether the caller has identified its message. Any other one only joins an equal run that is paused.</param>
     /// <param name="announce">Gets the id before the task can begin.</param>
     public async Task<SubmittedTask?> SubmitAsync(
@@ -42,12 +42,19 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
         var prefix = Prefix + message + hash;
         var query = new FindTasks { IdPrefix = message == "" ? prefix : Prefix + message, Limit = MaxTries };
         if (!hasId) query.States.Add([TaskState.Pending, TaskState.Assigned, TaskState.InProgress]);
-        var earlier = hasId || Tenant.Current.Person != "" ? await Tasks.FindAsync(query, stop) : [];
+        var name = exchange.Request.Capability;
+        var earlier = hasId || Tenant.Current.Person != "" ? await renamed.SelectAsync(name, await Tasks.FindAsync(query, stop), stop) : [];
         var equal = earlier.Where(task => task.Request.Id.StartsWith(prefix, StringComparison.Ordinal));
         if (equal.FirstOrDefault(task => hasId ? task.State <= TaskState.Completed && !task.IsUndoing : task.PausedSince > 0) is { } same)
         {
             announce(same.Request.Id);
             return null;
+        }
+
+        if (earlier.Find(task => task is { EndedAt: 0, IsUndoing: false } && task.Request.Capability != name) is { } stranded)
+        {
+            await renamed.EndAsync(stranded, name, stop);
+            return await SubmitAsync(exchange, message, hash, hasId, announce, stop);
         }
 
         if (earlier.Any(task => task is { PausedSince: > 0, EndedAt: 0, IsUndoing: false })) throw WaitsAlready();
@@ -114,9 +121,13 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
         // All tries of a message have the same first hash.
         var end = Math.Min(id.LastIndexOf(Prefix, StringComparison.Ordinal) + Prefix.Length + HashLength, id.Length);
         var tries = await Tasks.FindAsync(new FindTasks { IdPrefix = id[..end], Limit = MaxTries }, cancellationToken);
-        return tries.FirstOrDefault(other => other.Number > failed.Number && other.Request.RetryOf.Count == 0) is { } later
-            ? $"The message of task '{id}' was sent again, so a retry would repeat its calls. See: agentnet task {later.Request.Id}"
-            : null;
+        foreach (var later in tries.Where(other => other.Number > failed.Number && other.Request.RetryOf.Count == 0))
+        {
+            if (await renamed.SelectAsync(later.Request.Capability, [failed], cancellationToken) is not [])
+                return $"The message of task '{id}' was sent again, so a retry would repeat its calls. See: agentnet task {later.Request.Id}";
+        }
+
+        return null;
     }
 
     public async Task<TaskInfo?> FindOwnAsync(string id, CancellationToken stop) => IsOwnId(id)
