@@ -147,6 +147,7 @@ internal static class TaskCommand
             { IsHeld: true, IsUndoing: true } => $"agentnet retry {task.Id}, with --skip-undo or --give-up if the undo cannot succeed",
             { HeldFor: "call-changed" } => $"update the program, or: agentnet retry {task.Id}, with --reuse or --again",
             { MayDropCall: true } => $"update the program, or drop the call: agentnet retry {task.Id} --again",
+            { HeldFor: "stored-data-mismatch" } => "run a version of the program that accepts the stored data",
             { IsHeld: true } => $"update the program, or see what going on would do: agentnet retry {task.Id} --reuse --dry-run",
             { Capability: ".message", State: TaskState.Failed or TaskState.TimedOut } => $"agentnet deadletters resend {task.Id}",
             { Capability: ['.', ..] } => null,
