@@ -64,6 +64,7 @@ public sealed class WaitingTests : IAsyncLifetime
 
         (await GetAsync(app, "/healthz")).StatusCode.ShouldBe(HttpStatusCode.OK);
         await Wait.UntilAsync(() => _warnings.Text, text => text.Contains($"Another instance uses {_folder.Path}."));
+        _warnings.Text.ShouldContain(LocalNode.MapApiAdvice);
         foreach (var (name, call) in CallsOf(app.Services))
             (await Should.ThrowAsync<AgentNetException>(() => call().WaitAsync(BelowAnyTimeout), name)).Code.ShouldBe("node-waiting", name);
 
