@@ -12,6 +12,8 @@ internal sealed class DurableService(string name, Func<IServiceProvider, IEnumer
     /// <summary>Creates the tools of a call site. Null if the program has given no such factory.</summary>
     public Func<IServiceProvider, IEnumerable<AITool>>? Tools => tools;
 
+    public FactoryCheck FactoryCheck => field ??= new FactoryCheck(this);
+
     public (Type Type, string? Key) Registration { get; set; }
 
     /// <summary>What a developer writes to give it a factory.</summary>
@@ -26,5 +28,6 @@ internal sealed class DurableService(string name, Func<IServiceProvider, IEnumer
 
     public InvalidOperationException NotRegistered(Type type, List<string> keys) => new(
         $"No {type.Name} is registered with the key '{Name}', or without a key{(keys is [] ? "" : $". The keys are: {string.Join(", ", keys)}")}. "
-        + $"Register it as {type.Name} before AddAgentNet. For an agent that your code creates itself, use MakeChatClientDurable.");
+        + $"Register it as {type.Name} before AddAgentNet."
+        + (type == typeof(AIAgent) ? " For an IChatClient, or an agent that your code creates over one, use MakeChatClientDurable." : ""));
 }

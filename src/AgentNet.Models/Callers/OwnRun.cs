@@ -3,6 +3,7 @@ using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.AI.Requests;
 using AgentNet.AI.Requests.Tools;
 using AgentNet.AI.Runs;
+using AgentNet.Common.Tenants;
 using AgentNet.Exchanges;
 using AgentNet.Messages;
 using AgentNet.Models.Teams;
@@ -55,6 +56,7 @@ internal sealed class OwnRun : CallerRun
             Untrusted = [.. FindUntrustedCalls().Union(notices.Untrusted)],
         };
         CheckRecovery(own);
+        CheckFactory(own);
         CheckCache();
 
         var (caller, identity) = await _session.AddToAsync(input.Caller! with { Own = own }, request, stop);
@@ -79,6 +81,12 @@ internal sealed class OwnRun : CallerRun
         if (!Call.WaitsThroughPauses && ListTools().FirstOrDefault(tool => tool.GetService<AddressedFunction>() is { To.IsPerson: false }) is { } guarded)
             throw new AgentNetException(UnrecordedCalls.Unsupported, $"The run could not go on after an approval of '{guarded.Name}', since {lack}");
         Services.WarnOnce(_service.Name, CallSite.Gone, $"a run fails after a crash or a wait, since {lack}");
+    }
+
+    private void CheckFactory(CallerInput.OwnCall own)
+    {
+        if (own.CodeOption is null && _service.FactoryCheck.FindLack(own, Call.Scope ?? RequestUser.Current?.Services) is { } lack)
+            Services.WarnOnce(_service.Name, CallSite.Gone, $"a run cannot go on as it has begun after a crash or a wait, since {lack}");
     }
 
     /// <summary>A replay must pass each call, so a run has its loop above any cache.</summary>

@@ -21,6 +21,7 @@ internal sealed class OwnTurn(AIAgent agent, ChatInput input, IServiceProvider s
     private readonly Loan? _loan = context.WaitingCaller as Loan;
     private readonly List<AgentResponseUpdate> _approvals = [];
     private ChatFinishReason? _finishReason;
+    private string? _modelId;
     private string? _conversationId;
 
     /// <summary>The framework changes the objects that it gets, so only the first attempt has those of the caller.</summary>
@@ -32,6 +33,7 @@ internal sealed class OwnTurn(AIAgent agent, ChatInput input, IServiceProvider s
         Basis = _call.Basis,
         Approvals = _approvals.Count > 0 ? _approvals : null,
         FinishReason = _finishReason,
+        ModelId = _modelId,
         ConversationId = _conversationId,
         Untrusted = UntrustedMark.Current?.All?.Names.ToArray(),
     };
@@ -76,6 +78,7 @@ internal sealed class OwnTurn(AIAgent agent, ChatInput input, IServiceProvider s
             stream.CheckSpeaker(update);
             var shown = TakeApprovals(update);
             _finishReason = update.FinishReason ?? _finishReason;
+            _modelId = (update.RawRepresentation as ChatResponseUpdate)?.ModelId ?? _modelId;
             yield return shown.With(shown.Contents);
             if (listener is null) continue;
 
@@ -100,6 +103,7 @@ internal sealed class OwnTurn(AIAgent agent, ChatInput input, IServiceProvider s
         var response = await agent.RunAsync(messages, session, options, context.CancellationToken);
         context.Models.ThrowIfFailed();
         _loan?.Response = response;
+        _modelId = (response.RawRepresentation as ChatResponse)?.ModelId;
         foreach (var update in response.ToAgentResponseUpdates())
         {
             // Only its name tells which member has written a message.

@@ -27,6 +27,24 @@ public sealed class LateRetryTests(CallerNode node) : IClassFixture<CallerNode>
         v.Effects.ShouldBe(["pay"]);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_stored_answer_names_its_model(bool isStreamed)
+    {
+        var v = new Visit(node, "client");
+        await v.RunAsync(async () =>
+        {
+            (await SendAsync()).ModelId.ShouldBe("small");
+            (await SendAsync()).ModelId.ShouldBe("small");
+        });
+
+        v.Events.ShouldHaveSingleItem();
+
+        Task<ChatResponse> SendAsync() =>
+            isStreamed ? v.Client.GetStreamingResponseAsync(WithId(v, "hello")).ToChatResponseAsync() : v.Client.GetResponseAsync(WithId(v, "hello"));
+    }
+
     [Fact]
     public async Task Such_a_retry_waits_for_the_first_run()
     {

@@ -1,3 +1,4 @@
+using AgentNet.AI.Runs;
 using AgentNet.Messages;
 using AgentNet.People;
 using AgentNet.Retries;
@@ -63,6 +64,36 @@ public sealed class UpdatedCallSiteTests(CallerNode node) : IClassFixture<Caller
         var held = (await Wait.UntilAsync(v.FindTasksAsync, tasks => tasks.Any(task => task.IsHeld))).Single(task => task.IsHeld);
         held.Problem!.Message.ShouldContain("--again");
         v.Effects.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_caller_is_told_that_its_run_is_held()
+    {
+        var v = new Visit(node, "client");
+        var message = new ChatMessage(ChatRole.User, "refund") { MessageId = v.User };
+        var tools = Array.Empty<AITool>();
+        await v.RunAsync(() => v.Client.GetResponseAsync(message, new() { Tools = tools = v.Tools }));
+        v.Update = tool => tool.Name == "refund" ? null : tool;
+        await v.ApproveAsync();
+        await Wait.UntilAsync(v.FindTasksAsync, tasks => tasks.Any(task => task.IsHeld));
+
+        await v.RunAsync(async () => (await v.Client.GetResponseAsync(message, new() { Tools = tools })).Text.ShouldEndWith(RunAnswer.IsHeld));
+    }
+
+    [Theory]
+    [InlineData(false, "its tool 'own_lacking' was made at the call site")]
+    [InlineData(true, "throws IOException: No tools.")]
+    public async Task The_first_call_warns_of_a_factory_that_could_not_replace_its_tools(bool throws, string warning)
+    {
+        var v = new Visit(node, "client");
+        var name = throws ? "own_throwing" : "own_lacking";
+        await v.RunAsync(async () =>
+        {
+            if (throws) v.Update = _ => throw new IOException("No tools.");
+            (await v.Client.GetResponseAsync(name, new() { Tools = [AIFunctionFactory.Create(() => "ok", name)] })).Text.ShouldBe("Well, ok.");
+        });
+
+        node.Log.Text.ShouldContain(warning);
     }
 
     [Fact]

@@ -51,7 +51,7 @@ internal static class OwnHistory
         }
     }
 
-    private static bool IsNotice(AIContent content) => content is TextContent { Text: RunAnswer.Waits }
+    private static bool IsNotice(AIContent content) => content is TextContent { Text: RunAnswer.Waits or RunAnswer.IsHeld }
         || $"{content.AdditionalProperties?.GetValueOrDefault(RunUpdates.NoticeProperty)}" == "waiting";
 
     private static bool AnswersCall(AIContent content) => content is ToolApprovalResponseContent or FunctionResultContent;

@@ -14,6 +14,7 @@ namespace AgentNet.AI.Runs;
 internal sealed class RunAnswer(AIAgent agent, bool isStreamed)
 {
     public const string Waits = "[This request is waiting, for example for an approval. It continues by itself.]";
+    public const string IsHeld = "[This request cannot go on until the operators of this service have looked at it.]";
 
     private readonly Lock _lock = new();
     private AnswerCursor _cursor = null!;
@@ -86,6 +87,7 @@ internal sealed class RunAnswer(AIAgent agent, bool isStreamed)
             var output = Math.Max(0, (ended.Usage.OutputTokenCount ?? 0) - Position.OutputTokens);
             last.Contents.Add(new UsageContent(new() { InputTokenCount = input, OutputTokenCount = output, TotalTokenCount = input + output }));
             last.FinishReason = ended.Outcome?.FinishReason ?? (ended.IsCutOff ? ChatFinishReason.Length : ChatFinishReason.Stop);
+            last.ModelId = ended.Outcome?.ModelId;
             last.ResponseId = Position.TaskId;
         }
 
@@ -105,7 +107,7 @@ internal sealed class RunAnswer(AIAgent agent, bool isStreamed)
             if (contents.Count == 0 && !isJson && !Position.HasNotice)
             {
                 var own = paused.Questions.Select(open => open.Question).FirstOrDefault(question => question.Addressee == Addressee.Person);
-                contents.Add(WaitingNotices.Create(own?.Text ?? Waits, Position.TaskId));
+                contents.Add(WaitingNotices.Create(own?.Text ?? (paused.IsHeld ? IsHeld : Waits), Position.TaskId));
             }
 
             Pipe.Write(new AgentResponseUpdate(ChatRole.Assistant, contents)

@@ -20,6 +20,8 @@ internal sealed record RunOutcome
 
     public ChatFinishReason? FinishReason { get; init; }
 
+    public string? ModelId { get; init; }
+
     /// <summary>The id of the conversation, if the provider keeps the history.</summary>
     public string? ConversationId { get; init; }
 
