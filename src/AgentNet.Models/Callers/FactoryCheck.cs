@@ -3,28 +3,23 @@ using AgentNet.Tasks.Inputs;
 
 namespace AgentNet.Models.Callers;
 
-/// <summary>Tries the factory when a call site first passes a tool. A mistake in it would otherwise show only after a crash.</summary>
+/// <summary>Tries the factory until it has made each tool that a call site passes. A mistake in it would otherwise show only after a crash or a wait.</summary>
 internal sealed class FactoryCheck(DurableService service)
 {
     // A call site may make up new names without end.
     private const int MaxTools = 1000;
 
-    private readonly ConcurrentDictionary<string, bool> _tried = [];
+    private readonly ConcurrentDictionary<string, bool> _made = [];
 
-    /// <summary>Says what a run would lack without its caller. Null if it lacks nothing, or if all its tools have been tried.</summary>
+    /// <summary>Returns the tools of the factory, with their guards. Null if it need not be tried. Throws what the factory throws.</summary>
     /// <param name="scope">The services of the caller. Null if it has none, so that the factory might fail only here.</param>
-    public string? FindLack(CallerInput.OwnCall call, IServiceProvider? scope)
+    public OrderedDictionary<string, string[]>? Try(CallerInput.OwnCall call, IServiceProvider? scope)
     {
-        if (service.Tools is null || scope is null || call.Tools.Keys.All(_tried.ContainsKey) || _tried.Count >= MaxTools) return null;
+        var wanted = call.Tools.Select(tool => $"{tool.Key} {string.Join(' ', tool.Value)}").ToList();
+        if (service.Tools is null || scope is null || wanted.TrueForAll(_made.ContainsKey)) return null;
 
-        foreach (var name in call.Tools.Keys) _tried[name] = true;
-        try
-        {
-            return CallSite.FindLack(call, service, CallSite.DescribeTools(service.Tools(scope)));
-        }
-        catch (Exception error)
-        {
-            return $"the factory in {service.FactoryCall} throws {error.GetType().Name}: {error.Message}";
-        }
+        var tools = CallSite.DescribeTools(service.Tools(scope));
+        if (CallSite.FindLack(call, service, tools) is null && _made.Count < MaxTools) wanted.ForEach(tool => _made[tool] = true);
+        return tools;
     }
 }

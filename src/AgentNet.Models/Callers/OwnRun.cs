@@ -56,7 +56,6 @@ internal sealed class OwnRun : CallerRun
             Untrusted = [.. FindUntrustedCalls().Union(notices.Untrusted)],
         };
         CheckRecovery(own);
-        CheckFactory(own);
         CheckCache();
 
         var (caller, identity) = await _session.AddToAsync(input.Caller! with { Own = own }, request, stop);
@@ -76,17 +75,30 @@ internal sealed class OwnRun : CallerRun
     /// <summary>A lack that shows only after a crash is named now. The staff must not approve a call that could never run.</summary>
     private void CheckRecovery(CallerInput.OwnCall own)
     {
-        if (CallSite.FindLack(own, _service, _service.Tools is null ? [] : own.Tools) is not { } lack) return;
+        var made = _service.Tools is null ? [] : TryFactory(own) ?? own.Tools;
+        if (CallSite.FindLack(own, _service, made) is not { } lack) return;
 
-        if (!Call.WaitsThroughPauses && ListTools().FirstOrDefault(tool => tool.GetService<AddressedFunction>() is { To.IsPerson: false }) is { } guarded)
-            throw new AgentNetException(UnrecordedCalls.Unsupported, $"The run could not go on after an approval of '{guarded.Name}', since {lack}");
-        Services.WarnOnce(_service.Name, CallSite.Gone, $"a run fails after a crash or a wait, since {lack}");
+        // A run goes on without a tool that its factory lacks, unless that one was approved.
+        var guarded = ListTools().Where(tool => tool.GetService<AddressedFunction>() is { To.IsPerson: false }).Select(tool => tool.Name).ToList();
+        var needed = own with { Tools = new(own.Tools.Where(tool => _service.Tools is null || made.ContainsKey(tool.Key) || guarded.Contains(tool.Key))) };
+        var fatal = CallSite.FindLack(needed, _service, made);
+        if (fatal is not null && !Call.WaitsThroughPauses && guarded is [var name, ..])
+            throw new AgentNetException(UnrecordedCalls.Unsupported, $"The run could not go on after an approval of '{name}', since {fatal}");
+        Services.WarnOnce(_service.Name, CallSite.Gone, $"a run {(fatal is null ? "loses a tool" : "fails")} after a crash or a wait, since {fatal ?? lack}");
     }
 
-    private void CheckFactory(CallerInput.OwnCall own)
+    /// <summary>A factory that throws only warns, since it may need its task.</summary>
+    private OrderedDictionary<string, string[]>? TryFactory(CallerInput.OwnCall own)
     {
-        if (own.CodeOption is null && _service.FactoryCheck.FindLack(own, Call.Scope ?? RequestUser.Current?.Services) is { } lack)
-            Services.WarnOnce(_service.Name, CallSite.Gone, $"a run cannot go on as it has begun after a crash or a wait, since {lack}");
+        try
+        {
+            return _service.FactoryCheck.Try(own, Call.Scope ?? RequestUser.Current?.Services);
+        }
+        catch (Exception error)
+        {
+            Services.WarnOnce(_service.Name, CallSite.Gone, $"a run may fail after a crash or a wait, since its factory throws {error.GetType().Name}.", error);
+            return null;
+        }
     }
 
     /// <summary>A replay must pass each call, so a run has its loop above any cache.</summary>

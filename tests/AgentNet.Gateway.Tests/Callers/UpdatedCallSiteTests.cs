@@ -82,7 +82,7 @@ public sealed class UpdatedCallSiteTests(CallerNode node) : IClassFixture<Caller
 
     [Theory]
     [InlineData(false, "its tool 'own_lacking' was made at the call site")]
-    [InlineData(true, "throws IOException: No tools.")]
+    [InlineData(true, "its factory throws IOException")]
     public async Task The_first_call_warns_of_a_factory_that_could_not_replace_its_tools(bool throws, string warning)
     {
         var v = new Visit(node, "client");
@@ -94,6 +94,23 @@ public sealed class UpdatedCallSiteTests(CallerNode node) : IClassFixture<Caller
         });
 
         node.Log.Text.ShouldContain(warning);
+    }
+
+    [Theory]
+    [InlineData(true, "lacks ApprovedBy(role:boss)")]
+    [InlineData(false, "its tool 'own_approved' was made at the call site")]
+    public async Task A_run_is_rejected_if_its_factory_could_not_make_the_approved_call(bool hasTool, string reason)
+    {
+        var v = new Visit(node, "client");
+        var tool = AIFunctionFactory.Create(() => "ok", hasTool ? "look" : "own_approved");
+        await v.RunAsync(async () =>
+        {
+            await v.Client.GetResponseAsync("hello", new() { Tools = [tool] });
+            var guarded = new ChatOptions { Tools = [tool.ApprovedBy(Addressee.Role("boss"))] };
+            (await Should.ThrowAsync<AgentNetException>(() => v.Client.GetResponseAsync(tool.Name, guarded))).Message.ShouldContain(reason);
+        });
+
+        (await v.FindQuestionsAsync()).ShouldBeEmpty();
     }
 
     [Fact]

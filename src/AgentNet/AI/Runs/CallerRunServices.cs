@@ -48,8 +48,8 @@ internal sealed class CallerRunServices(
     public Task<List<TranscriptEntry>> ReadEntriesAsync(TaskInfo task, CancellationToken stop) =>
         Retry.WhileUnavailableAsync(() => MemberCalls.ReadAsync(ExchangeAddress.Of(task), task.EndedAt > 0, services.Store, stop), stop);
 
-    public void WarnOnce(string agent, string code, string problem)
+    public void WarnOnce(string agent, string code, string problem, Exception? error = null)
     {
-        if (_warnings.TryAdd($"{agent} {problem}", true)) logger.LogWarning("{Agent} ({Code}): {Problem}", agent, code, problem);
+        if (_warnings.TryAdd($"{agent} {problem}", true)) logger.LogWarning(error, "{Agent} ({Code}): {Problem}", agent, code, problem);
     }
 }
