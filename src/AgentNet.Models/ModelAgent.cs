@@ -3,6 +3,7 @@ using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Sessions;
 using AgentNet.AI.Inspection;
 using AgentNet.AI.Requests;
+using AgentNet.AI.Runs;
 using AgentNet.AI.Traces;
 using AgentNet.Common;
 using AgentNet.Durable.Warnings;
@@ -51,6 +52,8 @@ internal sealed class ModelAgent(AIAgent agent, AIAgentOptions settings, TaskCli
         var instruction = context.Exchange?.Instruction;
         var input = instruction is null ? context.Exchange?.Input ?? context.Turn.Sent ?? ChatInput.Of(message) : ChatInput.Of(Opening.ToPrompt(instruction));
         input = input with { Messages = await KeyedMembers.RemoveOwnCallsAsync(input.Messages, context) };
+        if (input.Caller is not null && services.GetService<RunSubmitter>() is { } runs) await runs.ThrowIfSentTwiceAsync(context);
+
         var (unfinished, later) = input.Caller?.Own is { } call ? (new(call.Missed, call.Paused), null) : await EnterConversationAsync(context);
         services.GetRequiredService<TeamWarnings>().Check(context.Capability, agent, settings, TeamMembers.Of(agent));
         if (input.Caller is not null) services.GetRequiredService<TeamWarnings>().CheckMiddleware(context.Capability, agent);

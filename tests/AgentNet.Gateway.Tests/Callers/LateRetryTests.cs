@@ -45,6 +45,57 @@ public sealed class LateRetryTests(CallerNode node) : IClassFixture<CallerNode>
             isStreamed ? v.Client.GetStreamingResponseAsync(WithId(v, "hello")).ToChatResponseAsync() : v.Client.GetResponseAsync(WithId(v, "hello"));
     }
 
+    [Theory]
+    [InlineData("durable")]
+    [InlineData("client")]
+    [InlineData("keyed")]
+    public async Task A_retry_waits_for_a_tool_that_ignores_the_stop_of_its_run(string wiring)
+    {
+        using var button = new CancellationTokenSource();
+        var end = new TaskCompletionSource<object?>();
+        var calls = 0;
+        var v = new Visit(node, wiring);
+        v.Custom = stop =>
+        {
+            if (Interlocked.Increment(ref calls) > 1) return Task.FromResult<object?>("again");
+            _ = button.CancelAsync();
+            return end.Task;
+        };
+
+        await v.RunAsync(async () =>
+        {
+            var first = v.Agent.RunAsync(WithId(v, "custom"), cancellationToken: button.Token);
+            await Wait.UntilAsync(v.FindTasksAsync, tasks => tasks is [{ EndedAt: > 0 }]);
+            var retry = v.Agent.RunAsync(WithId(v, "custom"));
+
+            // A retry that does not wait has called the tool by the end of two other runs.
+            await v.AskAsync("look");
+            await v.AskAsync("look");
+            end.SetResult("late");
+            (await retry).Text.ShouldEndWith("late.");
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        });
+
+        calls.ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData("durable")]
+    [InlineData("client")]
+    [InlineData("keyed")]
+    public async Task Tries_with_other_options_that_arrive_at_once_make_each_call_once(string wiring)
+    {
+        var v = new Visit(node, wiring);
+        await v.RunAsync(async () =>
+        {
+            var answers = await Task.WhenAll(Enumerable.Range(0, 4).Select(number =>
+                v.Agent.RunAsync(WithId(v, "pay"), options: new ChatClientAgentRunOptions(new() { Instructions = $"It is {number} o'clock." }))));
+            answers.ShouldAllBe(answer => answer.Text.EndsWith("pay done."));
+        });
+
+        v.Effects.ShouldBe(["pay"]);
+    }
+
     [Fact]
     public async Task Such_a_retry_waits_for_the_first_run()
     {

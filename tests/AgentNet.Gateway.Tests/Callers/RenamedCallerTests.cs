@@ -133,6 +133,7 @@ public sealed class RenamedCallerTests : IAsyncLifetime
     {
         await StopAsync();
         var builder = TestHost.CreateWebBuilder(_folder.Path, ("AgentNet:Defaults", TestDefaults.Newest));
+        builder.UseProfile();
         foreach (var name in names)
         {
             if (kind == "agent") builder.Services.AddKeyedSingleton<AIAgent>(name, new TestModel(Answer).AsAIAgent(tools: Tools));
@@ -140,8 +141,8 @@ public sealed class RenamedCallerTests : IAsyncLifetime
         }
 
         builder.AddAgentNet(net => Array.ForEach(names, name => _ = kind == "agent" ? net.MakeDurable(name) : net.MakeChatClientDurable(name, _ => Tools)));
-        await (_app = builder.Build()).StartAsync();
-        await _app.WaitUntilReadyAsync();
+        await (_app = builder.Build()).StartNodeAsync();
+        await _app.UntilReadyAsync();
     }
 
     private async Task StopAsync()

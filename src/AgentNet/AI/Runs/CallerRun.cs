@@ -109,7 +109,8 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
 
             SessionNote.Claim(call.Session, _tenant);
             await services.WaitForNodeAsync(stop);
-            await FollowAsync(await BeginAsync(stop), stop);
+            var task = await BeginAsync(stop);
+            while (!await TryFollowAsync(task, stop)) task = await SubmitAsync(stop);
         }
         finally
         {
@@ -182,6 +183,20 @@ internal abstract class CallerRun(CallerRunServices services, AgentCall call)
     private void Withdraw()
     {
         if (Lender is not null && _storedId is not null) services.Callers.Waiting.TryRemove(KeyValuePair.Create(_storedId, Lender));
+    }
+
+    /// <summary>Returns false if the run has given way to another one of its message, so that the message must be submitted again.</summary>
+    private async Task<bool> TryFollowAsync(TaskRequest task, CancellationToken stop)
+    {
+        try
+        {
+            await FollowAsync(task, stop);
+            return true;
+        }
+        catch (AgentNetException later) when (later.Code == RunSubmitter.SentTwice && call.Token is null && Lender?.Failure is null)
+        {
+            return false;
+        }
     }
 
     private async Task FollowAsync(TaskRequest task, CancellationToken stop)

@@ -5,6 +5,7 @@ namespace AgentNet.AI.Runs;
 internal static class RunHosting
 {
     public static IServiceCollection AddCallerRuns(this IServiceCollection services) => services
+        .AddSingleton<EarlierCalls>()
         .AddSingleton<RenamedRuns>()
         .AddSingleton<RunSubmitter>()
         .AddSingleton<IRetryCheck, RunSubmitter>()

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using AgentNet.AI.Exchanges;
-using AgentNet.AI.Exchanges.Transcript;
 using AgentNet.Common;
 using AgentNet.Messages;
 using AgentNet.Orchestration.Resuming;
@@ -9,13 +8,15 @@ using AgentNet.Sealing;
 using AgentNet.Tasks;
 using AgentNet.Tasks.Inputs;
 using AgentNet.Tenants;
-using Microsoft.Extensions.AI;
 
 namespace AgentNet.AI.Runs;
 
 /// <summary>Submits the runs of callers in C#. The id of a run begins with the hash of its request, by which a repeated request finds it.</summary>
-internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices services, InboxClient inbox, PayloadSeal seal, RenamedRuns renamed) : IRetryCheck
+internal sealed class RunSubmitter(
+    ExchangeClient exchanges, ExchangeServices services, InboxClient inbox, PayloadSeal seal, RenamedRuns renamed, EarlierCalls calls) : IRetryCheck
 {
+    public const string SentTwice = "sent-twice";
+
     private const string Prefix = "run-";
     private const int HashLength = 24;
     private const string Try = "-try-";
@@ -69,7 +70,7 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
             return await SubmitAsync(exchange, message, hash, hasId, announce, stop);
         }
 
-        if (hasId && earlier.Count > 0) exchange = exchange with { Input = exchange.Input with { ReplacedCalls = await ReadCallsAsync(earlier, stop) } };
+        if (hasId && earlier.Count > 0) exchange = exchange with { Input = exchange.Input with { ReplacedCalls = await calls.ReadAsync(earlier, stop) } };
         for (var number = 1; ; number++)
         {
             var id = prefix + (hasId ? Try + number : $"-{RandomNumberGenerator.GetHexString(HashLength, lowercase: true)}");
@@ -116,11 +117,7 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
     public async Task<string?> FindObstacleAsync(TaskInfo failed, CancellationToken cancellationToken)
     {
         var id = failed.Request.Id;
-        if (!IsIdOfRun(TenantId.RemoveFromId(TenantId.TenantOf(id), id)) || !id.Contains(Try, StringComparison.Ordinal)) return null;
-
-        // All tries of a message have the same first hash.
-        var end = Math.Min(id.LastIndexOf(Prefix, StringComparison.Ordinal) + Prefix.Length + HashLength, id.Length);
-        var tries = await Tasks.FindAsync(new FindTasks { IdPrefix = id[..end], Limit = MaxTries }, cancellationToken);
+        var tries = await FindTriesAsync(id, cancellationToken);
         foreach (var later in tries.Where(other => other.Number > failed.Number && other.Request.RetryOf.Count == 0))
         {
             if (await renamed.SelectAsync(later.Request.Capability, [failed], cancellationToken) is not [])
@@ -128,6 +125,22 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
         }
 
         return null;
+    }
+
+    /// <summary>Ends a run before it does anything if another one of its message was submitted just before it, so that neither caller saw the other.</summary>
+    public async Task ThrowIfSentTwiceAsync(TaskContext context)
+    {
+        var hasBegun = context.Exchange is not { Entries.Count: 1 } || context.Request.RetryOf.Count > 0;
+        if (hasBegun || context.TaskHistory is { DryRun: not null } or { Finder: not null }) return;
+
+        var stop = context.CancellationToken;
+        var id = TenantId.RemoveFromId(TenantId.TenantOf(context.TaskId), context.TaskId);
+        var tries = await Retry.WhileUnavailableAsync(() => FindTriesAsync(id, stop), stop);
+        if (tries.FirstOrDefault(task => task.Request.Id == id) is not { } own) return;
+
+        var rivals = tries.Where(task => task.Number < own.Number && (task.EndedAt == 0 || task.EndedAt > own.SubmittedAt));
+        if (await renamed.SelectAsync(own.Request.Capability, [.. rivals], stop) is [var first, ..])
+            throw new PermanentTaskException(SentTwice, $"The run has done nothing, since '{first.Request.Id}' was answering the same message.");
     }
 
     public async Task<TaskInfo?> FindOwnAsync(string id, CancellationToken stop) => IsOwnId(id)
@@ -139,19 +152,12 @@ internal sealed class RunSubmitter(ExchangeClient exchanges, ExchangeServices se
 
     private static bool IsOwnId(string id) => !id.Contains('~') && TaskRequestRules.IsValidId(id);
 
-    /// <summary>Returns the calls that earlier runs have completed, and that remain in effect.</summary>
-    private async Task<Dictionary<string, string>> ReadCallsAsync(IReadOnlyList<TaskInfo> earlier, CancellationToken stop)
+    /// <summary>Returns the runs of the same message, which have the same first hash. None if the message has no id.</summary>
+    private async Task<IReadOnlyList<TaskInfo>> FindTriesAsync(string id, CancellationToken stop)
     {
-        Dictionary<string, string> results = [];
-        foreach (var task in earlier)
-        {
-            if (task.IsUndoing) throw new AgentNetException("still-undoing", "The earlier run of this message is still being undone. Try again later.");
+        if (!IsIdOfRun(TenantId.RemoveFromId(TenantId.TenantOf(id), id)) || !id.Contains(Try, StringComparison.Ordinal)) return [];
 
-            var calls = ExchangeCalls.Of(await MemberCalls.ReadAsync(ExchangeAddress.Of(task), hasEnded: true, services.Store, stop)).All;
-            foreach (var call in calls.Where(call => ExchangeCalls.HasEffect(call.Content.Name, call.State)))
-                ReplacedCalls.Add(results, call.Proposed, ((FunctionResultContent)call.Result!.Contents[0]).Result, file: null);
-        }
-
-        return results;
+        var end = Math.Min(id.LastIndexOf(Prefix, StringComparison.Ordinal) + Prefix.Length + HashLength, id.Length);
+        return await Tasks.FindAsync(new FindTasks { IdPrefix = id[..end], Limit = MaxTries }, stop);
     }
 }

@@ -82,6 +82,10 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
         {
             Count = GiveBack(attempt => stop.AgentIds.Contains(attempt.AgentId), new Problem("agent-stopped", "An operator has stopped its agent.")),
         }));
+        Receive<CountRunningCalls>(ask => Sender.Tell(new RunningCallsCounted
+        {
+            Count = DependencyResolver.For(Context.System).Resolver.GetService<RunningCalls>().CountOf(ask.TaskId),
+        }));
         Receive<Renew>(_ =>
         {
             GiveBackWithoutStore();

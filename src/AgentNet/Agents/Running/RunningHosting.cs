@@ -10,6 +10,7 @@ internal static class RunningHosting
 
     public static IServiceCollection AddRunning(this IServiceCollection services) => services
         .AddSingleton<AgentRunner>()
+        .AddSingleton<RunningCalls>()
         .AddSingleton<MessageReceiver>()
         .AddSingleton<CallJudge>()
         .AddSingleton<RuleNameCheck>()

@@ -1,3 +1,4 @@
+using AgentNet.Agents.Running;
 using AgentNet.Agents;
 using AgentNet.AI.Exchanges;
 using AgentNet.AI.Exchanges.Files;
@@ -30,6 +31,8 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         if (call.Run.Host is { } host && (call.Policy.LeadsCalls || invocation.Arguments.Services?.GetService<IServiceScopeFactory>() is null))
             invocation.Arguments.Services = host.Services;
 
+        var running = _context.Turn.Sent?.Caller is null ? null : _context.Services.GetService<RunningCalls>();
+        running?.Add(this, _context);
         models.Names.AddBusy(call.Run, 1);
         try
         {
@@ -48,6 +51,7 @@ internal sealed class FunctionRunner(TaskModels models, ModelCall call, Function
         finally
         {
             models.Names.AddBusy(call.Run, -1);
+            running?.Remove(this);
         }
     }
 
