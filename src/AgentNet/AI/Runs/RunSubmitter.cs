@@ -44,7 +44,8 @@ internal sealed class RunSubmitter(
         var query = new FindTasks { IdPrefix = message == "" ? prefix : Prefix + message, Limit = MaxTries };
         if (!hasId) query.States.Add([TaskState.Pending, TaskState.Assigned, TaskState.InProgress]);
         var name = exchange.Request.Capability;
-        var earlier = hasId || Tenant.Current.Person != "" ? await renamed.SelectAsync(name, await Tasks.FindAsync(query, stop), stop) : [];
+        var found = hasId || Tenant.Current.Person != "" ? await Tasks.FindAsync(query, stop) : [];
+        var earlier = await renamed.SelectAsync(name, found, stop);
         var equal = earlier.Where(task => task.Request.Id.StartsWith(prefix, StringComparison.Ordinal));
         if (equal.FirstOrDefault(task => hasId ? task.State <= TaskState.Completed && !task.IsUndoing : task.PausedSince > 0) is { } same)
         {
@@ -70,7 +71,13 @@ internal sealed class RunSubmitter(
             return await SubmitAsync(exchange, message, hash, hasId, announce, stop);
         }
 
-        if (hasId && earlier.Count > 0) exchange = exchange with { Input = exchange.Input with { ReplacedCalls = await calls.ReadAsync(earlier, stop) } };
+        if (hasId && found.Count > 0)
+        {
+            var caller = exchange.Input.Caller! with { LastTry = found.Max(task => task.Number) };
+            var replaced = earlier.Count > 0 ? await calls.ReadAsync(earlier, stop) : null;
+            exchange = exchange with { Input = exchange.Input with { Caller = caller, ReplacedCalls = replaced } };
+        }
+
         for (var number = 1; ; number++)
         {
             var id = prefix + (hasId ? Try + number : $"-{RandomNumberGenerator.GetHexString(HashLength, lowercase: true)}");
@@ -127,20 +134,17 @@ internal sealed class RunSubmitter(
         return null;
     }
 
-    /// <summary>Ends a run before it does anything if another one of its message was submitted just before it, so that neither caller saw the other.</summary>
+    /// <summary>Ends a run before it does anything if its message has an earlier run that its caller has not seen, since both were sent at once.</summary>
     public async Task ThrowIfSentTwiceAsync(TaskContext context)
     {
-        var hasBegun = context.Exchange is not { Entries.Count: 1 } || context.Request.RetryOf.Count > 0;
-        if (hasBegun || context.TaskHistory is { DryRun: not null } or { Finder: not null }) return;
+        if (context.Exchange is not { Entries.Count: 1, Info: { Request.RetryOf.Count: 0 } own } exchange) return;
+        if (context.TaskHistory is { DryRun: not null } or { Finder: not null }) return;
 
         var stop = context.CancellationToken;
-        var id = TenantId.RemoveFromId(TenantId.TenantOf(context.TaskId), context.TaskId);
-        var tries = await Retry.WhileUnavailableAsync(() => FindTriesAsync(id, stop), stop);
-        if (tries.FirstOrDefault(task => task.Request.Id == id) is not { } own) return;
-
-        var rivals = tries.Where(task => task.Number < own.Number && (task.EndedAt == 0 || task.EndedAt > own.SubmittedAt));
-        if (await renamed.SelectAsync(own.Request.Capability, [.. rivals], stop) is [var first, ..])
-            throw new PermanentTaskException(SentTwice, $"The run has done nothing, since '{first.Request.Id}' was answering the same message.");
+        var tries = await Retry.WhileUnavailableAsync(() => FindTriesAsync(own.Request.Id, stop), stop);
+        var unseen = tries.Where(task => task.Number < own.Number && task.Number > (exchange.Input.Caller?.LastTry ?? 0));
+        if (await renamed.SelectAsync(own.Request.Capability, [.. unseen], stop) is [var first, ..])
+            throw new PermanentTaskException(SentTwice, $"The run has done nothing, since '{first.Request.Id}' has the same message.");
     }
 
     public async Task<TaskInfo?> FindOwnAsync(string id, CancellationToken stop) => IsOwnId(id)

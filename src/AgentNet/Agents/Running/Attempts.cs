@@ -26,6 +26,7 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
     private readonly IActorRef _coordinator;
     private readonly PayloadStore _payloads;
     private readonly int _maxExchanges = DependencyResolver.For(Context.System).Resolver.GetService<AgentNetOptions>().Tasks.ExchangeLimit;
+    private readonly RunningCalls _calls = DependencyResolver.For(Context.System).Resolver.GetService<RunningCalls>();
     private readonly Gatherer<Ended> _ended;
     private readonly StoreFormat _format;
     private readonly List<AttemptResult> _results = [];
@@ -84,7 +85,8 @@ public sealed partial class Attempts : ReceiveActor, IWithTimers
         }));
         Receive<CountRunningCalls>(ask => Sender.Tell(new RunningCallsCounted
         {
-            Count = DependencyResolver.For(Context.System).Resolver.GetService<RunningCalls>().CountOf(ask.TaskId),
+            // An attempt that has not learned of its end yet may be storing a result.
+            Count = _attempts.ContainsKey(ask.TaskId) ? 1 : _calls.CountOf(ask.TaskId),
         }));
         Receive<Renew>(_ =>
         {

@@ -18,6 +18,9 @@ internal sealed record CallerInput
     /// <summary>Null for the run of a keyed agent.</summary>
     public OwnCall? Own { get; init; }
 
+    /// <summary>The number of the last run of the same message that the caller has seen, and whose calls it has passed on.</summary>
+    public long? LastTry { get; init; }
+
     /// <summary>An additional property of the options.</summary>
     public sealed record Property(string? Type, JsonElement? Value);
 
