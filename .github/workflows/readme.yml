@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: dotnet run --project src/AgentNet.Cli -- run corpus-report --input src/samples/documents --out .artifacts/report.md
       - run: dotnet test AkkaAgentNet.sln
       - run: dotnet test AkkaAgentNet.sln --filter "Suite!=Smoke|Speed=Slow"

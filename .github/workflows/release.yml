@@ -45,7 +45,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: dotnet pack AkkaAgentNet.sln -o "$RUNNER_TEMP/release"
       - run: dotnet publish src/AgentNet.Cli --os linux -t:PublishContainer -p:ContainerArchiveOutputPath="$RUNNER_TEMP/release/agentnet-image.tar.gz"
       - uses: actions/upload-artifact@v4

@@ -12,14 +12,19 @@ public static class AgentNetResourceBuilderExtensions
     /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource.</param>
     /// <returns>The project, for further calls such as WithReplicas and WithReference.</returns>
+#pragma warning disable CS0618 // The successor of AddProject returns another type of resource.
     public static IResourceBuilder<ProjectResource> AddAgentNet<TProject>(this IDistributedApplicationBuilder builder, [ResourceName] string name)
         where TProject : IProjectMetadata, new() => builder.AddProject<TProject>(name).WithAgentNet();
+#pragma warning restore CS0618
+
+    /// <inheritdoc cref="WithAgentNet{T}"/>
+    public static IResourceBuilder<ProjectResource> WithAgentNet(this IResourceBuilder<ProjectResource> project) => project.WithAgentNet<ProjectResource>();
 
     /// <summary>
     /// Makes the replicas of a project nodes of one cluster. They use the PostgreSQL database that the project references, or else its data
     /// folder. Published applications are not changed: configure them where they are deployed.
     /// </summary>
-    public static IResourceBuilder<ProjectResource> WithAgentNet(this IResourceBuilder<ProjectResource> project)
+    public static IResourceBuilder<T> WithAgentNet<T>(this IResourceBuilder<T> project) where T : IResourceWithEndpoints, IResourceWithEnvironment
     {
         if (project.ApplicationBuilder.ExecutionContext.IsPublishMode) return project;
         if (!project.Resource.GetEndpoints().Any(endpoint => endpoint.EndpointName is "http" or "https")) project.WithHttpEndpoint();

@@ -10,7 +10,9 @@ public sealed class WithAgentNetTests
     [Fact]
     public async Task Each_replica_has_a_port_a_name_and_an_address_of_its_own()
     {
-        var settings = await ReadSettingsAsync(_builder.AddResource(new ProjectResource("agents")).WithAgentNet().WithReplicas(3));
+        var agents = _builder.AddDotnetProject("agents", "../../../../src/samples/Guides/FirstAgent");
+
+        var settings = await ReadSettingsAsync(agents.WithAgentNet().WithReplicas(3));
 
         const string Port = "{agents.bindings.node.targetPort}";
         settings["AgentNet__Port"].ShouldBe(Port);
@@ -40,7 +42,7 @@ public sealed class WithAgentNetTests
         (await ReadSettingsAsync(web, "services__")).Keys.ShouldBe(["services__agents__http__0"]);
     }
 
-    private static async Task<Dictionary<string, string>> ReadSettingsAsync(IResourceBuilder<ProjectResource> project, string prefix = "AgentNet__")
+    private static async Task<Dictionary<string, string>> ReadSettingsAsync(IResourceBuilder<IResource> project, string prefix = "AgentNet__")
     {
         var context = new EnvironmentCallbackContext(new DistributedApplicationExecutionContext(DistributedApplicationOperation.Run), project.Resource);
         foreach (var annotation in project.Resource.Annotations.OfType<EnvironmentCallbackAnnotation>()) await annotation.Callback(context);

@@ -77,7 +77,8 @@ internal static class NodeHost
         }
         catch (Exception failure)
         {
-            await app.StopAsync(CancellationToken.None);
+            // The host throws again what its background services have thrown, which would hide the reason.
+            await app.StopAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await app.DisposeAsync();
             if (failure is not (IOException or SocketException)) throw;
             throw new AgentNetException("invalid-setting", $"The node cannot listen at {builder.Configuration["urls"]}: {failure.Message}. Choose another address with --set urls=http://localhost:8080", failure);

@@ -1,6 +1,6 @@
 // Three nodes of one program, with their traces, metrics and logs in Aspire's dashboard.
 var builder = DistributedApplication.CreateBuilder(args);
 
-builder.AddAgentNet<Projects.FirstAgent>("agents").WithReplicas(3);
+builder.AddDotnetProject("agents", "../Guides/FirstAgent").WithAgentNet().WithReplicas(3);
 
 builder.Build().Run();

@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
@@ -23,13 +22,7 @@ internal static partial class ApiDescription
     private const string Answer = "TaskAnswer";
     private static readonly Type[] AnyJson = [typeof(RawJson), typeof(JsonElement), typeof(JsonNode), typeof(JsonObject)];
 
-    public static void AddApiDescription(this IServiceCollection services)
-    {
-        // A source generator replaces the direct call with code that adds our doc comments, and that runs only with Microsoft.OpenApi 2.
-        Func<string, Action<OpenApiOptions>, IServiceCollection> addWithoutComments = services.AddOpenApi;
-        if (typeof(OpenApiDocument).Assembly.GetName().Version is { Major: 2 }) services.AddOpenApi(Name, Configure);
-        else addWithoutComments(Name, Configure);
-    }
+    public static void AddApiDescription(this IServiceCollection services) => services.AddOpenApi(Name, Configure);
 
     /// <summary>
     /// Serves this document as v1.json and agentnet.json, and none of the application. If the application maps the same route, its own comes first.
@@ -45,6 +38,9 @@ internal static partial class ApiDescription
 
     private static void Configure(OpenApiOptions options)
     {
+        // Generators of clients do not read 3.2 yet.
+        options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
+
         // By default, a document also lists all endpoints without a group, which are those of the application.
         options.ShouldInclude = endpoint => endpoint.GroupName == Name;
 
@@ -140,16 +136,8 @@ internal static partial class ApiDescription
         }
     }
 
-    // Applications on .NET 11 bring Microsoft.OpenApi 3, where Content has another type of values. A compiled call would not find the property there.
-    private static OpenApiResponse CreateJsonResponse(string? description, IOpenApiSchema schema)
-    {
-        var property = typeof(OpenApiResponse).GetProperty(nameof(OpenApiResponse.Content))!;
-        var content = (IDictionary)Activator.CreateInstance(typeof(Dictionary<,>).MakeGenericType(property.PropertyType.GenericTypeArguments))!;
-        content[Json] = new OpenApiMediaType { Schema = schema };
-        var response = new OpenApiResponse { Description = description };
-        property.SetValue(response, content);
-        return response;
-    }
+    private static OpenApiResponse CreateJsonResponse(string? description, IOpenApiSchema schema) =>
+        new() { Description = description, Content = new Dictionary<string, IOpenApiMediaType> { [Json] = new OpenApiMediaType { Schema = schema } } };
 
     private static bool IsOurs(Type? type) => type?.Namespace?.StartsWith(nameof(AgentNet), StringComparison.Ordinal) == true;
 

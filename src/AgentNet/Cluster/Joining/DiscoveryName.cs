@@ -51,7 +51,7 @@ internal sealed record DiscoveryName(string Host, Uri? Server)
         await stream.ReadExactlyAsync(bytes, cancellationToken);
         var answer = (Message)new Message().Read(bytes);
         return answer.Status is MessageStatus.NoError or MessageStatus.NameError
-            ? answer.Answers.OfType<AddressRecord>().Select(record => record.Address)
+            ? answer.Answers.OfType<Makaretu.Dns.AddressRecord>().Select(record => record.Address)
             : throw new IOException($"The server answers with {answer.Status}");
     }
 }

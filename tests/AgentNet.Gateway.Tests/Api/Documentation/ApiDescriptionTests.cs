@@ -14,8 +14,8 @@ public sealed class ApiDescriptionTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("false", "http://shop.example.com/")]
-    [InlineData("true", "https://shop.example.com/")]
+    [InlineData("false", "http://shop.example.com")]
+    [InlineData("true", "https://shop.example.com")]
     public async Task Behind_a_proxy_the_address_of_the_server_is_encrypted(string behindProxy, string address)
     {
         await using var app = await GatewayNode.StartAsync(_folder.Path, _ => { }, ("Gateway:BehindProxy", behindProxy), ("Gateway:ApiKeys:0", "full-key"));
@@ -46,6 +46,7 @@ public sealed class ApiDescriptionTests : IDisposable
 
         var document = await http.GetStringAsync($"/openapi/{ours}.json");
 
+        $"{JsonNode.Parse(document)!["openapi"]}".ShouldStartWith("3.1.");
         document.ShouldContain("/v1/tasks");
         document.ShouldNotContain("/staff/refund");
         if (mapsOwnDocuments) (await http.GetStringAsync("/openapi/v1.json")).ShouldSatisfyAllConditions(own => own.ShouldContain("/staff/refund"), own => own.ShouldNotContain("/v1/tasks"));
