@@ -13,7 +13,7 @@ internal sealed class Continuations
     private static readonly FieldInfo Next = typeof(Task).GetField("m_continuationObject", Private)
         ?? throw new PlatformNotSupportedException("This version of .NET needs a newer version of AgentNet.Testing.");
 
-    // The fields in which wrappers keep the next continuation. The last one is that of .NET 11 with runtime-async.
+    // The fields in which wrappers keep the next continuation. The last one is that of runtime-async.
     private static readonly string[] Links = ["_continuation", "m_action", "RuntimeAsyncTask"];
 
     private readonly HashSet<Task> _waiting = [];
@@ -65,5 +65,8 @@ internal sealed class Continuations
 
     /// <summary>Nothing awaits the task of an async iterator, or that of a worker of Parallel.ForEachAsync. They complete other objects.</summary>
     private static bool PassesOutcomeOn(Task task) => task.GetType().GenericTypeArguments is [_, var stateMachine]
-        && (stateMachine.IsAssignableTo(typeof(IAsyncDisposable)) || stateMachine.Namespace?.StartsWith("System.", StringComparison.Ordinal) == true);
+        ? stateMachine.IsAssignableTo(typeof(IAsyncDisposable)) || IsOfPlatform(stateMachine)
+        : IsOfPlatform(RuntimeAsync.FindMethod(task)?.DeclaringType);
+
+    private static bool IsOfPlatform(Type? type) => type?.Namespace?.StartsWith("System.", StringComparison.Ordinal) == true;
 }
