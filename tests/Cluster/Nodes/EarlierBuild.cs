@@ -43,9 +43,12 @@ internal sealed record EarlierBuild(string Commit, string Agents, string Change 
         if (!await RunAsync($"{take} > {source}.tar || (git fetch --depth 1 origin {Commit} && {take} > {source}.tar)")) return null;
 
         var unpack = $"tar -xf {source}.tar -C {source} && OURS=$(git rev-parse --show-toplevel)/tests/Cluster && (cd {source}/tests/Cluster && {Change})";
-        if (!await RunAsync($"{unpack} && dotnet build {source}/tests/Cluster --nologo -p:RunAnalyzers=false"))
-            throw new StoryFailedException($"the build of {Commit} failed, see {log}");
-        return Path.Combine(source, ".artifacts", "bin", "Cluster", "debug", "Cluster.dll");
+
+        // It brings the version of .NET that it was released for.
+        var output = Path.Combine(folder, "bin");
+        var build = $"dotnet build {source}/tests/Cluster --nologo -p:RunAnalyzers=false --use-current-runtime --self-contained -o {output}";
+        if (!await RunAsync($"{unpack} && {build}")) throw new StoryFailedException($"the build of {Commit} failed, see {log}");
+        return Path.Combine(output, "Cluster.dll");
 
         async Task<bool> RunAsync(string command)
         {
