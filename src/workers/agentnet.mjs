@@ -1,4 +1,4 @@
-// Agents in JavaScript for AkkaAgentNet. Copy this file beside your own: it needs only Node.js 20. See docs/agents/workers.md.
+// Agents in JavaScript for AkkaAgentNet. Copy this file beside your own: it needs only Node.js 26. See docs/agents/workers.md.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextRound, setTimeout as pause } from "node:timers/promises";

@@ -53,7 +53,7 @@ export class ChatView {
     // A live log would read each token aloud.
     this.#log = create("div", { class: "log", part: "log", role: "log", "aria-live": "off", "aria-label": texts.log, tabindex: 0 }, this.#articles);
     this.#composer = new Composer(texts, draft => this.#send(draft));
-    this.#toggle = button(texts.threads, () => this.#showList(this.#list.element.hidden));
+    this.#toggle = button(texts.threads, () => this.#showList(Boolean(this.#list.element.hidden)));
     this.#list = new ThreadList(api, texts, {
       open: id => this.#switchTo(id),
       attempt: action => this.#attempt(action),
