@@ -25,6 +25,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 11.0.x
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - run: dotnet run --project src/AgentNet.Cli -- run corpus-report --input src/samples/documents --out .artifacts/report.md
       - run: dotnet test AkkaAgentNet.sln
       - run: dotnet test AkkaAgentNet.sln --filter "Suite!=Smoke|Speed=Slow"
