@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace AgentNet.Testing.Runtime;
 
-/// <summary>Reads tasks of methods that were compiled with runtime-async, as those of .NET itself are. They have no state machine that names the method.</summary>
+/// <summary>Reads the tasks of methods that were compiled with runtime-async, like those of .NET itself. They have no state machine.</summary>
 internal static class RuntimeAsync
 {
     private const BindingFlags Private = BindingFlags.Instance | BindingFlags.Static | BindingFlags.NonPublic;

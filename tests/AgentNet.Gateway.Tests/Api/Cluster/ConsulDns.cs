@@ -52,7 +52,8 @@ internal sealed class ConsulDns : IDisposable
         var (question, answer) = (query.Questions.Single(), query.CreateResponse());
         answer.RD = query.RD;
         answer.AA = question.Name.IsSubdomainOf("consul");
-        var healthy = (question.Name == Service ? await _findHealthy() : []).Select(host => Makaretu.Dns.AddressRecord.Create(Service, IPAddress.Parse(host))).ToList();
+        var healthy = (question.Name == Service ? await _findHealthy() : [])
+            .Select(host => Makaretu.Dns.AddressRecord.Create(Service, IPAddress.Parse(host))).ToList();
         healthy.ForEach(record => record.TTL = TimeSpan.Zero);
         answer.Status = !answer.AA ? MessageStatus.ServerFailure : healthy.Count == 0 ? MessageStatus.NameError : MessageStatus.NoError;
         answer.Answers.AddRange(healthy.Where(record => record.Type == question.Type).Shuffle());
