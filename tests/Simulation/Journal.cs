@@ -188,6 +188,9 @@ internal sealed class Journal(World world)
     /// <summary>While a tenant waits below its limit, others with the same requirements take one turn each.</summary>
     private void CheckShares(OpenTask task)
     {
+        // A task with a deadline uses a turn of its tenant too.
+        if (task is { Request: { Agent: "", Deadline: > 0 }, IsQuestion: false })
+            foreach (var pair in _startedMeanwhile.Keys.Where(pair => pair.Waiting == task.Tenant)) _startedMeanwhile.Remove(pair);
         if (!HasNoRequirements(task)) return;
 
         var waiting = _replica.OpenTasks.Where(other => other is { Attempt: null, OpenDependencies: 0, Info.RetryAt: 0 } && HasNoRequirements(other) && _replica.ExplainWait(other.Id) is null)
