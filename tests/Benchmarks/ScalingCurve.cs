@@ -10,7 +10,7 @@ namespace Benchmarks;
 
 /// <summary>
 /// Grows a cluster from 1 to 16 nodes under load, and measures how much of their capacity it uses. That capacity is fixed, and the work waits instead of
-/// computing, so two cores suffice for all nodes.
+/// computing, so the nodes can share a few cores, although 16 of them can saturate two.
 /// </summary>
 internal sealed class ScalingCurve
 {
