@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using AgentNet.Common;
 using Akka.Cluster.Sharding;
 
@@ -17,16 +16,21 @@ internal sealed class FitAllocationStrategy(IActorSystemDependentAllocationStrat
     // Each move is a message from every node.
     private const int MaxMoves = 200;
 
-    private readonly Stopwatch _sinceRound = Stopwatch.StartNew();
     private Cluster _cluster = null!;
-    private bool _isRoundUnfinished;
+    private long _lastAsked;
 
-    /// <summary>The most moves that the other strategy may begin together. Its round then continues as soon as they have ended.</summary>
+    // The last moves of a round that has more.
+    private IImmutableSet<string>? _batch;
+
+    /// <summary>The most moves that the other strategy may begin together. Its round then continues as soon as their shards have new homes.</summary>
     public int BatchSize { get; init; } = int.MaxValue;
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public void Start(ActorSystem system)
     {
         _cluster = Cluster.Get(system);
+        _lastAsked = Time.GetTimestamp();
         inner.Start(system);
     }
 
@@ -42,13 +46,22 @@ internal sealed class FitAllocationStrategy(IActorSystemDependentAllocationStrat
         var resting = FindResting(regions);
         var room = _cluster.State.Unreachable.IsEmpty ? MaxMoves - moving.Count : 0;
         IImmutableSet<string> moves = [.. resting.SelectMany(region => regions[region]).Except(moving).Take(room)];
-        var isDue = _isRoundUnfinished ? moving.Count == 0 : _sinceRound.Elapsed >= interval - (CheckInterval / 2);
-        if (moves.Count > 0 || !isDue) return moves;
+        if (moves.Count > 0 || !IsDue(regions, moving)) return moves;
 
-        _sinceRound.Restart();
+        _lastAsked = Time.GetTimestamp();
         var wanted = await inner.Rebalance(regions.RemoveRange(resting), moving);
-        _isRoundUnfinished = wanted.Count > BatchSize;
-        return _isRoundUnfinished ? [.. wanted.Take(BatchSize)] : wanted;
+        _batch = wanted.Count > BatchSize ? [.. wanted.Take(BatchSize)] : null;
+        return _batch ?? wanted;
+    }
+
+    private bool IsDue(IImmutableDictionary<IActorRef, IImmutableList<string>> regions, IImmutableSet<string> moving)
+    {
+        var hasIntervalPassed = Time.GetElapsedTime(_lastAsked) >= interval - (CheckInterval / 2);
+        if (_batch is null) return hasIntervalPassed;
+
+        // For sharding, a move ends when the shard has left its node. It stores such ends before any new home, so further moves would keep the
+        // shards of this batch homeless. The interval limits the wait for a shard that gets a home only with its next message.
+        return moving.Count == 0 && (hasIntervalPassed || _batch.IsSubsetOf(regions.Values.SelectMany(shards => shards)));
     }
 
     /// <summary>Returns none if they are all that sharding knows.</summary>

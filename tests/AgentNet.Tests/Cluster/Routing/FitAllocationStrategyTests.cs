@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using AgentNet.Routing;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Microsoft.Extensions.Time.Testing;
 using Regions = System.Collections.Immutable.IImmutableDictionary<Akka.Actor.IActorRef, System.Collections.Immutable.IImmutableList<string>>;
 
 namespace AgentNet.Tests.Routing;
@@ -27,6 +28,27 @@ public sealed class FitAllocationStrategyTests
         }
 
         batches.ShouldBe([20, 20, 10]);
+    }
+
+    [Theory]
+    [InlineData(2, 1, true)]
+    [InlineData(1, 9, false)]
+    [InlineData(1, 10, true)]
+    public async Task The_next_batch_waits_until_all_shards_of_the_last_have_homes_but_at_most_for_the_interval(int homes, int seconds, bool begins)
+    {
+        await using var network = await LocalCluster.StartAsync(nodes: 1, _ => { });
+        var (time, interval) = (new FakeTimeProvider(), TimeSpan.FromSeconds(10));
+        var inner = new WantedMoves { Shards = ["1", "2", "3", "4"] };
+        var strategy = new FitAllocationStrategy(inner, interval, versions: null) { BatchSize = 2, Time = time };
+        strategy.Start(network.Get<ActorSystem>());
+        time.Advance(interval);
+        var first = await strategy.Rebalance(NoRegions, moving: []);
+        inner.Shards = inner.Shards.Except(first);
+
+        time.Advance(TimeSpan.FromSeconds(seconds));
+        var next = await strategy.Rebalance(NoRegions.Add(ActorRefs.Nobody, [.. first.Take(homes)]), moving: []);
+
+        next.Count.ShouldBe(begins ? 2 : 0);
     }
 
     private sealed class WantedMoves : IActorSystemDependentAllocationStrategy
