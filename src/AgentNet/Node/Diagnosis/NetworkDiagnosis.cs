@@ -17,17 +17,16 @@ namespace AgentNet.Diagnosis;
 public sealed class NetworkDiagnosis([OfNode] ActorSystem system, AgentRegistry registry, TaskClient tasks, ScheduleClient? schedules, TimeProvider clock) : BackgroundService
 {
     private const int MaxSamples = 120;
-    private const int MaxFailures = 20;
-    private const int MaxOpenTasks = 100;
-    private const int ManyCrashes = 2;
+    private const int MaxSchedules = 20;
     private static readonly TimeSpan TimeBetweenSamples = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CoordinatorTimeout = TimeSpan.FromSeconds(3);
 
     private readonly Database? _database;
     private ImmutableList<WorkSample> _history = [];
-    private long _searchedTurn = -1;
-    private long _searchedFailures = -1;
     private NetworkHealth _last = NetworkHealth.Unknown;
+
+    // Readings can overlap, and the one that ends last may have begun first. So the lists are replaced only together with their turn.
+    private TroubledTasks _troubled = TroubledTasks.Unknown;
 
     public NetworkDiagnosis([OfNode] ActorSystem system, AgentRegistry registry, TaskClient tasks, TimeProvider clock)
         : this(system, registry, tasks, schedules: null, clock)
@@ -46,9 +45,7 @@ public sealed class NetworkDiagnosis([OfNode] ActorSystem system, AgentRegistry 
     internal async Task<NetworkHealth> ReadAsync(CancellationToken cancellationToken, bool withFailures = true)
     {
         var (last, (statistics, problem)) = (_last, await AskCoordinatorAsync(cancellationToken));
-        var found = !withFailures || problem is not null || statistics!.LastTurn == _searchedTurn
-            ? last
-            : await FindTasksAsync(last, statistics, cancellationToken);
+        var found = withFailures && problem is null ? await FindTasksAsync(statistics!, cancellationToken) : _troubled;
         var state = Cluster.Get(system).State;
         return _last = new NetworkHealth(
             clock.GetUtcNow(),
@@ -62,7 +59,7 @@ public sealed class NetworkDiagnosis([OfNode] ActorSystem system, AgentRegistry 
         {
             Fitness = NodeFitness.Of(system).View,
             Held = found.Held,
-            FailedEvents = found.FailedEvents,
+            FailedEvents = found.Events,
             Pending = found.Pending,
             DatabaseProblem = NodeFitness.Of(system).HasSteppedAside ? null : _database?.ServerProblem,
             LostWritesAt = withFailures && problem is null ? await FindLostWritesAsync(cancellationToken) : last.LostWritesAt,
@@ -141,7 +138,7 @@ public sealed class NetworkDiagnosis([OfNode] ActorSystem system, AgentRegistry 
     {
         try
         {
-            return await schedules.FindTroubledAsync(MaxFailures, cancellationToken);
+            return await schedules.FindTroubledAsync(MaxSchedules, cancellationToken);
         }
         catch (Exception unavailable) when (unavailable is AgentNetException or DbException)
         {
@@ -149,34 +146,16 @@ public sealed class NetworkDiagnosis([OfNode] ActorSystem system, AgentRegistry 
         }
     }
 
-    /// <summary>Returns the last reading with new lists of tasks.</summary>
-    private async Task<NetworkHealth> FindTasksAsync(NetworkHealth last, Statistics statistics, CancellationToken cancellationToken)
+    private async Task<TroubledTasks> FindTasksAsync(Statistics statistics, CancellationToken cancellationToken)
     {
         try
         {
-            // Unless another task has failed, it is enough to see which of the last ones still exist.
-            var failed = statistics.Totals.Failed + statistics.Totals.TimedOut;
-            var search = new FindTasks { States = { TaskState.Failed, TaskState.TimedOut }, Limit = MaxFailures };
-            if (failed == _searchedFailures) search.Ids.Add(last.Failures.Select(task => task.Request.Id));
-            var failures = await tasks.FindAsync(search, cancellationToken);
-            var open = await tasks.FindAsync(new FindTasks { States = { TaskState.Pending, TaskState.Assigned, TaskState.InProgress }, Limit = MaxOpenTasks }, cancellationToken);
-            var held = statistics.Sleeping == 0 ? [] : await HeldTasks.FindAsync(tasks, cancellationToken);
-            var mayHaveChanged = (failed > 0 && failed != _searchedFailures) || last.FailedEvents.Count > 0;
-            var events = mayHaveChanged ? await FailedEvents.ReadAsync(tasks, cancellationToken) : [];
-            (_searchedTurn, _searchedFailures) = (statistics.LastTurn, failed);
-            return last with
-            {
-                Failures = failures,
-                Crashing = [.. open.Where(task => task.Crashes + task.ExcusedCrashes >= ManyCrashes)],
-                Pending = [.. open.Where(task => task.State == TaskState.Pending)],
-                Held = held,
-                FailedEvents = events,
-            };
+            return _troubled = await _troubled.FindAgainAsync(tasks, statistics, cancellationToken);
         }
         catch (Exception unavailable) when (unavailable is AgentNetException or DbException)
         {
             // The other findings do not need the database.
-            return last;
+            return _troubled;
         }
     }
 }

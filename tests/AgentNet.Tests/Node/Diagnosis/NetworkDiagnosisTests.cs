@@ -37,6 +37,22 @@ public sealed class NetworkDiagnosisTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Readings_that_overlap_a_search_do_not_discard_what_it_has_found()
+    {
+        var diagnosis = await StartAsync(ChangedCalls.Hold);
+        await Tasks.SubmitAsync(new TaskRequest { Id = "letters", Capability = "mail" });
+        await Wait.UntilAsync(() => Tasks.GetAsync("letters"), task => task.IsHeld);
+
+        var search = diagnosis.FindAsync();
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(async _ =>
+        {
+            while (!search.IsCompleted) await diagnosis.ReadAsync(CancellationToken.None, withFailures: false);
+        }));
+
+        (await diagnosis.FindAsync()).ShouldHaveSingleItem().Summary.ShouldEndWith("held");
+    }
+
+    [Fact]
     public async Task The_mistake_of_a_task_that_has_completed_is_reported()
     {
         var diagnosis = await StartAsync(ChangedCalls.Warn);
