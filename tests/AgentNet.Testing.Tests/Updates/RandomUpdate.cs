@@ -89,8 +89,13 @@ internal sealed class RandomUpdate(int seed)
         // The first release knows no later parameter.
         _mayHold |= _assistant.Design.Tools
             .Any(tool => !first.Tools.Any(old => old.Id == tool.Id && old.Order == tool.Order && old.Parameters.SequenceEqual(tool.Parameters)));
+
+        // A keyed member hands over no call of a tool that it loses.
+        _mayHold |= _assistant.Design.Members.Exists(member => member.IsKeyed && member.Tools.Exists(tool => !HadTool(member, tool)));
         _story.Add("roll back");
         return DeployAsync(first);
+
+        bool HadTool(Design.Member member, Design.Tool tool) => first.Members.Exists(old => old.Id == member.Id && old.Tools.Exists(own => own.Id == tool.Id));
     }
 
     private async Task DeployAsync(Design design)
