@@ -21,6 +21,7 @@ public sealed class CarriedCallerTests(CallerNode node) : IClassFixture<CallerNo
     private TaskClient Tasks => node.Get<TaskClient>();
 
     [Fact]
+    [NotUnder(Profile.Tight, "A tenant may have 50 open tasks, and other tests leave some on this node.")]
     public async Task Fifty_users_whose_scopes_are_lost_in_an_iterator_each_get_their_own_thread()
     {
         var visits = Enumerable.Range(0, 50).Select(_ => new Visit(node, "keyed")).ToList();

@@ -65,7 +65,10 @@ public sealed class ServiceTests(GatewayNode node)
         isWell = false;
         await UntilIsAsync("dozer-1", "unhealthy");
         var task = node.PostAsync("/v1/tasks?wait=true", new { capability = "doze" });
-        (await node.GetAsync("/v1/agents/dozer-1/health"))[0]!["description"]!.ToString().ShouldContain("503");
+
+        // For a moment, the node may still check the address that this id had in the test's run for another tenant.
+        await Wait.UntilAsync(
+            () => node.GetAsync("/v1/agents/dozer-1/health"), checks => $"{checks.AsArray().FirstOrDefault()?["description"]}".Contains(": 503"));
         isWell = true;
 
         (await task)["result"]!.GetValue<bool>().ShouldBeTrue();

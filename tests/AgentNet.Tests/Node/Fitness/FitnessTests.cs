@@ -53,6 +53,7 @@ public sealed class FitnessTests
 
     [Fact]
     [Trait("Speed", "Slow")]
+    [NotUnder(Profile.Tenant, "Only operators can ask for a diagnosis.")]
     public async Task Another_node_names_a_writer_that_keeps_failing_with_the_reason_of_the_database()
     {
         await using var network = await LocalCluster.StartAsync(nodes: 2, net => net.AddAgent("echo", "echo", (string text) => text));
