@@ -7,6 +7,7 @@ namespace AgentNet.Tests.Agents;
 public sealed class PoolsFollowClusterTests
 {
     [Fact]
+    [NotUnder(Profile.Replicated, "The profile has three replicas, and admits no further node.")]
     public async Task A_pool_without_a_stated_size_gets_an_agent_on_each_of_five_nodes()
     {
         await using var network = new LocalCluster(net => net.AddAgent<Stated>().AddAgent("usual", "use", () => 1).AddAgent("scaled", "scale", () => 1));

@@ -140,7 +140,7 @@ public sealed class TaskClientTests : IAsyncLifetime
         (await Tasks.ReadAsync<int>(ended.Result)).ShouldBe(2);
         var attempts = (await Tasks.GetAsync("nap")).Attempts;
         attempts.Count.ShouldBe(2);
-        (attempts[1].AssignedAt - attempts[0].StartedAt).ShouldBeGreaterThanOrEqualTo(Adder.Nap.Milliseconds);
+        (attempts[1].AssignedAt - attempts[0].StartedAt).ShouldBeGreaterThanOrEqualTo((long)Adder.Nap.TotalMilliseconds);
     }
 
     [Theory]
@@ -190,7 +190,8 @@ public sealed class TaskClientTests : IAsyncLifetime
         [Capability("add")]
         public int Add(int[] numbers) => numbers.Sum();
 
-        public static TimeSpan Nap { get; } = TimeSpan.FromMilliseconds(200);
+        // If a busy machine pauses the method for this long, the time has passed, and the task need not sleep.
+        public static TimeSpan Nap { get; } = TimeSpan.FromSeconds(2);
 
         [Capability("listen")]
         public async Task<string?> ListenAsync(int _, TaskContext context) => await context.WaitForAsync<string>("bell", "1");

@@ -32,7 +32,7 @@ public sealed class ThreadsDuringUpdateTests
             turns.Add(await tasks.GetAsync(turn.Id));
         }
 
-        turns.Select(turn => turn.Result).ShouldBe(Enumerable.Range(0, 10).Select(number => Payload.FromObject(number % 2)));
+        foreach (var (number, turn) in turns.Index()) turn.Result.ShouldBe(Payload.FromObject(number % 2));
         turns.SelectMany(turn => turn.Attempts).Count(attempt => attempt.Problem?.Code == reason).ShouldBeInRange(1, 3);
     }
 }
