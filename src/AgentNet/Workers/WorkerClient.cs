@@ -63,7 +63,12 @@ public sealed partial class WorkerClient(
         IntroduceAsync(id, descriptor, healthCheck: null, cancellationToken);
 
     /// <summary>Registers a worker or updates its entry. The network checks its health as <paramref name="healthCheck"/> says.</summary>
-    public async Task<RegisteredAgent> IntroduceAsync(string id, AgentDescriptor descriptor, WorkerHealthCheck? healthCheck, CancellationToken cancellationToken)
+    public Task<RegisteredAgent> IntroduceAsync(string id, AgentDescriptor descriptor, WorkerHealthCheck? healthCheck, CancellationToken cancellationToken) =>
+        IntroduceAsync(id, descriptor, healthCheck, keepsStoredCheck: false, cancellationToken);
+
+    /// <param name="keepsStoredCheck">Whether <paramref name="healthCheck"/> applies only if the worker has no check yet.</param>
+    internal async Task<RegisteredAgent> IntroduceAsync(
+        string id, AgentDescriptor descriptor, WorkerHealthCheck? healthCheck, bool keepsStoredCheck, CancellationToken cancellationToken)
     {
         WorkerRules.Check(id, descriptor);
         if (healthCheck is not null) WorkerRules.Check(id, healthCheck);
@@ -100,7 +105,7 @@ public sealed partial class WorkerClient(
         };
         if (descriptor.HasWeight) worker.Weight = descriptor.Weight;
         if (registry.View.Find(id) is null && await state.FindAsync(StatusKey, StateConsistency.Local, cancellationToken) is { } paused) worker.Status = paused.Get<AgentStatus>(id);
-        await _healthChecks.SetAsync(id, healthCheck, cancellationToken);
+        if (!keepsStoredCheck || await _healthChecks.FindAsync(id, cancellationToken) is null) await _healthChecks.SetAsync(id, healthCheck, cancellationToken);
         await manager.ActorRef.AskSingletonAsync<WorkerIntroduced>(new IntroduceWorker { Worker = worker }, cancellationToken);
 
         // The next request to this node must find the worker. The other nodes see it a moment later.

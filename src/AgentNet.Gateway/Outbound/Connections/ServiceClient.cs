@@ -10,7 +10,7 @@ using AgentNet.Workers;
 namespace AgentNet.Gateway.Outbound.Connections;
 
 /// <summary>Registers HTTP services as agents and sends them their tasks, each as a request. All nodes know the services.</summary>
-internal sealed class ServiceClient(SharedState state, WorkerClient workers, WorkerHealthChecks healthChecks, HealthProbe probe, PrivateNetworkGuard guard) : IDisposable
+internal sealed class ServiceClient(SharedState state, WorkerClient workers, HealthProbe probe, PrivateNetworkGuard guard) : IDisposable
 {
     internal const string StateKey = SystemNames.ConnectedServicesKey;
     private const int MaxAnswerBytes = 30_000_000;   // as for requests
@@ -62,8 +62,8 @@ internal sealed class ServiceClient(SharedState state, WorkerClient workers, Wor
     {
         if (await FindAsync(id, cancellationToken) is not { } service) return;
 
-        var check = await healthChecks.FindAsync(id, cancellationToken) ?? service.ToHealthCheck();
-        await workers.IntroduceAsync(id, service.ToDescriptor(), check, cancellationToken);
+        // A client may be registering the service with another check right now.
+        await workers.IntroduceAsync(id, service.ToDescriptor(), service.ToHealthCheck(), keepsStoredCheck: true, cancellationToken);
     }
 
     internal async Task<byte[]> CallAsync(RunAttempt run, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)

@@ -1,9 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
+using AgentNet.Gateway.Outbound.Connections;
+using AgentNet.Workers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Gateway.Tests.Connections;
@@ -74,6 +77,35 @@ public sealed class ServiceTests(GatewayNode node)
         (await task)["result"]!.GetValue<bool>().ShouldBeTrue();
         (await node.GetAsync("/v1/agents/dozer-1"))["status"]!.ToString().ShouldBe("active");
         (await node.Http.DeleteAsync("/v1/agents/dozer-1")).StatusCode.ShouldBe(HttpStatusCode.NoContent);
+    }
+
+    [Fact]
+    public async Task A_service_keeps_its_new_health_check_while_a_node_offers_it_again()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var (services, checks) = (node.Services.GetRequiredService<ServiceClient>(), node.Services.GetRequiredService<WorkerHealthChecks>());
+        await RegisterAsync(healthIntervalMs: 60_000);
+
+        for (var interval = 60_001; interval <= 60_030; interval++)
+        {
+            var registering = RegisterAsync(interval);
+            while (!registering.IsCompleted) await services.OfferAsync("mover-1", CancellationToken.None);
+            await registering;
+
+            (await checks.FindAsync("mover-1")).ShouldNotBeNull().IntervalMs.ShouldBe(interval);
+        }
+
+        (await node.Http.DeleteAsync("/v1/agents/mover-1")).StatusCode.ShouldBe(HttpStatusCode.NoContent);
+
+        Task RegisterAsync(int healthIntervalMs) => node.PostAsync("/v1/agents", new
+        {
+            id = "mover-1",
+            endpoint = $"http://{listener.LocalEndpoint}",
+            health = $"tcp://{listener.LocalEndpoint}",
+            healthIntervalMs,
+            capabilities = new[] { new { name = "move" } },
+        });
     }
 
     [Fact]
