@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using AgentNet.Gateway.Outbound.Connections;
+using AgentNet.Tenants;
 using AgentNet.Workers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -82,6 +83,7 @@ public sealed class ServiceTests(GatewayNode node)
     [Fact]
     public async Task A_service_keeps_its_new_health_check_while_a_node_offers_it_again()
     {
+        using var asNode = Tenant.UseAll();
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var (services, checks) = (node.Services.GetRequiredService<ServiceClient>(), node.Services.GetRequiredService<WorkerHealthChecks>());
