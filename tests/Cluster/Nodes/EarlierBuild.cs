@@ -44,9 +44,9 @@ internal sealed record EarlierBuild(string Commit, string Agents, string Change 
 
         var unpack = $"tar -xf {source}.tar -C {source} && OURS=$(git rev-parse --show-toplevel)/tests/Cluster && (cd {source}/tests/Cluster && {Change})";
 
-        // It brings the version of .NET that it was released for.
+        // It brings the version of .NET that it was released for. MSBuild compiles some of its projects twice into one folder, so they must take turns.
         var output = Path.Combine(folder, "bin");
-        var build = $"dotnet build {source}/tests/Cluster --nologo -p:RunAnalyzers=false --use-current-runtime --self-contained -o {output}";
+        var build = $"dotnet build {source}/tests/Cluster --nologo -m:1 -p:RunAnalyzers=false --use-current-runtime --self-contained -o {output}";
         if (!await RunAsync($"{unpack} && {build}")) throw new StoryFailedException($"the build of {Commit} failed, see {log}");
         return Path.Combine(output, "Cluster.dll");
 
