@@ -53,6 +53,9 @@ public class CallerNode : NodeFixture
         var builder = TestHost.CreateWebBuilder(
             DataFolder, [.. Settings, ("AgentNet:Tasks:RetryDelay", "00:00:00.01"), ("AgentNet:Tasks:Retention", "1h")]);
         if (TestProfile.Has(Profile.Tenant)) builder.Configuration["Gateway:UserTenantClaim"] = ClientClaims.TenantType;
+
+        // Dozens of visits begin at once. Under a tenant's limit most of them queue, and a short stall would get some rejected.
+        builder.Configuration["AgentNet:Tasks:MaxExchangeWait"] = "1h";
         builder.UseProfile();
         builder.Logging.AddProvider(Log).SetMinimumLevel(LogLevel.Warning);
 
