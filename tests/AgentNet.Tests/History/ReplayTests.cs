@@ -79,6 +79,39 @@ public sealed class ReplayTests(HistoryNode node, WarningNode warningNode) : ICl
     }
 
     [Fact]
+    public async Task A_call_in_a_step_that_has_stored_only_its_result_is_not_missed_after_further_crashes()
+    {
+        var arrivals = 0;
+        var task = await warningNode.StartAsync(async (context, task) =>
+        {
+            await ReserveLateAsync(context, task);
+            if (++arrivals == 1) await Scenario.CrashAsync(context);
+            return await task.CallAsync(context, "charge");
+        });
+
+        await task.ShouldCompleteAsync("reserve", "pack", "charge");
+    }
+
+    [Fact]
+    public async Task A_call_that_changes_after_such_a_step_still_gets_its_warning()
+    {
+        var arrivals = 0;
+        var task = await warningNode.StartAsync(async (context, task) =>
+        {
+            await ReserveLateAsync(context, task);
+
+            // A sub-task from the millisecond in which the step was skipped would count as one of its own.
+            await Task.Delay(5);
+            await task.CallAsync(context, "charge", new { Id = Guid.NewGuid() });
+            if (++arrivals == 1) await Scenario.CrashAsync(context);
+            return null;
+        });
+
+        await task.ResultAsync();
+        (await task.GetWarningsAsync()).ShouldHaveSingleItem().ShouldContain("$.data.Id");
+    }
+
+    [Fact]
     public async Task An_update_may_add_remove_and_reorder_calls()
     {
         var task = await node.StartAsync(async (context, task) =>
@@ -297,5 +330,17 @@ public sealed class ReplayTests(HistoryNode node, WarningNode warningNode) : ICl
     internal sealed class Basket
     {
         public List<string> Items { get; } = [];
+    }
+
+    /// <summary>An attempt is given up just before its step ends, so the history lacks the call in it. The next one stores all up to "pack".</summary>
+    private static async Task ReserveLateAsync(TaskContext context, Scenario task)
+    {
+        await context.Steps.OnceAsync("reserve", async () =>
+        {
+            await task.CallAsync(context, "reserve");
+            context.TaskHistory.Abandon();
+            return true;
+        });
+        await context.Steps.OnceAsync("pack", () => task.DoAsync("pack"));
     }
 }

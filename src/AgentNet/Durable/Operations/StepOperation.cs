@@ -44,7 +44,12 @@ internal abstract class StepOperation(OperationKind kind, string name, Type resu
     public sealed override async Task<Outcome?> WorkAsync()
     {
         if (Earlier is not null) await Earlier;
-        if (await History.FindValueAsync(Slot) is { } known) return Read(() => ResultJson.Read(known, resultType), wasRead: true, What);
+        if (await History.FindValueAsync(Slot) is { } known)
+        {
+            var found = Read(() => ResultJson.Read(known, resultType), wasRead: true, What);
+            found.End.SkippedAt = History.Now;
+            return found;
+        }
 
         // Steps that are begun together run in parallel, also if they compute.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);

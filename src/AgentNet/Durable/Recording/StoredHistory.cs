@@ -59,6 +59,9 @@ internal sealed partial class StoredHistory
     /// <summary>The number of outcomes, including those that no longer count.</summary>
     public int EndCount { get; private set; }
 
+    /// <summary>When an earlier attempt last skipped a step that had stored only its result; 0 if none has.</summary>
+    public long LastSkippedAt { get; private set; }
+
     public bool IsEmpty => NextRow == 0 && Values.Count == 0;
 
     /// <summary>The beginnings and outcomes that a replay is expected to repeat.</summary>
@@ -127,6 +130,7 @@ internal sealed partial class StoredHistory
         operation.End = end;
         operation.EndPosition = ++EndCount;
         operation.CaughtFailure = null;
+        LastSkippedAt = Math.Max(LastSkippedAt, end.SkippedAt);
         if (end.Failure is not null) operation.FailedAfter ??= Operations.Count;
         _marks.Add(new Mark(operation, end));
     }

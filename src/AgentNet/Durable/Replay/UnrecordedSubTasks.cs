@@ -50,10 +50,11 @@ internal sealed class UnrecordedSubTasks(TaskHistory history, StoredHistory stor
     private Task<Dictionary<string, TaskInfo>> FindAsync() => history.Services.FindAsync(
         new FindTasks { ParentId = history.TaskId, SubmittedAfter = stored.Round?.At + 1 ?? 0, Limit = MaxSubTasks }, history.CancellationToken);
 
-    /// <summary>After a step whose inner calls are not recorded, a call that is left out shows nothing.</summary>
+    /// <summary>After a step whose inner calls are not recorded, a call that is left out shows nothing, in this attempt or a later one.</summary>
     private TaskInfo? FindTwin(Dictionary<string, TaskInfo> subTasks, CallOperation call) => history.HasSkippedUnrecordedStep || call.Begun.HasKey
         ? null
-        : subTasks.Values.Where(task => task.Request.Capability == call.Begun.Name && task.State <= TaskState.Completed && !IsUsed(task))
+        : subTasks.Values.Where(task => task.Request.Capability == call.Begun.Name && task.State <= TaskState.Completed)
+            .Where(task => task.SubmittedAt > stored.LastSkippedAt && !IsUsed(task))
             .MinBy(task => task.Number);
 
     /// <summary>The slot of a call is the end of its sub-task's id, or all of it if the code has chosen the id.</summary>
