@@ -1,3 +1,4 @@
+using AgentNet.Durable;
 using Akka.Actor;
 using Akka.Cluster;
 using Microsoft.Extensions.DependencyInjection;
@@ -52,6 +53,9 @@ internal sealed class LocalCluster(Action<AgentNetBuilder> addAgents) : IAsyncDi
         await StopAsync();
         await StartNodeAsync("", settings);
     }
+
+    /// <summary>A node wakes all held tasks a moment after its start, which may be in the middle of a test. This keeps the first node from doing so.</summary>
+    public Task StopReleaserAsync() => Get<IEnumerable<IHostedService>>().OfType<HeldTaskReleaser>().Single().StopAsync(default);
 
     public async ValueTask DisposeAsync()
     {

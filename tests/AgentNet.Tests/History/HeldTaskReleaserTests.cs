@@ -1,9 +1,7 @@
 using AgentNet.Agents;
-using AgentNet.Durable;
 using AgentNet.Messages;
 using AgentNet.Tasks;
 using AgentNet.Tenants;
-using Microsoft.Extensions.Hosting;
 
 namespace AgentNet.Tests.History;
 
@@ -26,9 +24,7 @@ public sealed class HeldTaskReleaserTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         await _network.StartNodeAsync();
-
-        // The first node only holds the tasks. Its own start must not wake them again at some moment of the test.
-        await _network.Get<IEnumerable<IHostedService>>().OfType<HeldTaskReleaser>().Single().StopAsync(default);
+        await _network.StopReleaserAsync();
     }
 
     public async Task DisposeAsync() => await _network.DisposeAsync();

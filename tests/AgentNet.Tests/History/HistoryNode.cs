@@ -41,7 +41,11 @@ public class HistoryNode : IAsyncLifetime
 
     internal SignalClient Signals => Network.Get<SignalClient>();
 
-    public Task InitializeAsync() => Network.StartNodeAsync("", _settings);
+    public async Task InitializeAsync()
+    {
+        await Network.StartNodeAsync("", _settings);
+        await Network.StopReleaserAsync();
+    }
 
     public async Task DisposeAsync() => await Network.DisposeAsync();
 

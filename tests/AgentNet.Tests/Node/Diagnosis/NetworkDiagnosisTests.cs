@@ -70,6 +70,7 @@ public sealed class NetworkDiagnosisTests : IAsyncLifetime
     private async Task<NetworkDiagnosis> StartAsync(ChangedCalls changedCalls)
     {
         await _network.StartNodeAsync("", ("AgentNet:Tasks:ChangedCalls", $"{changedCalls}"));
+        await _network.StopReleaserAsync();
         await _network.Nodes[0].UntilReadyAsync();
         return new NetworkDiagnosis(_network.Get<Akka.Actor.ActorSystem>(), _network.Get<AgentNet.Registry.AgentRegistry>(), Tasks, TimeProvider.System);
     }
