@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Support;
 
 namespace Benchmarks;
 
@@ -39,7 +38,7 @@ internal static class NodeProcesses
     public static async Task MeasureIdleAsync(string folder)
     {
         var program = await PublishAheadAsync();
-        var (nodes, seed) = (new List<Process>(), FindFreePort());
+        var (nodes, seed) = (new List<Process>(), Ports.Take());
         try
         {
             for (var number = 1; number <= IdleNodes; number++)
@@ -47,7 +46,7 @@ internal static class NodeProcesses
                 nodes.Add(await StartAsync(program, folder, new()
                 {
                     ["AgentNet__Name"] = $"n{number}",
-                    ["AgentNet__Port"] = $"{(number == 1 ? seed : FindFreePort())}",
+                    ["AgentNet__Port"] = $"{(number == 1 ? seed : Ports.Take())}",
                     ["AgentNet__Seeds__0"] = $"127.0.0.1:{seed}",
                 }));
             }
@@ -78,7 +77,7 @@ internal static class NodeProcesses
     /// <summary>Runs `agentnet node`, and returns when it is ready.</summary>
     private static async Task<Process> StartAsync(string program, string folder, Dictionary<string, string> settings)
     {
-        var url = $"http://127.0.0.1:{FindFreePort()}";
+        var url = $"http://127.0.0.1:{Ports.Take()}";
         var start = new ProcessStartInfo(program, ["node"]) { RedirectStandardOutput = true, Environment = { ["AgentNet__DataFolder"] = folder, ["ASPNETCORE_URLS"] = url } };
         foreach (var (name, value) in settings) start.Environment[name] = value;
         var (node, clock) = (Process.Start(start)!, Stopwatch.StartNew());
@@ -106,12 +105,5 @@ internal static class NodeProcesses
     {
         node.Kill();
         node.WaitForExit();
-    }
-
-    private static int FindFreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

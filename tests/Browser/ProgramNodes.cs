@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 
 namespace BrowserTests;
 
@@ -12,7 +10,7 @@ internal class ProgramNodes(string[] program) : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("agentnet-program-");
     private readonly Dictionary<string, Process> _processes = [];
-    private readonly int _seedPort = FindFreePort();
+    private readonly int _seedPort = Ports.Take();
 
     /// <summary>What a program that is no node logs when it is ready.</summary>
     public string? ReadyLine { get; init; }
@@ -72,12 +70,5 @@ internal class ProgramNodes(string[] program) : IAsyncDisposable
         }
 
         _folder.Delete(recursive: true);
-    }
-
-    private static int FindFreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

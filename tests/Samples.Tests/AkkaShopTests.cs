@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 
 namespace Samples.Tests;
 
@@ -28,13 +26,6 @@ public sealed class AkkaShopTests : IDisposable
         (await PostAsync(await StartAsync(hasAgents: false), "checkout/customer1")).ShouldBe("book, pen, book, pen");
     }
 
-    private static int FindFreePort()
-    {
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return ((IPEndPoint)socket.LocalEndPoint!).Port;
-    }
-
     /// <summary>Each customer buys a book on two processes, and a pen after one of them is killed. Returns the receipts.</summary>
     private async Task<string[]> ShopAsync(bool hasAgents)
     {
@@ -52,7 +43,7 @@ public sealed class AkkaShopTests : IDisposable
 
     private async Task<Shop> StartAsync(bool hasAgents, Shop? seed = null)
     {
-        var shop = new Shop($"http://127.0.0.1:{FindFreePort()}", FindFreePort(), FindFreePort());
+        var shop = new Shop($"http://127.0.0.1:{Ports.Take()}", Ports.Take(), Ports.Take());
         string[] arguments =
         [
             Sample.PathOf("AkkaShop"), $"--urls={shop.Url}", $"--Port={shop.Port}", $"--Seed={(seed ?? shop).Port}", $"--Agents={hasAgents}",

@@ -1,7 +1,5 @@
 using System.ComponentModel.DataAnnotations;
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using AgentNet;
 using AgentNet.People;
 using Microsoft.AspNetCore.Builder;
@@ -25,7 +23,7 @@ internal sealed class PurchasingNode(string modelUrl) : IAsyncDisposable
     private Process? _process;
 
     /// <summary>The same for each process, so that open pages find the next one.</summary>
-    public Uri Url { get; } = FindFreeAddress();
+    public Uri Url { get; } = new($"http://127.0.0.1:{Ports.Take()}");
 
     /// <summary>Each mail once. After a kill, the handler may get an event again.</summary>
     public List<(string Subject, string Link)> Mails => [.. Read("mails").Distinct().Select(line => line.Split('\t')).Select(mail => (mail[1], mail[2]))];
@@ -100,13 +98,6 @@ internal sealed class PurchasingNode(string modelUrl) : IAsyncDisposable
     private static void Append(string file, string line)
     {
         lock (Files) File.AppendAllLines(file, [line]);
-    }
-
-    private static Uri FindFreeAddress()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return new Uri($"http://{listener.LocalEndpoint}");
     }
 
     private string[] Read(string file) => Path.Combine(_folder.FullName, file) is var path && File.Exists(path) ? File.ReadAllLines(path) : [];

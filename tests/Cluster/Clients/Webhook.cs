@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using ClusterTests.Nodes;
+using Support;
 
 namespace ClusterTests.Clients;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Support;
 
 namespace ClusterTests.Nodes;
 
@@ -23,7 +24,7 @@ internal sealed class NodeNetwork : IDisposable
     /// <summary>Opens two public ports of a node, and forwards them to those on which the node and its replica of the store listen. Returns the first one.</summary>
     public int Open(string host, int port)
     {
-        var publicPort = Ports.TakeTwo();
+        var publicPort = Ports.Take(2);
         for (var index = 0; index < 2; index++)
         {
             var listener = new TcpListener(IPAddress.Parse(host), publicPort + index);

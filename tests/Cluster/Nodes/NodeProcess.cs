@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Support;
 
 namespace ClusterTests.Nodes;
 

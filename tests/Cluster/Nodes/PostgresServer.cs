@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Npgsql;
+using Support;
 
 namespace ClusterTests.Nodes;
 

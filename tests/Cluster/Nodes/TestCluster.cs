@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using AgentNet;
 using AgentNet.Security;
+using Support;
 
 namespace ClusterTests.Nodes;
 
@@ -35,7 +36,8 @@ internal sealed class TestCluster : IDisposable
             "--AgentNet:Tasks:EventsPerSnapshot", "20000",
         ];
 
-        var places = Enumerable.Range(1, size + 1).Select(number => (Name: $"n{number}", Host: $"127.0.0.{number}", Port: Ports.TakeTwo())).ToList();
+        // Nodes with a replicated store also use the next port.
+        var places = Enumerable.Range(1, size + 1).Select(number => (Name: $"n{number}", Host: $"127.0.0.{number}", Port: Ports.Take(2))).ToList();
         if (hasCertificate) Certificate = new CertificateFolder(Path.Combine(folder, "certificates")).Issue([.. places.Select(place => place.Host)], TimeSpan.FromDays(1));
         var publicPorts = places.ConvertAll(place => Network.Open(place.Host, place.Port));
         string[] seeds = [.. places.Take(size).SelectMany((place, index) => new[] { $"--AgentNet:Seeds:{index}", $"{place.Host}:{publicPorts[index]}" })];

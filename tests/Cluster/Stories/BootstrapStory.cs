@@ -1,4 +1,5 @@
 using ClusterTests.Nodes;
+using Support;
 
 namespace ClusterTests.Stories;
 

@@ -4,6 +4,7 @@ using AgentNet.Storage;
 using ClusterTests.Clients;
 using ClusterTests.Nodes;
 using Npgsql;
+using Support;
 using static ClusterTests.Nodes.Instances;
 using static ClusterTests.Stories.StoreChecks;
 

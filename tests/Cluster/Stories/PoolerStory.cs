@@ -3,6 +3,7 @@ using AgentNet.Storage;
 using ClusterTests.Nodes;
 using LinqToDB.Data;
 using Npgsql;
+using Support;
 using static ClusterTests.Stories.StoreChecks;
 
 namespace ClusterTests.Stories;

@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterTests.Nodes;
+using Support;
 
 namespace ClusterTests.Stories;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 
 namespace AgentNet.Gateway.Tests.Cluster;
 
@@ -13,7 +12,7 @@ public sealed class DiscoveryTests
     public async Task Nodes_that_start_together_form_one_network_and_open_a_port_for_that_and_for_health_and_metrics_alone(string discovery)
     {
         using var folder = new TemporaryFolder();
-        var port = FindFreePort();
+        var port = Ports.Take();
         var nodes = await Task.WhenAll(new[] { "127.0.0.1", "127.0.0.2" }.Select(host => GatewayNode.StartAsync(
             folder.Path,
             net => net.AddAgent<TestAgent>(),
@@ -41,7 +40,7 @@ public sealed class DiscoveryTests
     {
         using var folder = new TemporaryFolder();
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        var (port, hosts, queries) = (FindFreePort(), new[] { "127.0.0.1", "127.0.0.2" }, 0);
+        var (port, hosts, queries) = (Ports.Take(), new[] { "127.0.0.1", "127.0.0.2" }, 0);
 
         // The first queries come before the first check.
         using var consul = new ConsulDns(async () =>
@@ -75,12 +74,5 @@ public sealed class DiscoveryTests
                 return null;
             }
         }
-    }
-
-    private static int FindFreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

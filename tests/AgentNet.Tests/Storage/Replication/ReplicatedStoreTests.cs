@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 using AgentNet.Common;
 using AgentNet.Security;
 using AgentNet.Storage;
@@ -352,12 +351,5 @@ public sealed class ReplicatedStoreTests : IAsyncLifetime
         return command.ExecuteScalar()?.ToString();
     }
 
-    private static string[] FindAddresses(IPAddress host)
-    {
-        var listeners = Enumerable.Range(0, 3).Select(_ => new TcpListener(host, 0)).ToArray();
-        foreach (var listener in listeners) listener.Start();
-        var addresses = listeners.Select(listener => $"{listener.LocalEndpoint}").ToArray();
-        foreach (var listener in listeners) listener.Stop();
-        return addresses;
-    }
+    private static string[] FindAddresses(IPAddress host) => [.. Enumerable.Range(Ports.Take(3), 3).Select(port => $"{new IPEndPoint(host, port)}")];
 }
