@@ -261,6 +261,9 @@ internal sealed partial class ChatStories(Visitor visitor, string? pictures) : I
         await chat.SeePictureAsync("lamp.png");
         await chat.SendAsync(new string('x', 501));
         await chat.SeeAsync("Das ist zu lang.");
+
+        // The refused message disappears with the next frame.
+        await Wait.UntilAsync(() => chat.Page.Locator(".message").CountAsync(), count => count == 1);
         var color = await chat.Page.Locator(".message").EvaluateAsync<string>("message => getComputedStyle(message).backgroundColor");
         Expect(color == "rgb(0, 110, 90)" && !await chat.Button("Chats").IsVisibleAsync(), $"The color is {color}, or the only thread has a list.");
         await CheckAsync(chat, "chat-themed");
