@@ -9,6 +9,9 @@ internal static class NodeHandler
 {
     private static readonly TimeSpan TimeToConnect = TimeSpan.FromSeconds(10);
 
+    // After this time a large body is sent although the node has not asked for it. The default of one second is too short for a busy node.
+    private static readonly TimeSpan TimeToRefuse = TimeSpan.FromSeconds(10);
+
     // After this time the address of a node is looked up again, since it may have changed.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(5);
 
@@ -21,6 +24,7 @@ internal static class NodeHandler
     {
         UseProxy = useProxy,
         ConnectTimeout = TimeToConnect,
+        Expect100ContinueTimeout = TimeToRefuse,
         PooledConnectionLifetime = ConnectionLifetime,
         SslOptions = { CertificateChainPolicy = trust, ClientCertificateContext = string.IsNullOrEmpty(certificate) ? null : ReadCertificate(certificate) },
     })

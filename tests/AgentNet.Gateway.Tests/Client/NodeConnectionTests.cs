@@ -143,6 +143,17 @@ public sealed class NodeConnectionTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_slow_node_can_refuse_an_input_that_is_too_large()
+    {
+        await using var node = await SlowRefusingNode.StartAsync();
+        using var client = new AgentNetHttpClient(node.Urls.First());
+
+        var refused = await Should.ThrowAsync<AgentNetHttpException>(() => client.AskAsync<string>("greet", SlowRefusingNode.LargeText));
+
+        refused.Code.ShouldBe("payload-too-large");
+    }
+
+    [Fact]
     public async Task Another_server_is_not_taken_for_a_node()
     {
         using var client = new AgentNetHttpClient($"{await StartAsync(http => http.Response.WriteAsync("<html>"))}");

@@ -18,6 +18,7 @@ namespace AgentNet.Gateway.Outbound.Uplink;
 internal sealed class UplinkClient : IDisposable
 {
     private const int SecondsToWait = 10;
+    private const int LargeBody = 1 << 20;
 
     // After an interruption, connections can be dead without an error, so each request has a limit. Large reports need more time.
     private const double SlowestBytesPerSecond = 20_000;
@@ -39,6 +40,7 @@ internal sealed class UplinkClient : IDisposable
             AllowAutoRedirect = false,
             UseProxy = !options.Url!.IsLoopback,
             ConnectTimeout = TimeToAnswer,
+            Expect100ContinueTimeout = TimeToAnswer,
             PooledConnectionLifetime = ConnectionLifetime,
             SslOptions = { CertificateChainPolicy = options.CertificateAuthority is { } file ? ReadAuthority(file) : null },
         })
@@ -116,6 +118,9 @@ internal sealed class UplinkClient : IDisposable
         {
             using var request = new HttpRequestMessage(method, $"{_options.Url!.AbsoluteUri.TrimEnd('/')}{path}");
             if (body is not null) request.Content = new ReadOnlyMemoryContent(body.Utf8) { Headers = { ContentType = new("application/json") } };
+
+            // Lets the node refuse a large body before it is sent. Otherwise it would close the connection in the middle, and the report would be repeated.
+            request.Headers.ExpectContinue = body?.Utf8.Length > LargeBody;
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token);
             if (response.StatusCode == HttpStatusCode.RequestEntityTooLarge) throw new AgentNetException("payload-too-large", $"{_options.Url} does not accept {body?.Utf8.Length} bytes. Pass a reference to the data instead.");
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using AgentNet.Gateway.Api.Workers;
 using AgentNet.Gateway.Outbound.Uplink;
+using AgentNet.Gateway.Tests.Client;
 using AgentNet.Gateway.Workers;
 using AgentNet.Workers;
 
@@ -64,6 +65,17 @@ public sealed class UplinkClientTests
         (await reports.SendAsync(default).WaitAsync(Patience)).ShouldBeTrue();
 
         sent.ShouldBe(["complete 1", """fail {"message":"It is no text.","code":"schema-violation","permanent":true}"""]);
+    }
+
+    [Fact]
+    public async Task A_result_that_is_too_large_there_is_refused_instead_of_repeated()
+    {
+        await using var node = await SlowRefusingNode.StartAsync();
+        using var there = new UplinkClient(new UplinkOptions { Url = new Uri(node.Urls.First()) });
+
+        var report = there.ReportAsync("token", WorkerReport.Complete, SlowRefusingNode.LargeText, default);
+
+        (await Should.ThrowAsync<AgentNetException>(report.WaitAsync(Patience))).Code.ShouldBe("payload-too-large");
     }
 
     [Fact]
