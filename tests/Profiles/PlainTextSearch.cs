@@ -19,9 +19,10 @@ namespace AgentNet.Tests.Profiles;
 /// </summary>
 internal sealed class PlainTextSearch(IServiceProvider services) : IHostedService
 {
-    // Shorter texts also occur by chance. Of longer ones, the beginning is enough.
+    // Shorter texts also occur by chance. Of longer ones, the beginning is enough. It must end within the id of a run: the id of a message adds a
+    // hyphen to that, and so does the row number 45 in an index.
     private const int MinLength = 8;
-    private const int MaxLength = 60;
+    private const int MaxLength = 53;
 
     // What docs/security.md names as not encrypted, by the end of the name of a field or column. Descriptors and the schema come from code.
     private static readonly string[] OpenFields =
