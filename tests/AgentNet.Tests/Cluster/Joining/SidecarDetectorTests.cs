@@ -26,8 +26,8 @@ public sealed class SidecarDetectorTests
 
         var connections = SidecarDetector.FindConnections(((IPEndPoint)node.LocalEndpoint).Port);
 
-        // Another test may have the same port on another address.
-        connections.Where(one => one.Local.Equals(IPAddress.Loopback)).ShouldBe([(IPAddress.Loopback, IPAddress.Parse("127.0.0.2"))]);
+        // Another test may have the same port on another address. Linux can list a connection twice while others open and close.
+        connections.Where(one => one.Local.Equals(IPAddress.Loopback)).Distinct().ShouldBe([(IPAddress.Loopback, IPAddress.Parse("127.0.0.2"))]);
     }
 
     [Fact]
