@@ -85,6 +85,8 @@ internal sealed class Commit<T>(DbContext db, TaskContext task, string name, Fun
         var found = await _log.FindAsync();
         if (found is { IsFinal: true }) return Read(found.Row);
 
+        // This attempt may replace the fence of one that was frozen, which must then not go on as if the work had failed.
+        if (task.TaskHistory is { } history) await history.ShutOutEarlierAttemptsAsync();
         try
         {
             await using var transaction = await db.Database.BeginTransactionAsync(isolation, task.CancellationToken);

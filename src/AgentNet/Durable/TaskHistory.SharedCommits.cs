@@ -44,10 +44,26 @@ internal sealed partial class TaskHistory
     public Task JoinNextCommit(NamedValue value) => Recorder.Join(value);
 
     /// <summary>Stores the deferred value, also after the method has returned.</summary>
-    public async Task WriteDeferredAsync()
-    {
-        if (!HasDeferred) return;
+    public Task WriteDeferredAsync() => HasDeferred ? WriteOrPostponeAsync() : Task.CompletedTask;
 
+    /// <summary>
+    /// Takes the next row, so that an earlier attempt that still runs can store no other outcome. If that attempt was quicker, this one ends.
+    /// </summary>
+    public Task ShutOutEarlierAttemptsAsync()
+    {
+        lock (Lock)
+        {
+            if (!MayHaveRunBefore || Recorder.HasWritten(1)) return Task.CompletedTask;
+
+            // Each release ignores an empty entry.
+            Recorder.Append(new HistoryEntry());
+        }
+
+        return WriteOrPostponeAsync();
+    }
+
+    private async Task WriteOrPostponeAsync()
+    {
         if (End.IsRunning ? await WriteAsync() : await Recorder.WriteAsync()) return;
         CancellationToken.ThrowIfCancellationRequested();
         throw new TaskPostponedException(TimeSpan.Zero, Overtaken);

@@ -178,6 +178,36 @@ public sealed class CommitOnceTests : IAsyncLifetime, IDisposable
         await Should.ThrowAsync<DbUpdateException>(() => late.SaveChangesAsync());
     }
 
+    [Theory]
+    [InlineData(true, 3)]
+    [InlineData(false, 2)]
+    public async Task Of_two_attempts_at_once_only_the_one_that_can_go_on_does_the_work(bool isEarlierQuicker, int attempt)
+    {
+        bool? goesOn = null;
+        await StartAsync(async (db, context) =>
+        {
+            if (++_runs == 1) throw new TaskPostponedException(TimeSpan.FromSeconds(1), "As if its node were frozen.");
+
+            var store = context.TaskHistory.Services.Store;
+            var next = (await store.ReadAsync(context.TaskHistory.TaskId, default)).NextRow;
+            if (isEarlierQuicker) await WakeEarlierAttemptAsync();
+            return await db.CommitOnceAsync("book", async () =>
+            {
+                await WakeEarlierAttemptAsync();
+                return await db.BookAsync(_runs);
+            });
+
+            // It stores a row before it acts on a failure of its own commit.
+            async Task WakeEarlierAttemptAsync() =>
+                goesOn ??= await store.AppendAsync(context.TaskHistory.TaskId, next, new HistoryRow { Writer = 7 }, [], default);
+        });
+
+        await RunAsync();
+
+        goesOn.ShouldBe(isEarlierQuicker);
+        (await AmountsAsync()).ShouldBe([attempt]);
+    }
+
     [Fact]
     public async Task A_later_attempt_replaces_the_fence_of_a_failure()
     {
