@@ -914,7 +914,7 @@ class Network {
         const text = await answer.text();
         this.#unreachable.delete(current);
         if (status < 400) return answer.headers.has("AgentNet-Stopping") ? { isStopping: true } : JSON.parse(text || "{}");
-        if (status < 500 && status !== 429) return { detail: `${url} answers with the status ${status}.`, ...(text[0] === "{" && JSON.parse(text)), status };
+        if (status < 500 && status !== 429) return readRefusal(url, status, text);
       } catch (error) {
         if (stop.aborted) break;
 
@@ -930,6 +930,19 @@ class Network {
     } while (!stop.aborted);
     return { status: 0, detail: "stopped" };
   }
+}
+
+/**
+ * The refusal of a proxy has neither a code nor a detail.
+ * @param {string} url
+ * @param {number} status
+ * @param {string} text
+ * @returns {Json}
+ */
+function readRefusal(url, status, text) {
+  const tooLarge = "The value is too large for a server on the way to the node. Raise its limit, or pass a reference to the data instead.";
+  const fallback = status === 413 ? { code: "payload-too-large", detail: tooLarge } : { detail: `${url} answers with the status ${status}.` };
+  return { ...fallback, ...(text[0] === "{" && JSON.parse(text)), status };
 }
 
 /**

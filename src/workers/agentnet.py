@@ -458,7 +458,7 @@ class _Network:
             if status < 400:
                 return json.loads(text or "{}")
             if status < 500 and status != 429:
-                return {"detail": f"{request.full_url} answers with the status {status}.", **(json.loads(text) if text[:1] == b"{" else {}), "status": status}
+                return _read_refusal(request.full_url, status, text)
             if stop() or (is_wait and self.is_stopping):
                 return {"detail": "stopped", "status": 0}
             self._current = (current + 1) % len(self._nodes)
@@ -570,6 +570,13 @@ def _encode(value: Any) -> bytes:
     if len(content) > _MAX_REQUEST_BYTES:
         raise TaskError(f"The value has more than {_MAX_REQUEST_BYTES} bytes. Pass a reference to the data instead.", "payload-too-large", True)
     return content
+
+
+def _read_refusal(url: str, status: int, text: bytes) -> Json:
+    """The refusal of a proxy has neither a code nor a detail."""
+    too_large = "The value is too large for a server on the way to the node. Raise its limit, or pass a reference to the data instead."
+    fallback = {"code": "payload-too-large", "detail": too_large} if status == 413 else {"detail": f"{url} answers with the status {status}."}
+    return {**fallback, **(json.loads(text) if text[:1] == b"{" else {}), "status": status}
 
 
 def _describe(error: BaseException) -> Json:

@@ -40,7 +40,7 @@ internal static class WorkEndpoints
             .WithSummary("Opens a WebSocket over which a worker gets its tasks as soon as there are any.");
 
         // Ended tasks are in the audit log anyway.
-        var api = agents.MapGroup("").AuditOnlyRefusals().WithMetadata(new BodyLimit.Exemption());
+        var api = agents.MapGroup("").AuditOnlyRefusals().WithMetadata(new BodyLimit.Exemption()).AddEndpointFilter(OversizedReports.RefuseAsync);
         api.MapGet("/work", FetchAsync).Requires(Permission.Work)
             .WithQuery(
                 ApiParameter.Text("agent", "The id of the worker, such as shouter-1."),

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AgentNet.Gateway.Tests.Workers;
 
-/// <summary>Workers in Python and JavaScript that are stopped, get their answers late, or meet an earlier node.</summary>
+/// <summary>Workers in Python and JavaScript that are stopped, get their answers late, or meet an earlier node or a proxy.</summary>
 [Trait("Speed", "Slow")]
 [NotUnder(Profile.SecondTenant, "Workers belong to the whole network.")]
 public sealed class WorkerStopTests(WorkerNode node) : IClassFixture<WorkerNode>
@@ -151,6 +151,24 @@ public sealed class WorkerStopTests(WorkerNode node) : IClassFixture<WorkerNode>
 
         sleeps.First().ShouldMatch("^30s .* needs an update of all nodes");
         worker.Effects.ShouldBeEmpty();
+    }
+
+    [TheoryIf(Needs)]
+    [InlineData("python")]
+    [InlineData("javascript")]
+    public async Task A_result_that_a_proxy_refuses_as_too_large_fails_the_task_for_good(string language)
+    {
+        using var worker = new HabitWorker(node, language);
+        var failures = new ConcurrentQueue<string>();
+        await using var standIn = await StartStandInAsync(worker, "plain", (request, body) =>
+        {
+            if (request == "fail") failures.Enqueue($"{body!["code"]} {body["permanent"]} {body["message"]}");
+            return Task.FromResult(request == "complete" ? Results.Text("<h1>413 Request Entity Too Large</h1>", "text/html", statusCode: 413) : null);
+        });
+
+        await Wait.UntilAsync(() => !failures.IsEmpty);
+
+        failures.ShouldHaveSingleItem().ShouldStartWith("payload-too-large true The value is too large");
     }
 
     private static IResult Refuse(int status, string code, string detail) => Results.Json(new { code, detail }, statusCode: status);

@@ -40,6 +40,10 @@ const cases = {
 
   plain: () => note("plain"),
 
+  export: () => note("export").padEnd(25_000_000),
+
+  archive: (task) => task.step("export", () => cases.export(task)),
+
   delegate: (task) => task.call("wait"),
 
   async stumble(task) {

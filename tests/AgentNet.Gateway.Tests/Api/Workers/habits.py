@@ -45,6 +45,14 @@ def plain(task: Task) -> Any:
     return note("plain")
 
 
+def export(task: Task) -> Any:
+    return note("export").ljust(25_000_000)
+
+
+def archive(task: Task) -> Any:
+    return task.step("export", lambda: export(task))
+
+
 def delegate(task: Task) -> Any:
     return task.call("wait")
 
