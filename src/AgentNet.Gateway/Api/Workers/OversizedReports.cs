@@ -3,12 +3,12 @@ using Microsoft.AspNetCore.Http.Features;
 namespace AgentNet.Gateway.Api.Workers;
 
 /// <summary>
-/// Refuses a report that exceeds the application's limit on requests, but only after all of it has arrived. Kestrel would close the connection at once.
-/// A worker that is still sending takes that for an outage, and sends the report again for ever.
+/// Discards the body of a worker's request that exceeds the application's size limit, and then answers with 413. Otherwise Kestrel would close the
+/// connection during the upload. The worker would see a network error instead of the answer, and would retry without end.
 /// </summary>
 internal static class OversizedReports
 {
-    // Workers do not send more.
+    // The modules for Python and JavaScript refuse larger values themselves.
     private const long MaxDiscardedBytes = 30_000_000;
 
     public static async ValueTask<object?> RefuseAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
